@@ -20,7 +20,7 @@ Method
   open loop. Latency counts from when a heartbeat was due, so it includes the delays of a stalled server. The same rate
   with 10 clusters shows the share of the client and the machine.
 - memory: the resident size of the server after each part, after its first request, and 10 s later.
-Needs `swift build -c release --product load`, and the Python packages of Tests/Conformance/requirements.txt.
+Needs `scripts/build --product load`, and the Python packages of Tests/Conformance/requirements.txt.
 """
 
 from __future__ import annotations
@@ -308,10 +308,10 @@ def main() -> int:
     parser.add_argument("--json", type=Path, help="write all results to this file")
     arguments = parser.parse_args()
     if not LOAD.is_file():
-        print("no load generator: swift build -c release --product load", file=sys.stderr)
+        print("no load generator: scripts/build --product load", file=sys.stderr)
         return 1
     if "rollcall" in arguments.servers and not arguments.agent.is_file():
-        print(f"no agent at {arguments.agent}: swift build -c release, or --agent", file=sys.stderr)
+        print(f"no agent at {arguments.agent}: scripts/build, or --agent", file=sys.stderr)
         return 1
     arguments.agent = arguments.agent.resolve()
     planes.START_SECONDS = 60
