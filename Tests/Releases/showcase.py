@@ -1,0 +1,236 @@
+"""Nodes in states that fill the optional fields of their answers. It works with the agent of any release.
+
+The states last for minutes, so the answers do not depend on the moment at which they are read.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import ExitStack, closing
+from pathlib import Path
+from typing import Any
+
+import requests
+import trustme
+
+import interface
+import shards
+from background import Heartbeats, Receiver, follow_events
+from bots import SampleBot
+from fakes import TOKEN, Fake
+from mesh import Mesh
+from planes import AgentPlane
+from waiting import eventually
+
+GUILDS = 1234
+READS = ["/api/fleet/view", "/api/fleet/cluster?fleet=asia&number=1", "/api/fleet/targets", "/api/config", "/status",
+         "/v1/status", "/v1/members", "/v1/fleets", "/v1/overview", "/v1/fleet?name=asia", "/v1/cluster?identity=healthy",
+         "/v1/cluster?identity=silent", "/v1/cluster?identity=pending", "/v1/shards", "/v1/scale", "/metrics", "/healthz",
+         "/readyz", "/"]
+
+
+def number(node: AgentPlane, identity: str, fleet: str = "asia") -> int:
+    """Registers a cluster, and waits for its number."""
+    def settled() -> int:
+        answer = node.register(identity, fleet, version="0.4.2", scrape_target=f"{identity}.example:9191").json()
+        assert answer.get("settled", True), answer
+        return answer["number"]
+    return eventually(f"{identity} has a number", settled, within=30, every=0.2)
+
+
+class Showcase:
+    """`main` sees all kinds of trouble, `founder` waits for other nodes, and `rival` has met another mesh."""
+
+    def __init__(self, directory: Path) -> None:
+        self.directory = directory
+        self.cleanup = ExitStack()
+        self.meshes: list[Mesh] = []
+        self.webhook, self.discord_webhook = self._own(Receiver()), self._own(Receiver())
+        self.heartbeats = self._own(Heartbeats(seconds=0.5))
+        self.events: list[tuple[str, Any]] = []
+        self.lines = set(interface.of_command_line())
+        """The interface as far as it is seen only once: the help, and answers to requests that change something."""
+
+    def build(self) -> Showcase:
+        self._stage_troubles()
+        self.founder = self._mesh(bootstrap_expect=3, max_shards=2).add("founder")
+        self._call(self.founder, "POST /fleet/register", 200, json={"identity": "pending", "fleet": "asia"})
+        self._stage_quarrel()
+        self._stage_operations()
+        if "command run flag --tls-key-file VALUE" in self.lines:
+            self._read_certificate()
+        eventually("a cluster is down", lambda: self.main.full_clusters()["silent"]["status"] == "down")
+        eventually("the webhooks are called", lambda: self.webhook.bodies and self.discord_webhook.bodies, within=30)
+        return self
+
+    def survey(self) -> set[str]:
+        """The interface that the nodes show now."""
+        lines = set(self.lines)
+        for node in (self.main, self.founder, self.rival, self.resizing):
+            lines.update(self._read(node))
+        for line in self.lines:
+            if line.endswith(" flag --json"):
+                command = line.split()[1]
+                printed = shards.operate(self.main, command, "--json").stdout
+                lines.update(interface.of_json(f"command {command} --json ", json.loads(printed)))
+        for name, data in self.events:
+            lines.update(interface.of_json(f"event {name} ", data))
+        for body in self.webhook.bodies:
+            lines.update(interface.of_json("webhook ", body))
+        return lines
+
+    def logs(self) -> str:
+        return "\n".join(mesh.logs() for mesh in self.meshes)
+
+    def close(self) -> None:
+        self.cleanup.close()
+
+    @staticmethod
+    def _read(node: AgentPlane) -> Iterator[str]:
+        for target in READS:
+            if (answer := node.get(target, headers=shards.HEADERS if target == "/status" else {})).ok:
+                yield from interface.of_answer(f"GET {target.split('?')[0]}", answer)
+        yield from interface.of_metrics(node.get("/metrics").text)
+
+    def _stage_troubles(self) -> None:
+        """Shard 0 is held, shard 1 is lost with its node, and shards 2 and 3 are free."""
+        fake = self._own(Fake(self.directory / "discord", shards=4, max_concurrency=4))
+        mesh = self._mesh(ttl_factor=10)
+        main = self.main = mesh.add("main", region="asia", settings={
+            "bot_token_file": self._secret("bot-token", TOKEN), "discord_url": f"{fake.url}/api/v10",
+            "webhook_url": self.webhook.url, "webhook_content": "count={count} node={node}\n{news}",
+            "discord_webhook_url_file": self._secret("webhook", self.discord_webhook.url)})
+        follow_events(main, self.events)
+        self._run_cluster(main, "healthy", SampleBot("healthy", commands=2))
+        limping = SampleBot("limping", shards=2, first_shard=2)
+        limping.shard_closes(3)
+        self._run_cluster(main, "limping", limping)
+        number(main, "silent")
+        self._run_shard(main, "healthy")
+
+        lost = mesh.add("lost", region="europe")
+        mesh.wait_whole()
+        self._run_cluster(lost, "orphan", SampleBot("orphan", first_shard=1))
+        self._run_shard(lost, "orphan")
+        eventually("main hears of the bot", lambda: shards.board(main)[1]["guild_count"]
+                   and main.clusters()["orphan"]["shards"])
+        self._wait_event("shard", change="held", shard_id=1)
+        lost.kill()
+        eventually("the node is dead", lambda: main.members()["lost"] == "dead", within=20)
+        # With never more than two living nodes, main stays the only voter.
+        mesh.add("peer", region="europe")
+
+    def _stage_quarrel(self) -> None:
+        mesh = self._mesh(max_shards=1)
+        self.rival, stranger = mesh.add("rival"), mesh.add("stranger", join=[])
+        for node in mesh.nodes:
+            number(node, f"at-{node.name}", node.name)
+            shards.take(node)
+        stranger.terminate(within=30)
+        stranger.join = [self.rival.gossip]
+        stranger.start()
+        eventually("the meshes have met", lambda: self.rival.status()["quarrel"], within=30)
+
+    def _stage_operations(self) -> None:
+        """Calls the routes that change something. Leaves a pool in the middle of a resize."""
+        mesh = self._mesh(bootstrap_expect=3, max_shards=1, max_concurrency=1)
+        node = self.resizing = mesh.add()
+        follow_events(node, self.events)
+        mesh.grow(2).wait_voters(3)
+        self._call_as_bot(node)
+
+        leaver = mesh.add("leaver")
+        mesh.wait_whole()
+        for home, fleet, change in ((node, "asia", "registered"), (node, "europe", "joined"), (leaver, "europe", "moved")):
+            number(home, "nomad", fleet)
+            self._wait_event("cluster", identity="nomad", change=change)
+        self._call(leaver, "POST /v1/drain", 204)
+        self._call(leaver, "GET /connect", 503, headers=shards.HEADERS)
+        self._call(leaver, "POST /v1/leave", 204)
+        self._wait_event("cluster", identity="nomad", down_reason="left")
+        self._call(node, "POST /v1/clusters/nomad/forget", 204)
+        self._call(node, "POST /v1/members/leaver/forget", 204)
+        self._call(node, "POST /v1/shards/default/resize", 200, params={"shards": 2, "live": "true"})
+        if "command admit" in self.lines:
+            self._call(node, "POST /v1/admit", 204, params={"name": "node-1"}, token=node.host_token)
+            self._call(node, "POST /v1/rotate-key", 200, token=node.host_token)
+        self._call(node, "GET /v1/fleet", 404, params={"name": "unknown"})
+        for _ in range(20):  # Enough for `refused` in /v1/status.
+            self._call(node, "GET /v1/status", 401, token="wrong")
+
+    def _read_certificate(self) -> None:
+        authority = trustme.CA()
+        issued = authority.issue_cert("127.0.0.1")
+        node = self._mesh(tls_certificate_file=self._secret("certificate", issued.cert_chain_pems[0].bytes().decode()),
+                          tls_key_file=self._secret("key", issued.private_key_pem.bytes().decode())).add(start=False)
+        node.launch()
+        url = f"https://{node.host}:{node.port}/v1/status?token={node.token}"
+        with authority.cert_pem.tempfile() as trusted:
+            status = eventually("it answers", lambda: node.session.get(url, verify=trusted, timeout=10), within=20).json()
+        self.lines.update(interface.of_json("GET /v1/status 200 .certificate", status["certificate"]))
+
+    def _call_as_bot(self, node: AgentPlane) -> None:
+        headers = shards.HEADERS | {"Rollcall-Handover": "1", "Rollcall-Instance": "bot"}
+
+        def connect() -> dict[str, str]:
+            return {"session_id": self._call(node, "GET /connect", 200, headers=headers).json()["session_id"]}
+
+        session = connect()
+        self._wait_event("shard", change="held", home=node.name)
+        self._call(node, "GET /connect", 401, headers=shards.HEADERS)
+        self._call(node, "GET /connect", 403, token="wrong")
+        self._call(node, "GET /connect", 422, token=None)
+        self._call(node, "POST /identify", 200, headers=headers, params=session)
+        self._call(node, "GET /disconnect", 204, headers=headers, params=session)
+        self._call(node, "POST /beat", 404, headers=headers, json=session)
+        self._wait_event("shard", change="free")
+        if self._call(node, "POST /handover", 204, headers=headers, params=connect(), json={"seq": 1}).ok:
+            connect()
+
+    def _run_cluster(self, node: AgentPlane, identity: str, bot: SampleBot) -> None:
+        number(node, identity)
+        bot.work(60, 20)
+        snapshot = bot.snapshot()
+        self._call(node, "POST /fleet/register", 200, json={"identity": identity, "fleet": "asia"})
+        self._call(node, "POST /fleet/heartbeat", 204, json={"identity": identity, "snapshot": snapshot})
+        self.heartbeats.add(lambda: node.beat(identity, snapshot))
+
+    def _run_shard(self, node: AgentPlane, cluster: str) -> None:
+        headers = shards.HEADERS | {"Rollcall-Cluster": cluster, "Rollcall-Instance": cluster}
+        session = self._call(node, "GET /connect", 200, headers=headers).json()["session_id"]
+        report = {"session_id": session, "guild_count": GUILDS, "latency": 0.08, "extra": {"note": "text"}}
+        self._call(node, "POST /beat", 204, headers=headers, json=report)
+        self.heartbeats.add(lambda: node.post("/beat", report, headers=headers))
+
+    def _call(self, node: AgentPlane, route: str, status: int, **options: Any) -> requests.Response:
+        """Waits until the route answers with this status, and records the answer. Skips a route that the agent lacks."""
+        method, path = route.split()
+        if (probe := node.request("PUT", path)).status_code == 404:  # A known path gets 405.
+            return probe
+
+        def answered() -> list[requests.Response]:
+            answer = node.request(method, path, timeout=50, **options)
+            assert answer.status_code == status, f"{answer.status_code} {answer.text}"
+            return [answer]
+        [answer] = eventually(f"{route} answers {status}", answered, within=20, every=0.2)
+        self.lines.update(interface.of_answer(route, answer))
+        return answer
+
+    def _wait_event(self, kind: str, **fields: Any) -> None:
+        eventually(f"there is a {kind} event with {fields}",
+                   lambda: any(name == kind and fields.items() <= data.items() for name, data in self.events))
+
+    def _mesh(self, **settings: Any) -> Mesh:
+        lasting = {"shard_secret": shards.SECRET, "max_seconds": 600, "ttl_factor": 600}
+        self.meshes.append(self._own(Mesh(self.directory / f"mesh-{len(self.meshes)}", lasting | settings)))
+        return self.meshes[-1]
+
+    def _secret(self, name: str, text: str) -> Path:
+        path = self.directory / name
+        path.touch(mode=0o600)
+        path.write_text(text)
+        return path
+
+    def _own(self, resource: Any) -> Any:
+        return self.cleanup.enter_context(closing(resource))
