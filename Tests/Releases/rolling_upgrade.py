@@ -1,0 +1,122 @@
+"""Rolling upgrades from the previous release. They need its binary, so only `scripts/test-upgrade` runs this file."""
+
+from __future__ import annotations
+
+import json
+import os
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+import shards
+from planes import ROOT, agent_binary
+from rollout import ROLLBACK_WINDOW_SECONDS, Node, Release, Rollout
+from waiting import eventually, throughout
+
+OLD = Release(Path(os.environ["ROLLCALL_OLD_AGENT"]), Path(os.environ["ROLLCALL_OLD_PACKAGE"]))
+NEW = Release(agent_binary(), ROOT / "clients" / "python")
+
+
+@pytest.fixture
+def rollout(tmp_path, record_property):
+    with closing(Rollout(tmp_path, record_property)) as made:
+        yield made
+
+
+def level(node: Node, key: str = "feature_level") -> int:
+    """A release that reports no levels has level 1."""
+    return node.status().get(key, 1)
+
+
+def replace(rollout: Rollout, nodes: list[Node], release: Release) -> None:
+    for node in nodes:
+        rollout.replace(node, release)
+        eventually("the new nodes show the mixed versions", lambda: shows_mix(rollout), within=20, every=0.5)
+
+
+def shows_mix(rollout: Rollout) -> bool:
+    """Checks that the newer nodes know each node's level, keep the lower one, and name the nodes that they wait for."""
+    levels = {node.name: level(node) for node in rollout.nodes}
+    lowest = min(levels.values())
+    behind = {name for name in levels if levels[name] == lowest}
+    for node in (node for node in rollout.nodes if node.name not in behind):
+        members, upgrade = node.native("/v1/members"), node.native("/v1/overview")["upgrade"]
+        assert {member["name"]: member["feature_level"] for member in members} == levels, members
+        assert {member["commit"] for member in members if member["name"] not in behind} == {node.status()["commit"]}
+        assert upgrade["mesh_level"] == level(node, "mesh_level") == lowest
+        assert {name for feature in upgrade["waiting"] for name in feature["nodes"]} == behind
+    return True
+
+
+def wait_raised(rollout: Rollout) -> None:
+    def is_raised(node: Node) -> bool:
+        return level(node, "mesh_level") == level(node) and not node.native("/v1/overview").get("upgrade", {}).get("waiting")
+    eventually("the mesh raises its level", lambda: all(map(is_raised, rollout.nodes)),
+               within=ROLLBACK_WINDOW_SECONDS + 20, every=0.5)
+    rollout.note("mesh level", level(rollout.nodes[0], "mesh_level"))
+
+
+def coordinator_last(rollout: Rollout) -> list[Node]:
+    coordinator = rollout.coordinator()
+    return sorted(rollout.nodes, key=lambda node: node is coordinator)
+
+
+def test_the_coordinator_is_upgraded_last(rollout):
+    rollout.start(nodes=OLD, clients=NEW)
+    with rollout.under_load():
+        replace(rollout, coordinator_last(rollout), NEW)
+        wait_raised(rollout)
+
+
+def test_the_coordinator_is_upgraded_first(rollout):
+    """Each successor that still has the old release goes next."""
+    rollout.start(nodes=OLD, clients=NEW)
+    with rollout.under_load():
+        while remaining := [node for node in coordinator_last(rollout) if node.release is OLD]:
+            replace(rollout, remaining[-1:], NEW)
+        wait_raised(rollout)
+
+
+def test_a_node_is_rolled_back_halfway(rollout):
+    rollout.start(nodes=OLD, clients=NEW)
+    former = level(rollout.nodes[0])
+    with rollout.under_load():
+        replace(rollout, rollout.nodes[:3], NEW)
+        throughout("a majority of new nodes does not raise the level",
+                   lambda: {level(node, "mesh_level") for node in rollout.nodes} == {former},
+                   seconds=ROLLBACK_WINDOW_SECONDS, every=1)
+        replace(rollout, [rollout.nodes[0]], OLD)
+        replace(rollout, [*rollout.nodes[3:], rollout.nodes[0]], NEW)
+        wait_raised(rollout)
+
+
+def test_the_bots_keep_the_old_package_and_the_old_exec(rollout):
+    rollout.start(nodes=OLD, clients=OLD)
+    with rollout.under_load():
+        replace(rollout, rollout.nodes, NEW)
+        wait_raised(rollout)
+
+
+def test_an_old_node_returns_after_the_level_was_raised(rollout):
+    rollout.start(nodes=OLD, clients=OLD)
+    former = level(rollout.nodes[0])
+    with rollout.under_load(expected_alarm="outdated_node"):
+        replace(rollout, rollout.nodes, NEW)
+        wait_raised(rollout)
+        if level(rollout.nodes[0]) == former:
+            pytest.skip("both agents have the same feature level")
+        rollout.add_node(NEW).start()  # It can take the old node's vote.
+        rollout.mesh.wait_whole()
+        *others, outdated = coordinator_last(rollout)
+        rollout.restart(outdated, OLD)
+
+        def is_handled(node: Node) -> bool:
+            status = node.status()
+            assert status["has_majority"] and outdated.name not in status["voters"], status["voters"]
+            problems = json.loads(shards.operate(node, "doctor", "--json").stdout)["problems"]
+            assert any(it["kind"] == "outdated_node" and outdated.name in json.dumps(it) for it in problems), problems
+            return True
+        eventually("it no longer votes, and doctor names it", lambda: all(map(is_handled, others)), within=60, every=1)
+        rollout.wait_served()
+        assert all(level(node, "mesh_level") > former for node in others)
