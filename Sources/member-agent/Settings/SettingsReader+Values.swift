@@ -97,12 +97,14 @@ extension SettingsReader {
     func secrets(_ direct: Setting, file: Setting) throws(Failure) -> [String]? {
         guard let (text, origin) = try secretText(direct, file: file) else { return nil }
         let secrets = Self.parts(text)
-        guard !secrets.isEmpty else { throw .usage("\(origin) does not contain a token.") }
+        guard !secrets.isEmpty else {
+            throw .usage("\(origin) does not contain a token. A line that begins with # is a comment.")
+        }
         return secrets
     }
 
     /// Reads a secret, given directly or in a file.
-    /// - Returns: the unchanged text, and the name of its source for errors, which must not show the text.
+    /// - Returns: the text without comments, and the name of its source for errors, which must not show the text.
     func secretText(_ direct: Setting, file: Setting) throws(Failure) -> (text: String, origin: String)? {
         let directValue = self[direct]
         let fileValue = self[file]
@@ -114,14 +116,14 @@ extension SettingsReader {
             let origin = name(file, fileValue)
             return (try Self.secretText(in: fileValue.text, of: origin), origin)
         }
-        return directValue.map { ($0.text, name(direct, $0)) }
+        return directValue.map { (SecretText.given($0.text), name(direct, $0)) }
     }
 
     /// Reads a file with a secret.
     /// - Parameter origin: the flag or variable that names the file.
     static func secretText(in path: String, of origin: String) throws(Failure) -> String {
         do {
-            return String(decoding: try FileAccess.read(path), as: UTF8.self)
+            return try SecretText.read(path)
         } catch {
             throw .failed("Cannot read the file \(path), set by \(origin): \(error).")
         }

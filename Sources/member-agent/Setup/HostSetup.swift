@@ -166,7 +166,7 @@ struct HostSetup {
     private func secret(at path: String) throws(Failure) -> String? {
         guard FileAccess.exists(path) else { return nil }
         do {
-            let text = String(decoding: try FileAccess.read(path), as: UTF8.self)
+            let text = try SecretText.read(path)
             return text.split(whereSeparator: \.isWhitespace).joined(separator: ",")
         } catch {
             throw .failed("Cannot read \(path): \(error). Run this as root.")

@@ -29,7 +29,7 @@ enum GroupKeyText {
     static func read(path: String) throws(Failure) -> [GroupKey] {
         let content: [UInt8]
         do {
-            content = try FileAccess.read(path)
+            content = Array(try SecretText.read(path).utf8)
         } catch {
             throw .failed("Cannot read the group key file \(path): \(error).")
         }
