@@ -74,7 +74,7 @@ struct PaintedFleet: Sendable {
         picture.clustersTotal = 0
         var isKnown = true
         for tally in tallies {
-            if tally.isNumbered, tally.isUp || tally.isDown {
+            if tally.isNumbered {
                 picture.clustersTotal += 1
                 picture.clustersUp += tally.isUp ? 1 : 0
             }

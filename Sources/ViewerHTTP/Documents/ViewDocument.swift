@@ -2,8 +2,7 @@ import Membership
 
 /// `GET /api/fleet/view`: all fleets in Argus's format, without pending clusters.
 ///
-/// After a restart of its node, a cluster is left out until its first heartbeat, or until it is down. The format has only
-/// `up` and `down`, and neither is known yet.
+/// The format has only `up` and `down`. After a restart of its node, a cluster is `down` until its first heartbeat.
 enum ViewDocument {
     static func render(_ picture: FleetPicture) -> JSONWriter {
         var document = JSONWriter(capacity: capacity(for: picture))
@@ -28,7 +27,7 @@ enum ViewDocument {
             json.metrics(fleet.rollup)
             json.key("clusters")
             json.array { json in
-                for cluster in fleet.clusters where cluster.isKnown {
+                for cluster in fleet.clusters {
                     if let number = cluster.number { json.argusCluster(cluster, number: number) }
                 }
             }

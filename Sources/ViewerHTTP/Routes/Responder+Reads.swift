@@ -40,7 +40,7 @@ extension Responder {
         // Compare bytes: for a `String`, NFC and NFD spellings are equal.
         UInt32(digits).flatMap { number in
             service.picture.fleets.first { $0.name.utf8.elementsEqual(fleet.utf8) }?
-                .clusters.first { $0.number?.value == number && $0.isKnown }
+                .clusters.first { $0.number?.value == number }
         }
     }
 
