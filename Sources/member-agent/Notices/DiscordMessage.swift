@@ -24,7 +24,10 @@ struct DiscordMessage: Encodable, Equatable {
     init(_ batch: NoticeQueue.Batch, template: String?, node: String, link: String?) {
         var template = template ?? (link == nil ? "{news}" : "{news}\n{link}")
         if !template.contains("{news}") { template += "\n{news}" }
-        let values = ["node": Self.quoted(node), "link": link.map { "<\($0)>" } ?? ""]
+        let values = [
+            "node": Self.quoted(node), "link": link.map { "<\($0)>" } ?? "",
+            "count": String(batch.notices.count),
+        ]
         let fixed = Self.fill(template, values.merging(["news": ""]) { $1 })
         let places = template.split(separator: "{news}", omittingEmptySubsequences: false).count - 1
         let room = max(0, Self.lengthMax - fixed.utf16.count) / max(1, places)

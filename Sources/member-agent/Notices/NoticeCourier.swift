@@ -40,10 +40,12 @@ final class NoticeCourier: Sendable {
         self.log = log
     }
 
+    var sendsJSON: Bool { if case .generic = kind { true } else { false } }
+
     /// Queues changes, and sends a batch if one is due.
-    func look(_ notices: [Notice], at now: Instant) {
+    func look(_ notices: [Notice], changes: [DeprecatedChanges.Item] = [], at now: Instant) {
         let (dropped, isLogged) = state.withLock { state in
-            let dropped = state.queue.add(notices, at: now)
+            let dropped = state.queue.add(notices, changes: sendsJSON ? changes : [], at: now)
             return (dropped, dropped > 0 && state.throttle.allows("dropped", at: now))
         }
         if isLogged {

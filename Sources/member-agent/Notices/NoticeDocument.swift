@@ -10,6 +10,7 @@ struct NoticeDocument: Encodable {
     var dropped: Int
     /// Oldest first.
     var notices: [Item]
+    var changes: [DeprecatedChanges.Item]
 
     struct Item: Encodable {
         var at: String
@@ -29,6 +30,7 @@ struct NoticeDocument: Encodable {
         self.node = node
         nodeId = id.description
         dropped = batch.dropped
+        changes = batch.changes
         notices = batch.notices.map { notice in
             let problem = notice.problem
             return Item(

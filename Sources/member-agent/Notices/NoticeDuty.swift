@@ -20,7 +20,7 @@ import Membership
 ///   notifier. So every new notifier waits for `settle` before it reports, and then includes the changes since.
 ///
 /// In a partition each side has a notifier, and changes may be reported twice. That is better than never.
-struct NoticeDuty {
+struct NoticeDuty<Item> {
     private let own: NodeID
     private let margin: Instant.Span
     private let settle: Instant.Span
@@ -28,7 +28,7 @@ struct NoticeDuty {
     private let memory: Instant.Span
     private var turn = Turn.others
     /// Recent changes that another node had to report.
-    private var recent: Deque<(seenAt: Instant, notice: Notice)> = []
+    private var recent: Deque<(seenAt: Instant, notice: Item)> = []
     /// The other living members.
     private var living: Set<NodeID> = []
     private var suspectSince: [NodeID: Instant] = [:]
@@ -42,11 +42,11 @@ struct NoticeDuty {
         case own
     }
 
-    static let recentMax = 2_000
+    static var recentMax: Int { 2_000 }
     /// Longer than a goodbye, which takes at most 2.5 s.
-    static let leaveMargin = Instant.Span.seconds(3)
+    static var leaveMargin: Instant.Span { .seconds(3) }
     /// How long a member that died or left is remembered: this node may become the notifier a little later.
-    static let goneMemory = Instant.Span.seconds(5)
+    static var goneMemory: Instant.Span { .seconds(5) }
 
     /// - Parameter timing: of the failure detector.
     init(own: NodeID, timing: Timing) {
@@ -62,8 +62,8 @@ struct NoticeDuty {
     /// Takes the changes since the last call.
     /// - Returns: the changes that this node must report now.
     mutating func look(
-        _ news: [Notice], isNotifier: Bool, members: some Sequence<MemberRecord>, at now: Instant
-    ) -> [Notice] {
+        _ news: [Item], isNotifier: Bool, members: some Sequence<MemberRecord>, at now: Instant
+    ) -> [Item] {
         watch(members, at: now)
         if isNotifier, case .own = turn { return news }
         for notice in news { recent.append((now, notice)) }

@@ -11,6 +11,7 @@ struct NoticeQueue {
         var notices: [Notice]
         /// How many older changes were dropped since the previous batch.
         var dropped: Int
+        var changes: [DeprecatedChanges.Item] = []
     }
 
     enum Outcome: Hashable, Sendable {
@@ -25,6 +26,7 @@ struct NoticeQueue {
     }
 
     private var waiting: Deque<Notice> = []
+    private var changes: Deque<DeprecatedChanges.Item> = []
     private var dropped = 0
     /// The batch that is being sent.
     private var inFlight: Batch?
@@ -46,13 +48,14 @@ struct NoticeQueue {
     /// The pause after `refused`, which only an operator can fix.
     static let refusedPause = Instant.Span.seconds(600)
 
-    var isEmpty: Bool { waiting.isEmpty && inFlight == nil }
+    var isEmpty: Bool { since == nil && inFlight == nil }
 
     /// Adds changes.
     /// - Returns: how many older ones were dropped because the queue was full.
-    mutating func add(_ notices: [Notice], at now: Instant) -> Int {
-        guard !notices.isEmpty else { return 0 }
-        if waiting.isEmpty { since = now }
+    mutating func add(_ notices: [Notice], changes: [DeprecatedChanges.Item] = [], at now: Instant) -> Int {
+        guard !notices.isEmpty || !changes.isEmpty else { return 0 }
+        since = since ?? now
+        self.changes.append(contentsOf: changes)
         waiting.append(contentsOf: notices)
         return shorten()
     }
@@ -64,10 +67,13 @@ struct NoticeQueue {
         guard inFlight == nil, let since, isLast || since + Self.gather <= now,
             notBefore <= now || isLast && failures == 0
         else { return nil }
-        let batch = Batch(notices: Array(waiting.prefix(Self.batchMax)), dropped: dropped)
+        let batch = Batch(
+            notices: Array(waiting.prefix(Self.batchMax)), dropped: dropped,
+            changes: Array(changes.prefix(Self.batchMax)))
+        changes.removeFirst(batch.changes.count)
         waiting.removeFirst(batch.notices.count)
         dropped = 0
-        self.since = waiting.isEmpty ? nil : now
+        self.since = waiting.isEmpty && changes.isEmpty ? nil : now
         inFlight = batch
         return batch
     }
@@ -93,6 +99,7 @@ struct NoticeQueue {
             notBefore = now + min(doubled, Self.retryMax)
         }
         waiting.prepend(contentsOf: batch.notices)
+        changes.prepend(contentsOf: batch.changes)
         since = since ?? now
         dropped += batch.dropped
         _ = shorten()
@@ -101,7 +108,9 @@ struct NoticeQueue {
     private mutating func shorten() -> Int {
         let surplus = max(0, waiting.count - Self.waitingMax)
         waiting.removeFirst(surplus)
-        dropped += surplus
-        return surplus
+        let surplusChanges = max(0, changes.count - Self.waitingMax)
+        changes.removeFirst(surplusChanges)
+        dropped += surplus + surplusChanges
+        return surplus + surplusChanges
     }
 }

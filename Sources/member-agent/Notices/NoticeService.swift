@@ -18,13 +18,20 @@ struct NoticeService: Service {
     /// The time for the last messages. The whole shutdown, with the goodbye and the disk, must take less than 5 s.
     static let finishMax = TimeAmount.seconds(1)
 
+    private struct State {
+        var watch = ProblemWatch()
+        var duty: NoticeDuty<Notice>
+        var changes = DeprecatedChanges()
+        var changeDuty: NoticeDuty<DeprecatedChanges.Item>
+    }
+
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            var watch = ProblemWatch()
-            var duty = NoticeDuty(own: id, timing: timing)
+            var state = State(
+                duty: NoticeDuty(own: id, timing: timing), changeDuty: NoticeDuty(own: id, timing: timing))
             while true {
                 let isLast = Task.isCancelled
-                look(&watch, &duty)
+                look(&state)
                 if isLast { return }
                 try? await Task.sleep(nanoseconds: UInt64(Self.period.nanoseconds))
             }
@@ -36,15 +43,21 @@ struct NoticeService: Service {
         }
     }
 
-    private func look(_ watch: inout ProblemWatch, _ duty: inout NoticeDuty) {
+    private func look(_ state: inout State) {
         let picture = gossip.pictures.current
         let now = Clocks.monotonic()
-        let news = watch.look(at: picture, now: now, wall: Clocks.wall())
+        let news = state.watch.look(at: picture, now: now, wall: Clocks.wall())
         let own = news.filter(\.problem.kind.isLocal)
-        let told = duty.look(
+        let told = state.duty.look(
             news.filter { !$0.problem.kind.isLocal }, isNotifier: picture.status.isNotifier,
             members: picture.members.lazy.map(\.record), at: now)
-        for courier in couriers { courier.look(own + told, at: now) }
+        let found =
+            couriers.contains(where: \.sendsJSON)
+            ? state.changes.look(at: picture, now: now, wall: Clocks.wall()) : []
+        let changes = state.changeDuty.look(
+            found, isNotifier: picture.status.isNotifier, members: picture.members.lazy.map(\.record), at: now
+        )
+        for courier in couriers { courier.look(own + told, changes: changes, at: now) }
     }
 }
 
