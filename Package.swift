@@ -10,6 +10,9 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
 ]
 
+/// Optimizing the tests themselves takes longer than running them.
+let testing = strict + [.unsafeFlags(["-Onone"])]
+
 let package = Package(
     name: "rollcall",
     platforms: [.macOS(.v15)],
@@ -74,9 +77,12 @@ let package = Package(
             ],
             exclude: ["README.md"],
             swiftSettings: strict),
+        .plugin(name: "CommitStamp", capability: .buildTool(), path: "Sources/CommitStamp"),
+        .target(name: "BuildInfo", swiftSettings: strict, plugins: ["CommitStamp"]),
         .executableTarget(
             name: "member-agent",
             dependencies: [
+                "BuildInfo",
                 "CProcess", "CSodium", "CSQLite", "GossipCore", "Membership", "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Configuration", package: "swift-configuration"),
@@ -129,11 +135,11 @@ let package = Package(
         .executableTarget(name: "load", path: "simulations/load"),
         .testTarget(
             name: "GossipCoreTests", dependencies: ["GossipCore", "Simulation", "CSodium"],
-            swiftSettings: strict),
+            swiftSettings: testing),
         .testTarget(
             name: "MembershipTests", dependencies: ["Membership", "GossipCore", "Simulation"],
             resources: [.copy("Fixtures")],
-            swiftSettings: strict),
+            swiftSettings: testing),
         .testTarget(
             name: "ViewerHTTPTests",
             dependencies: [
@@ -144,7 +150,7 @@ let package = Package(
                 .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
             ],
-            swiftSettings: strict),
+            swiftSettings: testing),
         .testTarget(
             name: "AgentTests",
             dependencies: [
@@ -156,15 +162,15 @@ let package = Package(
                 .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "NIOSSL", package: "swift-nio-ssl"),
             ],
-            swiftSettings: strict),
+            swiftSettings: testing),
         .testTarget(
             name: "FuzzingTests",
             dependencies: ["Fuzzing", .product(name: "NIOPosix", package: "swift-nio")],
             resources: [.copy("Corpus")],
-            swiftSettings: strict),
+            swiftSettings: testing),
         .testTarget(
             name: "SimulationTests", dependencies: ["Simulation", "simulate", "GossipCore", "Membership"],
-            swiftSettings: strict),
+            swiftSettings: testing),
     ]
 )
 

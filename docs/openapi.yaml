@@ -199,7 +199,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Configuration"}
               example:
-                {"fleet": true, "namespace": "discord", "version": "0.3.0", "auth_required": true,
+                {"fleet": true, "namespace": "discord", "version": "0.4.0", "auth_required": true,
                 "analytics_enabled": false, "interval": 15}
         "401": {$ref: "#/components/responses/UnauthorizedText"}
         "429": {$ref: "#/components/responses/TooManyText"}
@@ -431,7 +431,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Node"}
               example:
-                {"name": "tokyo-1", "node_id": "de525a02eab7cadccf29a856997f4182", "version": "0.3.0", "region": "asia",
+                {"name": "tokyo-1", "node_id": "de525a02eab7cadccf29a856997f4182", "version": "0.4.0", "region": "asia",
                 "started_at": "2026-12-17T12:53:22.677Z", "members": {"alive": 1, "suspect": 0, "dead": 0, "left": 0},
                 "epoch": 1, "voters": ["tokyo-1"], "has_majority": true, "without_majority": "stop",
                 "lineage": "96044eec6e6a50b2f06737db70465371", "is_voter": true, "is_resigned": false, "is_closed": true, "is_founding": false, "founder": null, "quarrel": null,
@@ -458,7 +458,7 @@ paths:
               schema: {type: array, items: {$ref: "#/components/schemas/Member"}}
               example:
                 [{"name": "tokyo-1", "node_id": "de525a02eab7cadccf29a856997f4182", "address": "127.0.0.1:9189",
-                "http": "127.0.0.1:9190", "region": "asia", "version": "0.3.0", "state": "alive", "incarnation": 1,
+                "http": "127.0.0.1:9190", "region": "asia", "version": "0.4.0", "state": "alive", "incarnation": 1,
                 "voter": true, "admitted": true, "since": "2026-12-17T12:53:22.677Z", "rtt_seconds": null, "max_seconds": 60.0,
                 "lease_grace": 10.0, "group_keys": ["5ab3958b"]}]
         "304": {$ref: "#/components/responses/NotModified"}
@@ -514,7 +514,7 @@ paths:
               schema: {$ref: "#/components/schemas/Overview"}
               example:
                 {"generated_at": "2026-12-17T12:53:24.080Z", "cursor": "2jwfckvylo7wu-6", "node": "tokyo-1",
-                "region": "asia", "version": "0.3.0", "started_at": "2026-12-17T12:53:22.677Z", "heartbeat_interval": 15.0,
+                "region": "asia", "version": "0.4.0", "started_at": "2026-12-17T12:53:22.677Z", "heartbeat_interval": 15.0,
                 "ingest_token_needed": true, "synchronised": true, "has_majority": true, "without_majority": "stop",
                 "members": {"alive": 1, "suspect": 0, "dead": 0, "left": 0}, "elsewhere": [],
                 "bots": "down", "headline": ["The bot is partly down: 1 of 2 shards run"], "problem_count": 1,
@@ -1366,6 +1366,23 @@ components:
     Founder:
       type: [string, "null"]
       description: The host that all wait for while there are no voters, the first one of `--join`. It chooses the voters.
+    Upgrade:
+      type: object
+      required: [mesh_level, waiting]
+      properties:
+        mesh_level: {type: integer}
+        waiting:
+          type: array
+          description: The features above the level of the mesh.
+          items:
+            type: object
+            required: [feature, level, nodes]
+            properties:
+              feature: {type: string}
+              level: {type: integer}
+              nodes: {type: array, items: {type: string}, description: The nodes that lack it. Empty in the rollback window.}
+            additionalProperties: false
+      additionalProperties: false
     Quarrel:
       type: [object, "null"]
       description: A node of another mesh that was founded apart, and has the same group key.
@@ -1443,6 +1460,10 @@ components:
             required: [address, count]
             properties: {address: {type: string}, count: {type: integer}}
             additionalProperties: false
+        commit: {type: [string, "null"], description: The commit of its program; null if unknown.}
+        feature_level: {type: integer, description: Which formats this node can read.}
+        mesh_level: {type: integer, description: The feature level that the mesh has reached.}
+        upgrade: {$ref: "#/components/schemas/Upgrade"}
       additionalProperties: false
     Member:
       type: object
@@ -1464,6 +1485,8 @@ components:
         max_seconds: {type: [number, "null"], description: "Its `--max-seconds`; null if it gives out no shards."}
         lease_grace: {type: [number, "null"], description: "Its `--lease-grace`; null if it gives out no shards."}
         group_keys: {type: [array, "null"], items: {type: string}, description: Null until the node has told them.}
+        commit: {type: [string, "null"], description: The commit of its program; null if unknown.}
+        feature_level: {type: [integer, "null"], description: Null until the node has told it.}
       additionalProperties: false
 
     # Clusters
@@ -1812,6 +1835,13 @@ components:
         problems: {$ref: "#/components/schemas/Problems"}
         pools: {type: array, items: {$ref: "#/components/schemas/Pool", unevaluatedProperties: false}}
         events: {type: array, maxItems: 12, items: {$ref: "#/components/schemas/Event"}, description: Newest first.}
+        upgrade: {$ref: "#/components/schemas/Upgrade"}
+        majority_since: {deprecated: true, type: string, format: date-time, description: When `has_majority` last changed.}
+        pending_reason: {deprecated: true, $ref: "#/components/schemas/PendingReason"}
+        is_founding: {deprecated: true, type: boolean}
+        quarrel: {deprecated: true, $ref: "#/components/schemas/Quarrel"}
+        voters: {deprecated: true, type: array, items: {type: object, required: [name, state]}}
+        troubles: {deprecated: true, type: object, required: [members, down, pending, shards, pool_shards]}
       unevaluatedProperties: false
     Problems:
       type: array
@@ -1825,7 +1855,7 @@ components:
             enum: [bot down, cluster down, cluster pending, cluster disconnected, shared identity, node
               dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
-              name, settings, drained]
+              name, settings, drained, upgrade, outdated node]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.

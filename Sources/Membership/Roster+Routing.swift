@@ -16,6 +16,7 @@ public import GossipCore
 // | `shards`, `poolBoard` | who runs which shard, and the tables that the view shows |
 // | `noticeBoard` | what nodes say about themselves |
 // | `groupKeys` | the group keys of this node, and how they change |
+// | `meshLevel` | the feature level of the mesh, and when to raise it |
 // | `painter` | the fleets as the last picture showed them |
 //
 // **Traffic.** An input goes to one part. The part changes its own state, and appends an `Effect` for
@@ -147,6 +148,7 @@ extension Roster {
         if let due = groupKeys.nextDeadline, due <= now {
             groupKeys.wake(peerKeys, at: now, into: &effects)
         }
+        if let due = meshLevel.nextDeadline, due <= now { reviewLevels(at: moment) }
         if let due = reports.nextDeadline, due <= now { reports.wake(clusters, at: now, into: &effects) }
         if let due = subscription.nextDeadline, due <= now {
             subscription.wake(otherVoters, at: now, into: &effects)
@@ -173,6 +175,7 @@ extension Roster {
                 carryOut(effect, at: moment, into: &outbox)
             } else if areVotersStale {
                 areVotersStale = false
+                meshLevel.onChange(node.voting, at: moment.now)
                 tellVoters(at: moment.now)
             } else {
                 return
@@ -230,6 +233,16 @@ extension Roster {
         }
     }
 
+    private mutating func reviewLevels(at moment: Moment) {
+        let progress = UpgradeProgress(
+            meshLevel: meshLevel.level, members: node.members, voters: node.voting.voters,
+            notices: noticeBoard.notices)
+        node.avoidAsVoters(Set(progress.outdated.map(\.id)))
+        guard let key = meshLevel.review(progress, node.voting, at: moment.now), let attestor = node.attestor
+        else { return }
+        effects.append(.put(key, payload: attestor.attest(key, []), token: nil))
+    }
+
     private mutating func command(
         _ command: Command, at moment: Moment, into outbox: inout RosterOutbox
     ) {
@@ -255,6 +268,11 @@ extension Roster {
         case .entry(let entry) where entry.key.space == .notices:
             painter.touch()
             noticeBoard.take(entry, into: &effects)
+            meshLevel.onChange(node.voting, at: moment.now)
+        case .entry(let entry) where entry.key.space == .levels:
+            painter.touch()
+            meshLevel.onEntry(entry)
+            meshLevel.onChange(node.voting, at: moment.now)
         case .entry(let entry) where entry.key.space == KeyRotation.space:
             groupKeys.take(entry, members: node.members, at: moment.now, into: &effects)
         case .entry: break  // The node itself reads it, or it is of a later version.

@@ -16,6 +16,7 @@ public struct Roster: Sendable {
     var poolBoard: PoolBoard
     var noticeBoard: NoticeBoard
     var groupKeys: GroupKeys
+    var meshLevel: MeshLevel
     var painter: FleetPainter
     private var judge = Judge()
 
@@ -60,6 +61,7 @@ public struct Roster: Sendable {
         let keys = configuration.keyring.keys.map(\.hint)
         noticeBoard = NoticeBoard(own, NodeNotice(of: node.own, settings, keys: keys))
         groupKeys = GroupKeys(configuration, restored, at: now)
+        meshLevel = MeshLevel(rollbackWindow: settings.rollbackWindow, restored)
         for index in clusters.all { self.painter.change(index, clusters[index]) }
     }
 
@@ -81,6 +83,7 @@ public struct Roster: Sendable {
         earliest = Instant.earlier(earliest, subscription.nextDeadline)
         earliest = Instant.earlier(earliest, poolBoard.nextDeadline)
         earliest = Instant.earlier(earliest, groupKeys.nextDeadline)
+        earliest = Instant.earlier(earliest, meshLevel.nextDeadline)
         return earliest
     }
 
@@ -105,6 +108,7 @@ public struct Roster: Sendable {
                 voting: node.voting, isNotifier: noticeBoard.isNotifier(clusters.homes)),
             pools: paintPools(at: wall), isComplete: hearsHomes && poolBoard.areFirstHand(shards, at: now),
             nodeNotices: noticeBoard.notices)
+        picture.meshLevel = meshLevel.level
         picture.judgement = judge.judge(picture, settings, findings(at: now))
         if picture.judgement != shownJudgement {
             shownJudgement = picture.judgement

@@ -30,6 +30,11 @@ public struct Settings: Hashable, Sendable {
     public var founder: String?
     /// The version of the program, which this node tells the others; nil tells nothing.
     public var version: AgentVersion?
+    public var commit: AgentVersion?
+    /// The simulator sets other levels, to mix releases.
+    package var featureLevel = FeatureLevel.current
+    /// How long all nodes must have a higher feature level before the mesh raises its own.
+    public var rollbackWindow: Instant.Span = .seconds(600)
 
     public init() {}
 

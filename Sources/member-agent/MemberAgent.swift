@@ -12,7 +12,7 @@ import ArgumentParser
 /// 2 (wrong usage or configuration).
 @main
 struct MemberAgent: ParsableCommand {
-    static let version = "0.3.0"
+    static let version = "0.4.0"
 
     static let configuration = CommandConfiguration(
         commandName: "member-agent",
@@ -28,7 +28,8 @@ struct MemberAgent: ParsableCommand {
             """,
         version: version,
         subcommands: [
-            RunCommand.self, InitCommand.self, KeygenCommand.self, StatusCommand.self, MembersCommand.self,
+            RunCommand.self, InitCommand.self, KeygenCommand.self, VersionCommand.self, StatusCommand.self,
+            MembersCommand.self,
             ViewCommand.self,
             ShardsCommand.self, DrainCommand.self, LeaveCommand.self, ForgetCommand.self,
             ForgetClusterCommand.self, ResizeCommand.self, RotateKeyCommand.self, AdmitCommand.self,

@@ -15,6 +15,31 @@ struct SettingsTests {
         return try RunSettings(reader, host: host)
     }
 
+    @Test(
+        "A comment in a file of secrets is no secret",
+        arguments: [
+            "# Ansible managed\nX\n", "\u{FEFF}# one, two\r\nX\r\n", "  #old\nX # since May, by CI\n",
+            "; managed\n// managed\nX",
+        ])
+    func comments(form: String) throws {
+        let directory = try TemporaryDirectory()
+        func file(_ name: String, _ secret: String) throws -> String {
+            try directory.write(form.replacing("X", with: secret), to: name)
+        }
+        let read = try settings(flags: [
+            .tokenFile: file("token", "a#b"), .applicationsFile: file("applications", "music=s"),
+            .webhookURLFile: file("hook", "http://127.0.0.1:1/hook"),
+        ])
+        #expect(read.access.viewerTokens == ["a#b"] && read.access.ingestTokens == ["a#b"])
+        #expect(read.notices.generic?.address.path == "/hook")
+        #expect(try settings(environment: ["ROLLCALL_TOKEN": form]).access.viewerTokens == ["X"])
+        #expect(
+            try GroupKeyText.read(path: file("key", "//" + String(repeating: "A", count: 41) + "=")).count
+                == 1)
+        let empty = try file("empty", "")
+        #expect(sentence(flags: [.tokenFile: empty]) != nil)
+    }
+
     /// The error message.
     private func sentence(
         flags: [Setting: String] = [:], environment: [String: String] = [:], file: [Setting: String] = [:]

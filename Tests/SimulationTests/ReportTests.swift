@@ -16,7 +16,7 @@ struct ReportTests {
         let text = outcome.report(replay: "--seed 7").joined(separator: "\n")
         #expect(text.hasPrefix("seed 7: FAILED, \(run.options.hosts) hosts"))
         #expect(text.contains(violation.description))
-        #expect(text.hasSuffix("replay: swift run -c release simulate --seed 7 --trace FILE"))
+        #expect(text.hasSuffix("replay: scripts/simulate --seed 7 --trace FILE"))
         // The events end with the first violation, and single datagrams are left out.
         #expect(!outcome.lastEvents.isEmpty && outcome.lastEvents.count <= TraceExcerpt.linesMax)
         #expect(!outcome.lastEvents.contains { $0.contains(" sent ") || $0.contains(" delivered ") })

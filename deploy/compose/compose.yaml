@@ -7,7 +7,7 @@
 # `init` prints the token. Put it into the file .env: ARGUS_FLEET_TOKEN=...
 services:
   rollcall:
-    image: rollcall:0.3.0
+    image: rollcall:0.4.0
     command: run --config /etc/rollcall/rollcall.json
     # Nodes on other hosts must reach this one at its own address.
     network_mode: host

@@ -59,7 +59,7 @@ spec:
       initContainers:
         # A sidecar: it starts before the bot, and ends after it.
         - name: rollcall
-          image: rollcall:0.3.0 # in your registry
+          image: rollcall:0.4.0 # in your registry
           restartPolicy: Always
           env:
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}

@@ -35,6 +35,6 @@ extension Simulate {
         print("  \(violation)")
         let options = story.map { " --story \($0)" } ?? ""
         print(
-            "  replay: swift run -c release simulate --shards --seed \(outcome.seed)\(options) --trace FILE")
+            "  replay: scripts/simulate --shards --seed \(outcome.seed)\(options) --trace FILE")
     }
 }

@@ -33,6 +33,6 @@ extension Simulate {
         print("  \(violation)")
         let options = story.map { " --story \($0)" } ?? ""
         print(
-            "  replay: swift run -c release simulate --voting --seed \(outcome.seed)\(options) --trace FILE")
+            "  replay: scripts/simulate --voting --seed \(outcome.seed)\(options) --trace FILE")
     }
 }

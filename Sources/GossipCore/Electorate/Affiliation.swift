@@ -9,6 +9,8 @@ struct Affiliation: Hashable, Sendable {
     var isInUse: Bool
     /// Whether the voters can decide, as far as the member knows.
     var hasMajority: Bool
+    /// Flags of a later release. The signature covers them.
+    var unknownFlags: UInt8 = 0
 
     var lineage: Lineage { founding.lineage }
 }
@@ -40,14 +42,14 @@ extension Affiliation: WireValue {
     func write(to sink: inout some WireSink) {
         founding.write(to: &sink)
         sink.varint(epoch.number)
-        sink.byte((isInUse ? 1 : 0) | (hasMajority ? 2 : 0))
+        sink.byte((isInUse ? 1 : 0) | (hasMajority ? 2 : 0) | unknownFlags)
     }
 
     init(from reader: inout WireReader) throws(WireError) {
         founding = try VoterSet(from: &reader)
         epoch = Epoch(try reader.varint())
         let flags = try reader.byte()
-        guard flags < 4 else { throw .value }
+        unknownFlags = flags & ~3
         isInUse = flags & 1 != 0
         hasMajority = flags & 2 != 0
     }

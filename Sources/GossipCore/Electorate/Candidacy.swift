@@ -16,6 +16,8 @@ struct Candidacy: Hashable, Sendable {
     var lineage: Lineage?
     /// The epoch in which the node votes; nil if it is no voter.
     var voting: Epoch?
+    /// Flags of a later release.
+    private var unknownFlags: UInt8 = 0
 
     static let space = Keyspace(rawValue: 2)
 
@@ -23,7 +25,8 @@ struct Candidacy: Hashable, Sendable {
 
     /// - Returns: nil if the entry is no candidacy, or does not prove its key.
     init?(_ entry: Entry) {
-        guard entry.key.space == Self.space, let candidacy = try? Candidacy(decoding: entry.payload),
+        guard entry.key.space == Self.space,
+            let candidacy = try? Candidacy(decoding: entry.payload, skipsTail: true),
             entry.key.bytes == candidacy.key.id.encoded(), entry.stamp.writer == candidacy.key.id
         else { return nil }
         self = candidacy
@@ -47,7 +50,8 @@ extension Candidacy: WireValue {
         sink.byte(Self.format)
         key.write(to: &sink)
         sink.byte(
-            (mayVote ? 1 : 0) | (founder == nil ? 0 : 2) | (lineage == nil ? 0 : 4) | (voting == nil ? 0 : 8))
+            (mayVote ? 1 : 0) | (founder == nil ? 0 : 2) | (lineage == nil ? 0 : 4) | (voting == nil ? 0 : 8)
+                | unknownFlags)
         sink.varint(expects)
         founder?.write(to: &sink)
         lineage?.write(to: &sink)
@@ -58,7 +62,7 @@ extension Candidacy: WireValue {
         guard try reader.byte() == Self.format else { throw .value }
         key = try VoterKey(from: &reader)
         let flags = try reader.byte()
-        guard flags < 16 else { throw .value }
+        unknownFlags = flags & ~15
         mayVote = flags & 1 != 0
         expects = try reader.varint()
         founder = flags & 2 == 0 ? nil : try NodeID(from: &reader)

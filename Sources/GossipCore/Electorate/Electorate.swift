@@ -113,6 +113,8 @@ struct Electorate: Sendable {
     /// A member appeared, or its record changed.
     mutating func memberChanged() { isStale = true }
 
+    mutating func avoid(_ members: Set<NodeID>) { choice.avoided = members }
+
     /// A member died, left or was dropped.
     mutating func memberIsGone(_ member: NodeID) { _ = foreigners.remove(member) }
 
@@ -271,7 +273,7 @@ struct Electorate: Sendable {
         timing.candidateAge = min(timing.candidateAge, (mesh.now - startedAt) / 4)
         let voting = set.voters.map(\.id).filter { candidacies.votes($0, in: set, mesh) }
         choice.update(set, voting: voting, mesh)
-        guard core?.isChanging == false, voting.first == mesh.own.id,
+        guard core?.isChanging == false, choice.leader(among: voting) == mesh.own.id,
             let next = choice.successor(
                 of: set, voting: voting, timing, foreigners, admission.admitted, mesh, using: &random,
                 into: &requests)

@@ -6,6 +6,12 @@ struct VoterChoice: Sendable {
     /// The members that this voter asked whether they can vote. At most `Limits.membersMax`.
     private var nominees: [NodeID: Nominee] = [:]
 
+    /// Members that should not vote, because their release is too old for this mesh.
+    var avoided: Set<NodeID> = []
+
+    /// The voter that proposes changes. An avoided one would never replace itself.
+    func leader(among voting: [NodeID]) -> NodeID? { voting.first { !avoided.contains($0) } ?? voting.first }
+
     /// Notes which voters do not vote now, and forgets nominees that are gone.
     /// - Parameter voting: the voters of `set` that are here and vote.
     mutating func update(_ set: VoterSet, voting: [NodeID], _ mesh: MeshView) {
@@ -53,14 +59,15 @@ struct VoterChoice: Sendable {
             !mesh.isHere($0.id) || voting.contains($0.id) || gone.contains($0)
         }
         guard isSettled, !gone.isEmpty || absences.isEmpty else { return nil }
+        let outdated = set.voters.first { avoided.contains($0.id) && $0.id != mesh.own.id }
         // Five voters on five hosts in five regions cannot be improved.
         guard
-            !gone.isEmpty || set.voters.count < 5 || sharer(in: set, mesh) != nil
+            !gone.isEmpty || outdated != nil || set.voters.count < 5 || sharer(in: set, mesh) != nil
                 || crowdedRegion(of: set, mesh) != nil
         else { return nil }
         let eligible = eligible(besides: set, timing, foreigners, mesh)
-            .filter { admitted?.contains($0) ?? true }
-        if let out = gone.first {
+            .filter { !avoided.contains($0) && admitted?.contains($0) ?? true }
+        if let out = gone.first ?? outdated {
             let kept = set.voters.filter { $0 != out }
             switch nominate(1, of: eligible, beside: kept, timing, mesh, using: &random, into: &requests) {
             case .chosen(let next): return kept + next

@@ -31,6 +31,9 @@ extension Node {
         withElectorate(into: &outbox) { electorate, mesh in electorate.learn(from: entry, mesh) }
     }
 
+    /// These members do not become voters, and are replaced as voters if there are other candidates.
+    package mutating func avoidAsVoters(_ members: Set<NodeID>) { electorate.avoid(members) }
+
     /// Checks whether the voters have to change.
     mutating func chooseVoters(into outbox: inout Outbox) {
         // A copy, because the closure may not change the node while the electorate changes.

@@ -1,4 +1,4 @@
-/// The writer signs each entry of a space where the latest write wins. So no other member can write in its name.
+/// The writer signs each entry of a signed space. So no other member can write in its name.
 extension Entry {
     private static let label = Array("rollcall entry 1".utf8)
 

@@ -23,8 +23,8 @@ public struct EntryKey: Hashable, Comparable, Sendable {
 }
 
 /// A family of entries. Its number fixes the merge rule, so that all nodes merge an entry in the same way.
-/// Below 128 the latest write wins, and its writer signs it. From 128 on the first write stays for ever. From 192
-/// on the entry also needs a voter's attestation.
+/// Below 128 the latest write wins. From 128 on the first write stays for ever. Below 192 the writer signs the entry, and
+/// from there on a voter attests it.
 public struct Keyspace: RawRepresentable, Hashable, Sendable {
     public var rawValue: UInt8
 
@@ -35,9 +35,8 @@ public struct Keyspace: RawRepresentable, Hashable, Sendable {
     @inlinable
     public var isWriteOnce: Bool { rawValue >= 128 }
 
-    /// Whether the writer signs its entries.
-    @inlinable
-    public var isSigned: Bool { !isWriteOnce }
+    /// Whether the writer signs its entries. Voter sets carry their own proof.
+    public var isSigned: Bool { !isAttested && self != VoterSetEntry.space }
 
     /// Whether an entry needs a voter's `Attestation`. Such a space is also write-once.
     @inlinable
@@ -46,4 +45,7 @@ public struct Keyspace: RawRepresentable, Hashable, Sendable {
     /// The space of notices, in which members tell about themselves. The key is the member's id. Only that
     /// member writes the entry, and the entry is removed when the member is forgotten.
     public static let notices = Keyspace(rawValue: 3)
+
+    /// The space with an entry for each feature level that the mesh has reached (docs/formats.md).
+    package static let levels = Keyspace(rawValue: 196)
 }

@@ -27,7 +27,7 @@ struct Replica: Sendable {
     func entries(in space: Keyspace) -> [Entry] { map.entries(in: space) }
 
     /// Whether the map has a decision of voters, such as a number, or that the mesh is closed.
-    var hasDecision: Bool { map.contains { $0.key.space.isAttested } }
+    var hasDecision: Bool { map.contains { $0.key.space.isAttested && $0.key.space != .levels } }
 
     /// Whether half of the map is taken.
     var isHalfFull: Bool { map.count >= map.countMax / 2 }

@@ -38,7 +38,7 @@ package struct VotingPacket: Sendable {
         guard bytes.count > tail else { throw .truncated }
         signed = Array(bytes.dropLast(tail))
         signature = tail == 0 ? nil : Signature(bytes: Array(bytes.suffix(tail)))
-        let head = try Head(decoding: signed)
+        let head = try Head(decoding: signed, skipsTail: true)
         message = head.message
         origin = tail == 0 ? nil : head.origin
     }

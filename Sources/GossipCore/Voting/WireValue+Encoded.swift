@@ -11,13 +11,14 @@ extension WireValue {
         }
     }
 
-    /// - Throws: if the bytes are not exactly one value.
-    init(decoding bytes: [UInt8]) throws(WireError) {
+    /// - Parameter skipsTail: whether fields of a later release may follow the value.
+    /// - Throws: if the bytes are not one value.
+    init(decoding bytes: [UInt8], skipsTail: Bool = false) throws(WireError) {
         let result = bytes.withUnsafeBytes { bytes -> Result<Self, WireError> in
             var reader = WireReader(bytes)
             do throws(WireError) {
                 let value = try Self(from: &reader)
-                try reader.end()
+                if !skipsTail { try reader.end() }
                 return .success(value)
             } catch {
                 return .failure(error)

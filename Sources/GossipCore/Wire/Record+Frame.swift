@@ -55,7 +55,7 @@ extension Record {
         }
     }
 
-    /// Decodes a body. Bytes after its end are an error.
+    /// Decodes a body. Bytes after its end are fields of a later release, and are skipped.
     init(_ type: RecordType, body: WireReader) throws(WireError) {
         var reader = body
         switch type {
@@ -80,6 +80,5 @@ extension Record {
         case .boot: self = .boot(try BootAnswer(from: &reader))
         case .sealedMessage: self = .sealedMessage(try SealedMessage(from: &reader))
         }
-        try reader.end()
     }
 }

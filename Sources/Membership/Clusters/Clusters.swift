@@ -118,7 +118,8 @@ extension Clusters {
         return RegistrationEntry(
             fleet: fleet, isDown: false, since: wasDown ? moment.wall : former?.since ?? moment.wall,
             lastSeen: moment.wall, version: registration.version, scrapeTarget: target,
-            leases: leases ?? LeaseHashes(current: LeaseHashes.hash(secret.text)), run: run)
+            leases: leases ?? LeaseHashes(current: LeaseHashes.hash(secret.text)), run: run
+        ).keepingUnknownFields(of: former)
     }
 
     /// `POST /fleet/heartbeat`. A cluster that sends its heartbeats here is up, and this node is its home.

@@ -54,6 +54,9 @@ struct PayloadReader {
         bytes(max: max).flatMap { String(validating: $0, as: UTF8.self) }
     }
 
+    /// All remaining bytes: the fields of a later release (docs/formats.md).
+    mutating func tail() -> [UInt8] { fixed(remaining) ?? [] }
+
     mutating func fixed(_ count: Int) -> [UInt8]? { take(count).map(Array.init) }
 
     private mutating func take(_ count: Int) -> ArraySlice<UInt8>? {

@@ -13,7 +13,7 @@ import GossipCore
 ///  if flag 8 is set
 /// ```
 /// Flag 1: down for missed beats. Flag 16: forgotten; former versions show such a cluster as down. The format is 1. Bytes after the end are of a later version, and are
-/// skipped. The longest is 1 + 1 + 16 + 258 + 65 + 261 + 64 + 4 = 670 bytes (`Limits.entryPayloadBytesMax`).
+/// kept. The longest is 1 + 1 + 16 + 258 + 65 + 261 + 64 + 4 = 670 bytes (`Limits.entryPayloadBytesMax`).
 struct RegistrationEntry: Hashable, Sendable {
     static let space = Keyspace(rawValue: 1)
     static let versionBytesMax = 64
@@ -35,6 +35,17 @@ struct RegistrationEntry: Hashable, Sendable {
     var run: UInt32?
     /// Whether the cluster is gone for good. Then it is also down.
     var isForgotten = false
+    /// Flags and trailing fields of a later release, which a rewrite keeps.
+    private var unknownFlags: UInt8 = 0
+    private var tail: [UInt8] = []
+
+    /// This entry with the fields of `former` that this release does not know.
+    func keepingUnknownFields(of former: RegistrationEntry?) -> RegistrationEntry {
+        guard let former else { return self }
+        var entry = self
+        (entry.unknownFlags, entry.tail) = (former.unknownFlags, former.tail)
+        return entry
+    }
 
     static func key(of identity: ClusterIdentity) -> EntryKey {
         EntryKey(space: space, bytes: identity.utf8)
@@ -44,6 +55,8 @@ struct RegistrationEntry: Hashable, Sendable {
         key.space == space ? ClusterIdentity(utf8: key.bytes) : nil
     }
 
+    /// The writer's key and signature take 96 bytes.
+    private static let bytesMax = Limits.entryPayloadBytesMax - 96
     private static let format: UInt8 = 1
     private enum Flag {
         static let down: UInt8 = 1
@@ -59,7 +72,7 @@ struct RegistrationEntry: Hashable, Sendable {
         writer.byte(
             (isDown ? Flag.down : 0) | (leases == nil ? 0 : Flag.lease)
                 | (leases?.former == nil ? 0 : Flag.formerLease) | (run == nil ? 0 : Flag.run)
-                | (isForgotten ? Flag.forgotten : 0))
+                | (isForgotten ? Flag.forgotten : 0) | unknownFlags)
         writer.word64(since.milliseconds)
         writer.word64(lastSeen.milliseconds)
         writer.bytes(fleet.utf8)
@@ -70,7 +83,8 @@ struct RegistrationEntry: Hashable, Sendable {
             if let former = leases.former { writer.fixed(former) }
         }
         if let run { writer.word32(run) }
-        return writer.bytes
+        // An oversized tail from another writer must not make the map refuse this cluster.
+        return writer.bytes.count + tail.count <= Self.bytesMax ? writer.bytes + tail : writer.bytes
     }
 
     /// - Returns: nil where the bytes are not an entry of this format.
@@ -101,6 +115,8 @@ struct RegistrationEntry: Hashable, Sendable {
             lastSeen: WallTime(milliseconds: lastSeen), version: version, scrapeTarget: scrapeTarget,
             leases: leases, run: run,
             isForgotten: flags & Flag.forgotten != 0)
+        unknownFlags = flags & ~31
+        tail = reader.tail()
     }
 
     init(

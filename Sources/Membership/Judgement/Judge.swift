@@ -114,6 +114,8 @@ extension Problem.Kind {
         switch self {
         case .botDown: 20
         case .clusterDisconnected: 15
+        // A new mesh gets its level within seconds.
+        case .upgrade: 5
         default: 0
         }
     }

@@ -53,6 +53,8 @@ public struct Problem: Hashable, Sendable {
         case name
         case settings
         case drained
+        case upgrade
+        case outdatedNode = "outdated node"
     }
 
     /// Names a problem while it lasts, whatever becomes of it.

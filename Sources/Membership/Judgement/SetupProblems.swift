@@ -4,7 +4,7 @@ import GossipCore
 /// version.
 enum SetupProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
-        names(evidence) + settings(evidence) + keys(evidence)
+        names(evidence) + settings(evidence) + keys(evidence) + UpgradeProblems.find(evidence)
     }
 
     private static func names(_ evidence: Evidence) -> [Problem] {

@@ -12,9 +12,11 @@ public import GossipCore
 /// keys             varint count, as many hints of 4; the first one seals
 /// promise, grace   varint, milliseconds
 /// applications     varint count, each: id 8 | flags 1 | shards, buckets, growsTo: varint
+/// level 1          the feature level; this and the commit are absent at level 1
+/// commit           varint length, ASCII
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
-/// Bytes after the end are of a later version, and are skipped.
+/// Other flags, and bytes after the end, are of a later version, and are skipped.
 public struct NodeNotice: Hashable, Sendable {
     /// Further applications are left out.
     static let applicationsMax = 16
@@ -23,6 +25,9 @@ public struct NodeNotice: Hashable, Sendable {
     var bootTag: UInt32
     /// nil where the node does not tell.
     public var version: AgentVersion?
+    /// The commit that its program was built from; nil if unknown.
+    public var commit: AgentVersion?
+    public var level = FeatureLevel.first
     /// Hints of the group keys that open; the first one seals. A hint tells nothing of use about its key
     /// (`KeyHint`).
     public var keys: [KeyHint]
@@ -65,6 +70,7 @@ public struct NodeNotice: Hashable, Sendable {
     init(of own: MemberRecord, _ settings: Settings, keys: [KeyHint]) {
         self.init(bootTag: own.bootTag, version: settings.version, keys: keys)
         notifies = settings.notifies
+        (level, commit) = (settings.featureLevel, settings.commit)
         terms = settings.shardTerms
         applications = settings.applications.prefix(Self.applicationsMax).map {
             Application(
@@ -97,6 +103,10 @@ extension NodeNotice {
                 if let number { writer.varint(UInt64(max(number, 0))) }
             }
         }
+        if level > .first {
+            writer.byte(level.number)
+            writer.text(commit?.text ?? "", max: AgentVersion.bytesMax)
+        }
         return writer.bytes
     }
 
@@ -104,7 +114,6 @@ extension NodeNotice {
     init?(decoding payload: [UInt8]) {
         var reader = PayloadReader(payload)
         guard reader.byte() == Self.format, let tag = reader.word32(), let flags = reader.byte(),
-            flags < 4,
             let version = reader.text(max: AgentVersion.bytesMax),
             let count = reader.varint(), 1...UInt64(Keyring.keysMax) ~= count
         else { return nil }
@@ -124,10 +133,13 @@ extension NodeNotice {
             guard let application = Self.application(&reader) else { return nil }
             self.applications.append(application)
         }
+        guard let number = reader.byte(), number > FeatureLevel.first.number else { return }
+        level = FeatureLevel(number)
+        commit = reader.text(max: AgentVersion.bytesMax).flatMap(AgentVersion.init)
     }
 
     private static func application(_ reader: inout PayloadReader) -> Application? {
-        guard let id = reader.word64(), let flags = reader.byte(), flags < 16 else { return nil }
+        guard let id = reader.word64(), let flags = reader.byte() else { return nil }
         var application = Application(id: ApplicationID(number: id), hasToken: flags & 1 != 0)
         if flags & 2 != 0 {
             guard let shards = number(&reader, max: PoolSize.shardsMax) else { return nil }

@@ -41,6 +41,9 @@ package struct PoolRecord: Hashable, Sendable {
 
     /// For how many milliseconds no bot has held a shard; nil while one does, and if none ever did.
     package var idle: UInt64?
+    /// Flags and trailing fields of a later release, which a rewrite keeps.
+    private var unknownFlags: UInt8 = 0
+    package var tail: [UInt8] = []
 
     package init(coordinator: NodeID, boot: UInt64, hold: UInt64) {
         self.coordinator = coordinator
@@ -70,7 +73,8 @@ package struct PoolRecord: Hashable, Sendable {
 /// `format 1 | coordinator 16 | boot 8 | term, renewal varint | state 1, with 128 added if grants may be lost |
 /// hold, turns, reach varint |
 /// size, discord: each a byte 1 and the value, or a byte 0`. Then, only if one of them is set:
-/// `formerShards varint (0 for nil) | generation 1, with 2 added in a live resize`, and `idle varint` unless it is nil
+/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | tail`. The flags are 1 generation,
+/// 2 live resize, and 4 if there is a tail without `idle`.
 extension PoolRecord {
     private static let format: UInt8 = 1
     private static let lostGrantsFlag: UInt8 = 0x80
@@ -88,12 +92,15 @@ extension PoolRecord {
         for number in [hold, turns, reach] { writer.varint(number) }
         writer.optional(size) { $1.write(to: &$0) }
         writer.optional(discord) { $1.write(to: &$0) }
-        if formerShards != nil || generation != 0 || idle != nil {
+        if formerShards != nil || generation != 0 || idle != nil || isLiveResize || unknownFlags != 0
+            || !tail.isEmpty
+        {
             writer.varint(UInt64(formerShards ?? 0))
-            writer.byte(generation | (isLiveResize ? 2 : 0))
+            writer.byte(
+                generation | (isLiveResize ? 2 : 0) | (idle == nil && !tail.isEmpty ? 4 : 0) | unknownFlags)
             if let idle { writer.varint(idle) }
         }
-        return writer.bytes
+        return writer.bytes + tail
     }
 
     package init?(encoded: [UInt8]) {
@@ -112,13 +119,15 @@ extension PoolRecord {
         (self.turns, self.reach) = (min(turns, Self.holdMax), min(reach, UInt64(PoolSize.shardsMax)))
         (self.size, self.discord) = (size.value, discord.value)
         guard reader.remaining > 0 else { return }
-        guard let former = reader.varint(), former <= PoolSize.shardsMax, let generation = reader.byte(),
-            generation < 4
+        guard let former = reader.varint(), former <= PoolSize.shardsMax, let generation = reader.byte()
         else { return nil }
         formerShards = former == 0 ? nil : Int(former)
         (self.generation, isLiveResize) = (generation & 1, generation & 2 != 0)
-        guard reader.remaining > 0 else { return }
-        guard let idle = reader.varint(), reader.remaining == 0 else { return nil }
-        self.idle = idle
+        unknownFlags = generation & ~7
+        if generation & 4 == 0, reader.remaining > 0 {
+            guard let idle = reader.varint() else { return nil }
+            self.idle = idle
+        }
+        tail = reader.tail()
     }
 }

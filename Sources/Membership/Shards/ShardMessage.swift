@@ -100,9 +100,7 @@ extension ShardMessage {
     /// - Returns: nil for what is no message of this part.
     package init?(encoded: [UInt8]) {
         var reader = PayloadReader(encoded)
-        guard let kind = reader.byte(), let message = Self.read(kind, &reader), reader.remaining == 0 else {
-            return nil
-        }
+        guard let kind = reader.byte(), let message = Self.read(kind, &reader) else { return nil }
         self = message
     }
 

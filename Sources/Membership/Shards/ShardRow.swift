@@ -159,7 +159,7 @@ extension ResizeProgress {
 
 extension ShardHolding {
     fileprivate init?(from reader: inout PayloadReader) {
-        guard let session = reader.session(), let flags = reader.byte(), flags < 4 else { return nil }
+        guard let session = reader.session(), let flags = reader.byte() else { return nil }
         if flags & 2 != 0 {
             guard let node = reader.node() else { return nil }
             self.node = node

@@ -100,7 +100,7 @@ package struct Shards: Sendable {
             pool(application) { $0.see(value, mayHaveLostGrants: mayHaveLostGrants, at: now) }
         case .message(let sender, let bytes):
             if let message = ShardMessage(encoded: bytes) {
-                receive(message, from: sender, at: now, into: &outbox)
+                receive(message, bytes, from: sender, at: now, into: &outbox)
             }
         case .decided(let key, let outcome):
             decided(key, outcome, at: now, into: &outbox)
@@ -179,8 +179,10 @@ extension Shards {
         }
     }
 
+    /// - Parameter encoded: the message as it arrived. A relay passes that on, with any fields that it does not know.
     private mutating func receive(
-        _ message: ShardMessage, from sender: NodeID, at now: Instant, into outbox: inout ShardOutbox
+        _ message: ShardMessage, _ encoded: [UInt8]? = nil, from sender: NodeID, at now: Instant,
+        into outbox: inout ShardOutbox
     ) {
         switch message {
         case .question(let number, let application, let question):
@@ -195,7 +197,7 @@ extension Shards {
             guard let coordinator = pools[application]?.coordinator(at: now), coordinator != own,
                 coordinator != sender
             else { return }
-            messages.append((coordinator, .relayed(sender, message.encoded)))
+            messages.append((coordinator, .relayed(sender, encoded ?? message.encoded)))
             messages.append((sender, .coordinator(application, coordinator)))
         case .relayed(let node, let bytes):
             // Only a voter may pass on a question or an answer of another node.
@@ -204,6 +206,7 @@ extension Shards {
             case .question(let number, let application, let question)?:
                 let asker = Asker(node: node, relay: sender, number: number)
                 _ = answer(question, application, asker, at: now, into: &outbox)
+            case .answer? where node != own: outbox.messages.append((node, bytes))
             case .answer(let number, let answer)?: messages.append((node, .answer(number, answer)))
             default: break
             }

@@ -18,6 +18,9 @@ package struct SlotBlock: Hashable, Sendable {
 
     package var term: UInt64
     package var slots = Array(repeating: ShardSlot(), count: shards)
+    /// Each slot's flags and the trailing fields of a later release, which a rewrite keeps.
+    private var unknownFlags = [UInt8](repeating: 0, count: shards)
+    private var tail: [UInt8] = []
 
     package init(term: UInt64) { self.term = term }
 
@@ -47,14 +50,15 @@ extension SlotBlock {
         var writer = PayloadWriter()
         writer.byte(Self.format)
         writer.varint(term)
-        for slot in slots {
+        for (slot, unknown) in zip(slots, unknownFlags) {
             writer.byte(
-                (slot.session == nil ? 0 : 1) | (slot.instance == 0 ? 0 : 2) | (slot.cluster == 0 ? 0 : 4))
+                (slot.session == nil ? 0 : 1) | (slot.instance == 0 ? 0 : 2) | (slot.cluster == 0 ? 0 : 4)
+                    | unknown)
             if let session = slot.session { writer.session(session) }
             if slot.instance != 0 { writer.word64(slot.instance) }
             if slot.cluster != 0 { writer.word64(slot.cluster) }
         }
-        return writer.bytes
+        return writer.bytes + tail
     }
 
     /// - Returns: nil for a value of another format. Then nothing is changed, and nothing is granted.
@@ -63,7 +67,8 @@ extension SlotBlock {
         guard reader.byte() == Self.format, let term = reader.varint() else { return nil }
         self.init(term: term)
         for place in slots.indices {
-            guard let flags = reader.byte(), flags < 8 else { return nil }
+            guard let flags = reader.byte() else { return nil }
+            unknownFlags[place] = flags & ~7
             if flags & 1 != 0 {
                 guard let session = reader.session() else { return nil }
                 slots[place].session = session
@@ -77,6 +82,6 @@ extension SlotBlock {
                 slots[place].cluster = cluster
             }
         }
-        guard reader.remaining == 0 else { return nil }
+        tail = reader.tail()
     }
 }

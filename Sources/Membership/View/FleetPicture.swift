@@ -25,6 +25,8 @@ public struct FleetPicture: Sendable {
     public var nodeNotices: NodeNotices
     /// What is wrong, as this node sees it.
     public var judgement = Judgement()
+    /// The feature level that the mesh has reached.
+    public var meshLevel = FeatureLevel.current
 
     public init(
         version: UInt64, generatedAt: WallTime, global: Metrics?, trend: Trend = Trend(), fleets: [Fleet],

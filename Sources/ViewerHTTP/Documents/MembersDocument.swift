@@ -18,6 +18,9 @@ enum MembersDocument {
                     json.field("http", member.record.http?.description)
                     json.field("region", member.record.region)
                     json.field("version", notice?.version?.text)
+                    json.field("commit", notice?.commit?.text)
+                    json.key("feature_level")
+                    if let notice { json.number(notice.level.number) } else { json.null() }
                     json.field("state", member.record.state.label)
                     json.field("incarnation", member.record.incarnation.number)
                     json.field("voter", voters.contains(member.record.id))

@@ -30,6 +30,7 @@ extension NodeMetrics {
         ) {
             PoolTally($0).largestGuildCount
         }
+        Deprecated.metrics(pools, &text)
         text.family(
             "rollcall_largest_latency_seconds", .gauge, "Latency of the slowest shard, as its bot reports it."
         )
@@ -41,7 +42,7 @@ extension NodeMetrics {
         }
     }
 
-    private static func gauge(
+    static func gauge(
         _ name: String, _ help: String, _ pools: [ShardPool], _ text: inout PrometheusText,
         _ value: (ShardPool) -> (some FixedWidthInteger)?
     ) {

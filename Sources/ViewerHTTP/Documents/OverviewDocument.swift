@@ -10,7 +10,8 @@ enum OverviewDocument {
     static func render(
         _ chronicle: Chronicle, _ configuration: ViewerConfiguration, isIngestTokenNeeded: Bool
     ) -> JSONWriter {
-        let picture = chronicle.observation.picture
+        let observation = chronicle.observation
+        let picture = observation.picture
         var all = ClusterStates()
         let suspects = picture.suspects
         var document = JSONWriter(capacity: 16 << 10)
@@ -19,6 +20,8 @@ enum OverviewDocument {
             json.field("ingest_token_needed", isIngestTokenNeeded)
             json.judgement(picture.judgement)
             json.freshness(picture.freshness)
+            json.upgrade(picture)
+            Deprecated.overviewFields(observation, &json)
             json.key("fleets")
             json.array { json in
                 for fleet in picture.fleets {

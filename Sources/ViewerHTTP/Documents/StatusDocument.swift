@@ -12,6 +12,10 @@ enum StatusDocument {
             json.field("name", status.own.name)
             json.field("node_id", status.own.id.description)
             json.field("version", configuration.version)
+            json.field("commit", picture.nodeNotices.notice(of: status.own)?.commit?.text)
+            json.field("feature_level", FeatureLevel.current.number)
+            json.field("mesh_level", picture.meshLevel.number)
+            json.upgrade(picture)
             json.field("region", status.own.region)
             json.field("started_at", status.startedAt)
             if let validity = configuration.certificate?.validity {
@@ -111,6 +115,27 @@ extension JSONWriter {
     mutating func majority(_ status: FleetPicture.Status, _ configuration: ViewerConfiguration) {
         field("has_majority", status.hasMajority)
         field("without_majority", configuration.runsWithoutMajority ? "run" : "stop")
+    }
+
+    /// `upgrade`: which features wait for which nodes.
+    mutating func upgrade(_ picture: FleetPicture) {
+        key("upgrade")
+        object { json in
+            json.field("mesh_level", picture.meshLevel.number)
+            json.key("waiting")
+            json.array { json in
+                for (feature, nodes) in UpgradeProgress(picture).waiting {
+                    json.object { json in
+                        json.field("feature", feature.rawValue)
+                        json.field("level", feature.level.number)
+                        json.key("nodes")
+                        json.array { json in
+                            for node in nodes { json.string(node) }
+                        }
+                    }
+                }
+            }
+        }
     }
 
     /// Who founds the voters, while there are none.

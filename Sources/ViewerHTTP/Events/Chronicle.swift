@@ -17,6 +17,8 @@ final class Chronicle: Sendable {
         var rows: [RowAges]
         /// Aligned with the picture's pools.
         var pools: [PoolAges]
+        /// When the voters last gained or lost their majority.
+        var majoritySince: WallTime
     }
 
     fileprivate struct State {
@@ -41,7 +43,7 @@ final class Chronicle: Sendable {
                     rows: picture.fleets.map { RowAges(all: $0.clusters.count, changedIn: picture.version) },
                     pools: picture.pools.map {
                         PoolAges($0, at: picture.generatedAt, version: picture.version)
-                    })))
+                    }, majoritySince: picture.generatedAt)))
         observe(picture)
     }
 
@@ -59,6 +61,9 @@ final class Chronicle: Sendable {
             }
             // Take it also with the same version: traffic and times may have changed.
             state.observation.picture = picture
+            if picture.status.hasMajority != old.status.hasMajority {
+                state.observation.majoritySince = picture.generatedAt
+            }
             if picture.version != old.version {
                 let difference = PictureDifference(
                     from: old, rows: state.observation.rows, pools: state.observation.pools, to: picture)

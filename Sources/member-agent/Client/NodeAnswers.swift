@@ -24,6 +24,17 @@ struct StatusAnswer: Decodable {
     var isResigned: Bool? = nil
     var quarrel: QuarrelAnswer? = nil
     var traffic: TrafficAnswer
+    var upgrade: UpgradeAnswer? = nil
+}
+
+struct UpgradeAnswer: Decodable {
+    struct Waiting: Decodable {
+        var feature: String
+        var nodes: [String]
+    }
+
+    var meshLevel: Int
+    var waiting: [Waiting]
 }
 
 struct CertificateAnswer: Decodable {
@@ -63,6 +74,7 @@ struct MemberAnswer: Decodable {
     /// Its lease times; nil if it gives out no shards.
     var maxSeconds: Double? = nil
     var leaseGrace: Double? = nil
+    var featureLevel: Int? = nil
 }
 
 /// The part of `GET /v1/fleets` that commands use.

@@ -46,7 +46,18 @@ struct MembersCommand: AsyncParsableCommand {
         var lines = [headline(counts), TerminalText()] + table.lines + [TerminalText(), voters(status)]
         let versions = RunningVersions(members)
         if versions.areSeveral { lines.append(TerminalText(versions.sentence, .warning)) }
-        return Screen(lines)
+        return Screen(lines + upgrade(status.upgrade, members).map { TerminalText($0, .warning) })
+    }
+
+    private static func upgrade(_ upgrade: UpgradeAnswer?, _ members: [MemberAnswer]) -> [String] {
+        guard let upgrade else { return [] }
+        let outdated = members.filter { $0.state == "alive" && $0.featureLevel ?? .max < upgrade.meshLevel }
+        return upgrade.waiting.filter { !$0.nodes.isEmpty }.map {
+            "The feature \"\($0.feature)\" waits for \($0.nodes.joined(separator: ", "))."
+        }
+            + outdated.map {
+                "\($0.name) is below the mesh's feature level \(upgrade.meshLevel): upgrade it."
+            }
     }
 
     private static func tone(of state: String) -> TerminalText.Tone {

@@ -86,6 +86,14 @@ struct RunOptions: ParsableArguments {
             valueName: "profile"))
     var profile: String?
 
+    @Option(
+        help: .init(
+            """
+            How long nodes can go back to the previous release after the last one was upgraded. \
+            [ROLLCALL_ROLLBACK_WINDOW; default: 600]
+            """, valueName: "seconds"))
+    var rollbackWindow: String?
+
     @OptionGroup(title: "HTTP access")
     var access: AccessOptions
 
@@ -113,6 +121,7 @@ struct RunOptions: ParsableArguments {
         values[.stateDir] = stateDir
         values[.region] = region
         values[.profile] = profile
+        values[.rollbackWindow] = rollbackWindow
         values.merge(access.values) { $1 }
         values.merge(clusters.values) { $1 }
         values.merge(shards.values) { $1 }

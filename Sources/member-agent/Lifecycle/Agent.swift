@@ -1,3 +1,4 @@
+import BuildInfo
 import GossipCore
 import Logging
 import Membership
@@ -113,6 +114,7 @@ extension RunSettings {
         settings.ttlFactor = ttlFactor
         settings.clustersMax = maxClusters
         settings.retentionDays = retentionDays
+        settings.rollbackWindow = .seconds(rollbackWindow)
         settings.requireLease = requireLease
         settings.applications = shards.applications.map(\.plan)
         settings.shardTerms = shards.terms
@@ -120,6 +122,7 @@ extension RunSettings {
         settings.founder = founder?.description
         settings.notifies = !notices.isEmpty
         settings.version = AgentVersion(MemberAgent.version)
+        settings.commit = AgentVersion(buildCommit())
         return settings
     }
 }

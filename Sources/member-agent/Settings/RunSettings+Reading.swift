@@ -38,6 +38,7 @@ extension RunSettings {
         ttlFactor = try reader.number(.ttlFactor, default: 3, in: 1...1_000)
         maxClusters = try reader.integer(.maxClusters, default: 5_000, in: 0...20_000)
         retentionDays = try reader.integer(.retentionDays, default: 30, in: 0...36_500)
+        rollbackWindow = try reader.integer(.rollbackWindow, default: 600, in: 0...2_592_000)
         requireLease = try reader.bool(.requireLease)
         namespace = try reader.text(.namespace, default: "discord", bytesMax: 64)
         log = LogSettings(
@@ -61,7 +62,7 @@ extension RunSettings {
                 "Both \(reader.name(.groupKey, text)) and \(reader.name(.groupKeyFile, file)) are set; remove one of them."
             )
         case (let text?, let file) where file == nil || text.source < (file?.source ?? .file):
-            return .text(text.text, name: reader.name(.groupKey, text))
+            return .text(SecretText.given(text.text), name: reader.name(.groupKey, text))
         case (_, let file?):
             return .file(path: file.text)
         default:

@@ -30,6 +30,8 @@ struct RunSettings: Sendable {
     var maxClusters: Int
     /// 0: clusters that are down are kept for ever.
     var retentionDays = 30
+    /// Seconds from the end of an upgrade until the mesh raises its feature level.
+    var rollbackWindow = 600
     var requireLease: Bool
     var shards = ShardSettings()
     var notices = NoticeSettings()

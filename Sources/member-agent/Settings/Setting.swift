@@ -28,6 +28,7 @@ enum Setting: String, CaseIterable, Sendable {
     case maxClusters = "max-clusters"
     case retentionDays = "retention-days"
     case requireLease = "require-lease"
+    case rollbackWindow = "rollback-window"
     case corsOrigins = "cors-origins"
     case allowedHosts = "allowed-hosts"
     case trustedProxy = "trusted-proxy"

@@ -38,7 +38,7 @@ struct RecordReaderTests {
         #expect(Plaintext.read(plaintext).wireError == .truncated)
     }
 
-    @Test("A record whose body is too long or too short is refused")
+    @Test("A record's unknown tail is skipped, and a body that is too short is refused")
     func bodyLength() throws {
         var generator = RecordGenerator(seed: 1)
         // Messages and votes may have any length.
@@ -49,7 +49,7 @@ struct RecordReaderTests {
                 let body = Array(encoded.suffix(record.bodyBytes))
                 if body.count < Limits.plaintextBytesMax {
                     let longer = Plaintext.prologue + Plaintext.frame(type.rawValue, body + [0])
-                    #expect(Plaintext.read(longer).wireError == .trailing)
+                    #expect(try Plaintext.read(longer).get() == [record])
                 }
                 let cut = generator.random.below(body.count)
                 let shorter = Plaintext.prologue + Plaintext.frame(type.rawValue, Array(body.prefix(cut)))

@@ -35,7 +35,11 @@ struct NodeNoticeTests {
             let bytes = notice.encoded()
             #expect(bytes.count <= Limits.entryPayloadBytesMax)
             #expect(NodeNotice(decoding: bytes) == notice)
-            #expect(NodeNotice(decoding: bytes + [9, 9]) == notice)
+            var later = notice
+            (later.level, later.commit) = (FeatureLevel(9), AgentVersion("abc1234"))
+            var longer = later.encoded() + [9, 9]
+            longer[5] |= 128
+            #expect(NodeNotice(decoding: longer) == later)
             #expect(NodeNotice(decoding: [2] + bytes.dropFirst()) == nil)
             for end in bytes.indices { #expect(NodeNotice(decoding: Array(bytes[..<end])) == nil) }
         }

@@ -68,7 +68,7 @@ struct ShardMessageTests {
         for message in try messages() {
             let bytes = message.encoded
             for count in 0..<bytes.count { #expect(ShardMessage(encoded: Array(bytes.prefix(count))) == nil) }
-            #expect(ShardMessage(encoded: bytes + [0]) == nil)
+            #expect(ShardMessage(encoded: bytes + [0]) == message)
             for place in bytes.indices {
                 var changed = bytes
                 changed[place] ^= 0xFF

@@ -35,6 +35,8 @@ public enum Action: Sendable {
     case move(Int)
     /// From its next start on, the host has the group key of another mesh, or the right one again.
     case rekey(Int, isForeign: Bool)
+    /// From its next start on, the host runs a release with this feature level.
+    case install(Int, level: UInt8)
     /// Sends datagrams of a hostile member to the host.
     case attack(Int, Attack, count: Int)
     case stepWall(Int, milliseconds: Int64)

@@ -38,7 +38,7 @@ extension Outcome {
         lines += differences.map { "  \($0)" }
         lines.append("  the last relevant events:")
         lines += lastEvents.map { "    \($0)" }
-        lines.append("  replay: swift run -c release simulate \(replay) --trace FILE")
+        lines.append("  replay: scripts/simulate \(replay) --trace FILE")
         return lines
     }
 }

@@ -62,6 +62,18 @@ struct PlanGenerator {
         return steps
     }
 
+    /// Hosts begin with mixed releases, and each restarts with another one: mostly the newest, sometimes the oldest.
+    mutating func releases(_ hosts: Int) -> [Step] {
+        (0..<hosts).flatMap { host in
+            let at = moment()
+            return [
+                Step(.zero, .install(host, level: UInt8(1 + random.below(2)))),
+                Step(at, .install(host, level: chance(6) ? 1 : 3)), Step(at, .crash(host)),
+                Step(at + .milliseconds(500), .start(host)),
+            ]
+        }
+    }
+
     private mutating func several(_ make: (inout PlanGenerator) -> [Step]) -> [Step] {
         (0..<1 + random.below(4)).flatMap { _ in make(&self) }
     }

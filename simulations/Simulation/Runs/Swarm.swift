@@ -19,6 +19,10 @@ public enum Swarm {
         let bots = generator.bots(options.hosts)
         var steps = generator.starts(options.hosts) + bots
         steps += generator.faults(options.hosts).filter { $0.at < .seconds(faultSeconds) }
+        if generator.chance(3) {
+            options.settings.rollbackWindow = .seconds(5)
+            steps = generator.releases(options.hosts) + steps
+        }
         steps += Swarm.endFaults(options, bots: bots.count)
         let end = Instant.Span.seconds(faultSeconds + 1)
         var run = Run(

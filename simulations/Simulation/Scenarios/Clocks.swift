@@ -69,7 +69,7 @@ extension Node {
     /// The number of members and tombstones in the map of a mesh without bots. The other entries are candidacies,
     /// notices and voter sets.
     var memberItems: Int {
-        entryCount - [2, 3, 130].reduce(0) { $0 + entries(in: Keyspace(rawValue: $1)).count }
+        entryCount - [2, 3, 130, 196].reduce(0) { $0 + entries(in: Keyspace(rawValue: $1)).count }
     }
 }
 

@@ -14,6 +14,8 @@ struct Host {
     /// As `Options.expects`.
     var expects: Int?
     var mayVote = true
+    /// The feature level of the release that it runs from its next start on.
+    var level = FeatureLevel.current
     /// The hosts that `--join` names; nil for the first ones (`Options.seeds`).
     var seeds: [Int]?
     var clock: VirtualClock

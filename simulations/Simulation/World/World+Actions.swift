@@ -14,6 +14,7 @@ extension World {
             if span > .zero { hosts[host].wasFaulty = true }
             hosts[host].slowness = UInt64(span.nanoseconds)
         case .leave(let host): leave(host)
+        case .install(let host, let level): hosts[host].level = FeatureLevel(level)
         case .rekey(let host, let isForeign):
             checkers.faulted()
             hosts[host].hasForeignKey = isForeign

@@ -29,8 +29,10 @@ extension World {
                 lineage: lineage(for: index),
                 mayVote: host.mayVote, timing: options.voting))
         let now = host.clock.monotonic(at: time)
+        var settings = options.settings
+        settings.featureLevel = host.level
         hosts[index].process = Process(
-            Roster(settings: options.settings, configuration: configuration, restored: restored, now: now))
+            Roster(settings: settings, configuration: configuration, restored: restored, now: now))
         hosts[index].wakeAt = .max
         facts.starts += 1
         if host.hasForeignKey { facts.foreignKeys += 1 }

@@ -1,0 +1,51 @@
+import GossipCore
+
+/// The feature level of the mesh, and a voter's part in raising it (docs/formats.md). The level is the highest of a set of
+/// write-once entries, so it never falls, and needs no ballot.
+struct MeshLevel: Sendable {
+    private(set) var level = FeatureLevel.first
+    private(set) var nextDeadline: Instant?
+    private let rollbackWindow: Instant.Span
+    private var mayFound: Bool
+    /// A mesh that this run founded has no previous release to go back to, unless an older node has joined.
+    private var isNewMesh = false
+    /// The level that all nodes have, and when their rollback window ends.
+    private var pending: (level: FeatureLevel, at: Instant)?
+
+    /// A review reads all members, so changes are gathered for this long.
+    private static let reviewDelay = Instant.Span.seconds(1)
+
+    init(rollbackWindow: Instant.Span, _ restored: Restored) {
+        self.rollbackWindow = rollbackWindow
+        mayFound = restored.rows.isEmpty
+        for entry in restored.entries where entry.key.space == .levels { onEntry(entry) }
+    }
+
+    mutating func onEntry(_ entry: Entry) {
+        if let number = entry.key.bytes.first { level = max(level, FeatureLevel(number)) }
+    }
+
+    /// A member, a notice, the level or the voters changed.
+    mutating func onChange(_ voting: VotingStatus, at now: Instant) {
+        guard voting.isVoter || pending != nil else { return }
+        if mayFound { (isNewMesh, mayFound) = (voting.epoch?.number == 1, false) }
+        nextDeadline = Instant.earlier(nextDeadline, now + Self.reviewDelay)
+    }
+
+    /// - Returns: the key of the entry that raises the level, if that is due.
+    mutating func review(_ progress: UpgradeProgress, _ voting: VotingStatus, at now: Instant) -> EntryKey? {
+        nextDeadline = nil
+        guard let common = progress.lowestKnown, common > level, voting.hasMajority else {
+            (pending, isNewMesh) = (nil, false)
+            return nil
+        }
+        let due =
+            pending.flatMap { $0.level == common ? $0.at : nil } ?? (isNewMesh ? now : now + rollbackWindow)
+        pending = (common, due)
+        guard now >= due else {
+            nextDeadline = due
+            return nil
+        }
+        return voting.isVoter && progress.areAllKnown ? EntryKey(space: .levels, bytes: [common.number]) : nil
+    }
+}

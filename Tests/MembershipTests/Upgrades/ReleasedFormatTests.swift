@@ -1,0 +1,93 @@
+import FoundationEssentials
+import Testing
+
+@testable import GossipCore
+@testable import Membership
+
+/// `Tests/Releases/record_wire.py` recorded these bytes from running nodes.
+@Suite("The datagrams and registers of a release decode, and encode to the same bytes")
+struct ReleasedFormatTests {
+    private struct Recording: Decodable {
+        var groupKey: Data
+        /// The seed of the node that received the datagrams and stored the rows.
+        var nodeKey: Data
+        var datagrams: [Data]
+        var rows: [[Data]]
+
+        init(_ release: String) throws {
+            let tests = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+            let file = URL(filePath: "/\(tests)/Releases/wire/\(release).json")
+            self = try JSONDecoder().decode(Recording.self, from: Data(contentsOf: file))
+        }
+    }
+
+    static let releases = ["8cb815e"]
+
+    @Test(arguments: releases)
+    func datagrams(release: String) throws {
+        let recording = try Recording(release)
+        let groupKey = try #require(GroupKey(bytes: Array(recording.groupKey)))
+        var opener = Opener(
+            ownBoot: BootID(high: 1, low: 1),
+            keyring: Keyring(keys: [groupKey], label: Array("rollcall".utf8)))
+        var pairs = PairKeys(own: try #require(SigningKey(seed: Array(recording.nodeKey))))
+        var types: Set<RecordType> = []
+        var messageKinds: Set<UInt8> = []
+        for var datagram in recording.datagrams.map(Array.init) {
+            try datagram.withUnsafeMutableBytes { bytes in
+                let plaintext = try opener.open(bytes)
+                var reader = try RecordReader(plaintext)
+                var encoded = Array(plaintext.prefix(RecordReader.prologueBytes))
+                while let record = reader.next() {
+                    types.insert(record.type)
+                    encoded += record.encoded()
+                    try check(record)
+                    guard case .sealedMessage(let sealed) = record else { continue }
+                    let opened = pairs.open(sealed, in: opener.last, from: reader.sender)
+                    let message = try #require(opened)
+                    messageKinds.insert(message[0])
+                    check(message: message)
+                }
+                #expect(encoded == Array(plaintext))
+            }
+        }
+        #expect(
+            types.isSuperset(of: [.ping, .ack, .member, .entry, .ranges, .voting, .candidacy, .sealedMessage])
+        )
+        #expect(messageKinds.isSuperset(of: [32, 64, 65]))
+    }
+
+    private func check(_ record: Record) throws {
+        switch record {
+        case .member(let member): #expect(member.isSigned)
+        case .voting(let bytes): _ = try VotingPacket(bytes)
+        case .entry(let entry) where entry.key.space == .notices:
+            #expect(entry.isSigned && NodeNotice(decoding: entry.payload)?.encoded() == entry.payload)
+        case .entry(let entry) where entry.key.space == RegistrationEntry.space:
+            #expect(entry.isSigned && RegistrationEntry(decoding: entry.payload)?.encoded() == entry.payload)
+        default: break
+        }
+    }
+
+    private func check(message: [UInt8]) {
+        if ShardMessage.owns(message) { #expect(ShardMessage(encoded: message)?.encoded == message) }
+        if FollowMessage.owns(message) { #expect(FollowMessage(decoding: message)?.encoded == message) }
+        if ReportMessage.owns(message) { #expect(ReportMessage(decoding: message) != nil) }
+        if NumberMessage.owns(message) { #expect(!NumberMessage.unpacked(message).isEmpty) }
+    }
+
+    @Test(arguments: releases)
+    func registers(release: String) throws {
+        let rows = try Recording(release).rows.map { VotingRow(key: Array($0[0]), value: Array($0[1])) }
+        let registers = try VotingRestored(rows).lastAccepted.mapValues(\.value)
+        let application = ShardApplication().id
+        let pool = try #require(registers[ShardRegisters.pool(application)])
+        let record = try #require(PoolRecord(encoded: pool))
+        #expect(record.encoded == pool && record.size?.shards == 8 && record.formerShards == 4)
+        let slots = try #require(registers[ShardRegisters.slots(0, of: application)])
+        let block = try #require(SlotBlock(encoded: slots))
+        #expect(block.encoded == slots && block.slots.count { $0.session != nil } == 3)
+        let numbers = registers.filter { $0.key.space == Ledger.space }.compactMap { Roll.run($0.value) }
+        #expect(numbers.flatMap(\.items).count == 3)
+    }
+}
