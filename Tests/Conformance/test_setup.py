@@ -101,6 +101,26 @@ def test_three_hosts(hosts, stage):
     assert (first.files / "rollcall.json").read_bytes() == before
 
 
+def test_the_join_code_keeps_its_invitation_while_the_voters_change(hosts):
+    first, *others = hosts.nodes
+    code = code_in(first.init())
+    first.start()
+    eventually("it founded the voters", lambda: first.status()["is_voter"])
+    for node in others:
+        node.init("--join", code=code)
+        node.launch()
+    # At a node that is alone, `init` would close the mesh.
+    eventually("it is not alone", lambda: sum(first.status()["members"].values()) > 1)
+    invitations = set()
+
+    def votes_among_three() -> bool:
+        invitations.add(json.loads(base64.b64decode(code_in(first.init()))[4:]).get("invitation"))
+        status = first.status()
+        return len(status["voters"]) == 3 and status["is_voter"]
+    eventually("the voters have changed", votes_among_three, within=30)
+    assert len(invitations) == 1 and None not in invitations
+
+
 def test_only_hosts_with_a_join_code_become_voters(hosts):
     first, *others = hosts.nodes
     first.init("--region", "asia")

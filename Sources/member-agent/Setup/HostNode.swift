@@ -4,6 +4,8 @@ import GossipCore
 struct HostNode {
     private let client: NodeClient
     private let key: SigningKey
+    /// Whether the node is in the voter set. Unlike `is_voter` of its status, this stays true while the set
+    /// changes, when even a voter that remains stops voting for a moment.
     private let isVoter: Bool
     private let isAlone: Bool
     /// Whether only admitted nodes can become voters.
@@ -28,11 +30,12 @@ struct HostNode {
         let living = members.filter { $0.state == "alive" }
         addresses = (living.filter { $0.voter ?? false } + living.filter { !($0.voter ?? false) }).map(
             \.address)
-        isVoter = status.isVoter ?? false
+        let id = key.signingKey.id.description
+        isVoter = living.contains { $0.nodeId == id && $0.voter == true } || status.isVoter == true
         isClosed = status.isClosed ?? false
         isAlone = status.members.values.reduce(0, +) == 1
         // A node that has just founded the mesh votes a moment later.
-        if isAlone, !isVoter { return nil }
+        if isAlone, status.isVoter != true { return nil }
         self.key = key.signingKey
         self.lineage = lineage
     }
