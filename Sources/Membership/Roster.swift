@@ -128,6 +128,7 @@ public struct Roster: Sendable {
         }
         findings.sharedIdentities = clusters.sharedIdentities(at: now)
         findings.isDrained = shards.isDraining
+        findings.wasSynchronised = node.wasSynchronised
         findings.nextKey = groupKeys.next
         findings.pools = poolBoard.knowledge(shards, at: now)
         findings.hasSeeds = node.configuration.hasSeeds

@@ -139,6 +139,9 @@ def test_a_lost_majority_is_shown_with_missing_voters_and_pending_clusters(new_m
         node.kill()
     problem = view.page.locator(".problems > li").filter(has_text="New clusters get no number: ")
     expect(problem).to_be_visible(timeout=30_000)
+    # The node notices that it is alone up to a dial period later. The heading must hold after that, too.
+    eventually("it knows that it is alone", lambda: not here.status()["synchronised"])
+    view.page.reload()
     expect(view.heading).to_have_text("The only cluster is up.")
     expect(view.page).to_have_title(re.compile(r"^\(no majority\)"))
     expect(problem).to_contain_text(" do not answer. They are down, or ")

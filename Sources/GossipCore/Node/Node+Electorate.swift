@@ -73,7 +73,7 @@ extension Node {
         for slot in table.slots { replica.include(slot.record) }
         replica.include(own)
         refreshTombstones()
-        catchUp.mayMissSomething()
+        catchUp.startOver()
         startCatchingUp()
         outbox.events.append(.startedOver)
     }

@@ -28,6 +28,9 @@ extension Node {
     /// false at first after a start with seeds or known members, and while all others are out of reach.
     public var isSynchronised: Bool { catchUp.isSynchronised }
 
+    /// Whether this node was synchronised earlier in this run. It stays true when all others are lost.
+    public var wasSynchronised: Bool { catchUp.wasSynchronised }
+
     /// The counters of this run.
     public var traffic: Traffic { link.traffic }
 

@@ -3,6 +3,8 @@ struct CatchUp: Sendable {
     /// Whether this node found no difference between its map and a peer's, or knows of no peer to ask. It is
     /// false at first after a start with seeds or known members, and while all others are out of reach.
     private(set) var isSynchronised: Bool
+    /// Whether the map was complete at some time since this node started, or started over.
+    private(set) var wasSynchronised = false
     /// Whether the last peer had another map, while no news was under way that would explain it.
     private var isBehind = false
     private var reconciledAt: Instant?
@@ -16,9 +18,18 @@ struct CatchUp: Sendable {
     /// Others may know something that this node does not.
     mutating func mayMissSomething() { isSynchronised = false }
 
+    /// This node has emptied its map.
+    mutating func startOver() {
+        isSynchronised = false
+        wasSynchronised = false
+    }
+
     /// No other member is here.
     /// - Parameter knowsOfPeers: whether there may be one all the same.
-    mutating func foundNoMember(knowsOfPeers: Bool) { isSynchronised = !knowsOfPeers }
+    mutating func foundNoMember(knowsOfPeers: Bool) {
+        if isSynchronised { wasSynchronised = true }
+        isSynchronised = !knowsOfPeers
+    }
 
     /// All others have another lineage, so there is nobody to compare the map with.
     mutating func foundOnlyForeigners() { isSynchronised = true }
@@ -26,6 +37,7 @@ struct CatchUp: Sendable {
     /// A peer has the same map.
     mutating func foundNoDifference() {
         isSynchronised = true
+        wasSynchronised = true
         isBehind = false
     }
 

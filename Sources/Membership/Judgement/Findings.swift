@@ -53,6 +53,8 @@ public struct Findings: Hashable, Sendable {
     /// Identities under which two bots send heartbeats.
     var sharedIdentities: [ClusterIdentity] = []
     var isDrained = false
+    /// Tells a node that lost its peers from one that has not heard them yet.
+    var wasSynchronised = false
     /// The group key to which the mesh changes now.
     var nextKey: KeyHint?
     var pools: [ApplicationID: Knowledge] = [:]

@@ -10,13 +10,18 @@ enum Headline {
     static func of(_ evidence: Evidence, _ problems: [Problem], isStarting: Bool, former: Answer?) -> Answer {
         let (status, findings) = (evidence.picture.status, evidence.findings)
         let startedAgo = evidence.age(of: status.startedAt)
-        if !status.isSynchronised, startedAgo < 10 { return justStarted }
+        if !status.isSynchronised, !findings.wasSynchronised, startedAgo < 10 { return justStarted }
         // Without a majority, no coordinator knows which bots run.
         if let problem = problems.first(where: { $0.severity == .down && stopsBots($0, status) }) {
             return (evidence.settings.shardTerms.runsWithoutMajority ? .unknown : .down, problem.what)
         }
         if !status.isSynchronised, !status.hasMajority || findings.lacksShards {
-            return startedAgo < 60 ? justStarted : (.unknown, "Not known: this node reaches no other node")
+            guard findings.wasSynchronised else { return startedAgo < 60 ? justStarted : alone }
+            // The node still knows every cluster, and which of them it hears. Only a coordinator knows shards.
+            let hasShards =
+                !evidence.usedPools.isEmpty
+                || evidence.settings.applications.contains { $0.shards != nil || $0.hasToken }
+            return hasShards || evidence.picture.fleets.isEmpty ? alone : clusters(evidence)
         }
         let pools = evidence.usedPools
         if findings.lacksShards, !pools.isEmpty || startedAgo < 10 {
@@ -29,6 +34,8 @@ enum Headline {
     private static let justStarted: Answer = (
         .unknown, "Not known yet: this node has just started, and has not heard from the others"
     )
+
+    private static let alone: Answer = (.unknown, "Not known: this node reaches no other node")
 
     private static let noNews: Answer = (.unknown, "Not known: this node does not hear which shards run")
 

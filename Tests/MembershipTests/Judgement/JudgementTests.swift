@@ -212,6 +212,20 @@ struct JudgementTests {
         #expect(problem.remedy.plain.contains("once 2 of 3 run"))
     }
 
+    @Test("A node that loses all others does not say that it has just started", arguments: [false, true])
+    func lastNode(hasShards: Bool) {
+        var world = self.world { $0.applications = [hasShards ? Self.application : ShardApplication()] }
+        world.register(0, "bot")
+        world.run(for: .seconds(1))
+        world.crash(1)
+        world.crash(2)
+        world.run(for: .seconds(24))
+        let headline = judgement(&world).headline.plain
+        let expected = hasShards ? "Not known: this node reaches no other node" : "The only cluster is up"
+        #expect(world.picture(0)?.status.isSynchronised == false)
+        #expect(headline == expected)
+    }
+
     @Test("Clusters without heartbeats are down by name; many of a fleet are counted")
     func silentClusters() {
         var world = self.world()
