@@ -101,7 +101,7 @@ def test_the_bots_keep_the_old_package_and_the_old_exec(rollout):
 def test_an_old_node_returns_after_the_level_was_raised(rollout):
     rollout.start(nodes=OLD, clients=OLD)
     former = level(rollout.nodes[0])
-    with rollout.under_load(expected_alarm="outdated_node"):
+    with rollout.under_load(expected_alarm="outdated node"):
         replace(rollout, rollout.nodes, NEW)
         wait_raised(rollout)
         if level(rollout.nodes[0]) == former:
@@ -114,8 +114,10 @@ def test_an_old_node_returns_after_the_level_was_raised(rollout):
         def is_handled(node: Node) -> bool:
             status = node.status()
             assert status["has_majority"] and outdated.name not in status["voters"], status["voters"]
-            problems = json.loads(shards.operate(node, "doctor", "--json").stdout)["problems"]
-            assert any(it["kind"] == "outdated_node" and outdated.name in json.dumps(it) for it in problems), problems
+            problems = node.native("/v1/overview")["problems"]
+            assert [it["subject"] for it in problems if it["kind"] == "outdated node"] == [outdated.name], problems
+            said = json.loads(shards.operate(node, "doctor", "--json").stdout)["problems"]
+            assert any(outdated.name in it["what"] for it in said), said
             return True
         eventually("it no longer votes, and doctor names it", lambda: all(map(is_handled, others)), within=60, every=1)
         rollout.wait_served()

@@ -130,6 +130,8 @@ class Rollout:
             damage = self._end_load(begin) | {"alarms": len(alarms())}
             for name, count in damage.items():
                 self.note(name, count)
+            for alarm in alarms():
+                self.note(alarm["kind"], alarm["what"])
         assert not any(damage.values()), f"{damage} {alarms()}"
         assert handled(self.directory).total() > 0.8 * EVENTS_A_SECOND * (time.monotonic() - begin), "the load was too low"
         self.mesh.same_everywhere("the numbers are kept", lambda node: node.numbers(), self.numbers)
