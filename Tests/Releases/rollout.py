@@ -105,14 +105,20 @@ class Rollout:
         return eventually("all name the same coordinator", agreed, within=20, every=0.2)
 
     def wait_served(self) -> None:
-        """Waits until a further beat of each bot is accepted, and all nodes say that the bots are up."""
+        """Waits until a further beat of each bot is accepted, and all nodes say that every shard has its bot."""
         def last_beats() -> dict[int, str]:
             board = shards.board(self.nodes[0])
             return {shard: board[shard]["last_beat"] for shard in range(HOSTS)}
         before = eventually("all shards are held", last_beats, within=30, every=0.5)
         eventually("all leases are renewed", lambda: not before.items() & last_beats().items(), within=30, every=0.5)
-        eventually("all nodes say that the bots are up",
-                   lambda: all(node.native("/v1/overview")["bots"] == "up" for node in self.nodes), within=30, every=0.5)
+
+        def is_served(node: Node) -> bool:
+            overview = node.native("/v1/overview")
+            states = overview["pools"][0].get("states", {})
+            if states.get("held"):  # An older bot, node or coordinator passes no connection state on.
+                return overview["bots"] == "unknown" and states["held"] + states["connected"] == HOSTS
+            return overview["bots"] == "up"
+        eventually("all nodes say that the bots run", lambda: all(map(is_served, self.nodes)), within=30, every=0.5)
 
     @contextmanager
     def under_load(self, expected_alarm: str | None = None) -> Iterator[None]:
