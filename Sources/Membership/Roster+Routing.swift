@@ -100,6 +100,7 @@ extension Roster {
         case .refusals(let refusals): findings.refusals = refusals
         case .weakSecrets(let secrets): findings.weakSecrets = secrets
         case .diskError(let error): findings.diskError = error
+        case .webhookFailures(let failures): findings.webhookFailures = failures
         case .keyring(let keyring):
             command(.keyring(keyring), at: moment, into: &outbox)
             noticeBoard.change(keys: keyring.keys.map(\.hint), into: &effects)

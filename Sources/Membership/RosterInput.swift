@@ -22,6 +22,8 @@ public enum RosterInput {
     case weakSecrets([Findings.WeakSecret])
     /// Why the disk takes no writes; nil when it does again.
     case diskError(String?)
+    /// The webhooks of this node whose last request failed.
+    case webhookFailures([Findings.WebhookFailure])
     /// Give out no more shards, and let another voter coordinate. This node's bots run on.
     case drain
     /// Replaces the group keys of the node. They are stored.

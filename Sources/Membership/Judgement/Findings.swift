@@ -21,6 +21,20 @@ public struct Findings: Hashable, Sendable {
         case readable(path: String)
     }
 
+    /// A webhook that does not accept this node's messages. No field contains its URL, which is a secret.
+    public struct WebhookFailure: Hashable, Sendable {
+        /// The flag or variable that sets the webhook.
+        public var setting: String
+        public var reason: String
+        public var since: WallTime
+
+        public init(setting: String, reason: String, since: WallTime) {
+            self.setting = setting
+            self.reason = reason
+            self.since = since
+        }
+    }
+
     /// A clock that differs from those of most nodes.
     public struct Clock: Hashable, Sendable {
         public var node: NodeID
@@ -42,6 +56,7 @@ public struct Findings: Hashable, Sendable {
     public var weakSecrets: [WeakSecret] = []
     /// Why the disk takes no writes; nil while it does.
     public var diskError: String?
+    public var webhookFailures: [WebhookFailure] = []
 
     // The roster knows the following itself.
 

@@ -3,7 +3,7 @@ import GossipCore
 /// What is wrong with this node and its host, and clocks that are wrong.
 enum OwnProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
-        refusals(evidence) + secrets(evidence) + host(evidence) + clocks(evidence)
+        refusals(evidence) + secrets(evidence) + host(evidence) + webhooks(evidence) + clocks(evidence)
     }
 
     private static func refusals(_ evidence: Evidence) -> [Problem] {
@@ -70,6 +70,18 @@ enum OwnProblems {
                     remedy: "Restart it when you are done."))
         }
         return problems
+    }
+
+    private static func webhooks(_ evidence: Evidence) -> [Problem] {
+        evidence.findings.webhookFailures.map { failure in
+            Problem(
+                .webhook, failure.setting, .warning, since: failure.since,
+                "Node \(node: evidence.picture.status.own.name) cannot deliver alarms to \(command: failure.setting)",
+                why: "\(failure.reason).",
+                remedy:
+                    "Check that the webhook exists and that this host can reach it. After you change its URL, reload the node."
+            )
+        }
     }
 
     private static func clocks(_ evidence: Evidence) -> [Problem] {

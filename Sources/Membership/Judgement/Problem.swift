@@ -55,6 +55,7 @@ public struct Problem: Hashable, Sendable {
         case drained
         case upgrade
         case outdatedNode = "outdated node"
+        case webhook
     }
 
     /// Names a problem while it lasts, whatever becomes of it.
@@ -134,7 +135,7 @@ extension Problem.Kind {
     public var isLocal: Bool {
         switch self {
         case .refusedRequests, .weakSecret, .otherGroupKey, .disk, .clone, .oldCopy, .maxShards, .drained,
-            .nodeAlone, .sharedIdentity:
+            .nodeAlone, .sharedIdentity, .webhook:
             true
         default: false
         }

@@ -157,6 +157,8 @@ final class GossipDriver {
             handle(.weakSecrets(secrets))
         case .diskError(let error):
             handle(.diskError(error))
+        case .webhookFailures(let failures):
+            handle(.webhookFailures(failures))
         case .drain:
             handle(.drain)
         case .keyring(let keyring):

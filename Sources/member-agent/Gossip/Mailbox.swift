@@ -21,6 +21,7 @@ final class Mailbox: Sendable {
         case refusals([Findings.Refusal])
         case weakSecrets([Findings.WeakSecret])
         case diskError(String?)
+        case webhookFailures([Findings.WebhookFailure])
         case drain
         case keyring(Keyring)
         /// Changes the group key of the mesh. `without` has the names of nodes that do not get the new one.
