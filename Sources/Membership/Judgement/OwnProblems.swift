@@ -79,7 +79,7 @@ enum OwnProblems {
                 "Node \(node: evidence.picture.status.own.name) cannot deliver alarms to \(command: failure.setting)",
                 why: "\(failure.reason).",
                 remedy:
-                    "Check that the webhook exists and that this host can reach it. After you change its URL, reload the node."
+                    "Check that the webhook exists and that this host can reach it. After you change its URL, restart the node."
             )
         }
     }
