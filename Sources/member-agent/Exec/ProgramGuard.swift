@@ -25,6 +25,7 @@ struct ProgramGuard {
     private var end: Instant
     private var isToldToEnd = false
     private var exitCode: Int32?
+    private var firstKillAt: Instant?
     /// nil once `exec` has ended.
     private var socket: Int32? = GuardSocket.number
 
@@ -83,11 +84,14 @@ struct ProgramGuard {
             if let exitCode {
                 // Processes that the program has started and left behind end with it.
                 let hasLeftovers = process == 0 || kill(-program, 0) == 0
-                guard hasLeftovers, now < end + .milliseconds(300) else { return exitCode }
+                guard hasLeftovers else { return exitCode }
                 end = min(end, now + patience)
             }
             if now >= end {
                 ProcessTree.end(group: program, below: getpid())
+                // Some processes cannot be killed. The wait for them counts from the kill, because the guard may wake late.
+                if let exitCode, let firstKillAt, now - firstKillAt >= .milliseconds(300) { return exitCode }
+                firstKillAt = firstKillAt ?? now
             } else if !isToldToEnd, end - now <= patience {
                 kill(-program, SIGTERM)
                 isToldToEnd = true
