@@ -33,7 +33,7 @@ struct MemberAgent: ParsableCommand {
             ViewCommand.self,
             ShardsCommand.self, DrainCommand.self, LeaveCommand.self, ForgetCommand.self,
             ForgetClusterCommand.self, ResizeCommand.self, RotateKeyCommand.self, AdmitCommand.self,
-            ExecCommand.self, IdentifyCommand.self,
+            ExecCommand.self, IdentifyCommand.self, NotifyCommand.self,
             AdoptCommand.self,
             RecoverVotersCommand.self,
             DoctorCommand.self, ImportNumbersCommand.self, DemoCommand.self,

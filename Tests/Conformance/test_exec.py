@@ -298,7 +298,7 @@ def test_systemd_hears_which_shard_the_program_runs(node, start, tmp_path, kind)
         manager.bind(address.replace("@", "\0", 1))
         manager.settimeout(40)
         # The program must not get the address.
-        one = start(node, '[ -z "$NOTIFY_SOCKET" ]', NOTIFY_SOCKET=address)
+        one = start(node, f'[ -S "$NOTIFY_SOCKET" ] && [ "$NOTIFY_SOCKET" != "{address}" ]', NOTIFY_SOCKET=address)
         heard = [manager.recv(4096).decode() for _ in range(2)]
     assert heard == ["READY=1\nSTATUS=Waiting for a shard\n", "READY=1\nSTATUS=Runs shard 0 of 1\n"]
     assert one.process.wait(40) == 0, one.errors.read_text()

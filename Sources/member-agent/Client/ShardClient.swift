@@ -55,8 +55,19 @@ struct ShardClient: Sendable {
     }
 
     /// - Returns: until when the bot may run the shard now.
-    func beat(_ session: String, within limit: Instant.Span) async throws(Refusal) -> Instant {
-        let body = Array("{\"session_id\":\(JSONText.quoted(session))}".utf8)
+    func beat(_ session: String, health: ProgramHealth.State?, within limit: Instant.Span)
+        async throws(Refusal) -> Instant
+    {
+        let fields =
+            switch health {
+            case nil: ""
+            case .starting: #","gateway_state":"starting""#
+            case .connected: #","gateway_state":"connected""#
+            case .disconnected(nil): #","gateway_state":"disconnected""#
+            case .disconnected(let code?): #","gateway_state":"disconnected","close_code":\#(code)"#
+            case .hung(let seconds): #","gateway_state":"hung","hung_seconds":\#(seconds)"#
+            }
+        let body = Array("{\"session_id\":\(JSONText.quoted(session))\(fields)}".utf8)
         let request = HTTPRequest(method: .POST, path: "/beat", body: body)
         return try await send(request, within: .nanoseconds(limit.nanoseconds)).end
     }

@@ -1,6 +1,8 @@
 import ArgumentParser
+import GossipCore
 import Logging
 import Membership
+import NIOSSL
 
 #if canImport(Glibc)
     import Glibc
@@ -21,6 +23,9 @@ struct ExecCommand: AsyncParsableCommand {
 
             With --shards, SHARDS has several shards, such as [0,1,2], and SHARD_ID is missing. The program must identify \
             them one after the other, 5 to 6 seconds apart.
+
+            The program can report its connection to Discord on NOTIFY_SOCKET (see `member-agent notify --help`), or \
+            through a health check. Then a shard that stays disconnected or hung goes to a spare.
 
             If it ends with another code than 0, it is started again after a pause, but not after ten failures in a \
             row. If its shard is lost, it gets \
@@ -64,6 +69,26 @@ struct ExecCommand: AsyncParsableCommand {
             """, valueName: "count"))
     var shards = 1
 
+    @Option(
+        help: .init(
+            """
+            The program counts as hung after this long without WATCHDOG=1, once it has sent one. Also the timeout of a \
+            health check.
+            """, valueName: "seconds"))
+    var watchdog = 10.0
+
+    @Option(
+        help: .init(
+            "A URL that answers with 2xx while the program is connected to Discord. It is requested every 2 seconds.",
+            valueName: "url"))
+    var healthUrl: String?
+
+    @Option(
+        help: .init(
+            "A shell command that exits with 0 while the program is connected to Discord. It is run every 2 seconds.",
+            valueName: "command"))
+    var healthCommand: String?
+
     @Argument(parsing: .postTerminator, help: "The program and its arguments, after --.")
     var program: [String] = []
 
@@ -74,6 +99,10 @@ struct ExecCommand: AsyncParsableCommand {
         guard (1...IdentifyTurn.othersMax + 1).contains(shards) else {
             throw Failure.usage("--shards must be from 1 to \(IdentifyTurn.othersMax + 1).")
         }
+        guard (1...3_600).contains(watchdog) else {
+            throw Failure.usage("--watchdog must be from 1 to 3600 seconds.")
+        }
+        let monitoring = ProgramMonitor.Context(watchdog: .seconds(watchdog), check: try healthCheck())
         let environment = RunSettings.Host.environment
         let sidecar = Sidecar(http: http, shardSecretFile: shardSecretFile)
         let client = try sidecar.client(
@@ -86,7 +115,25 @@ struct ExecCommand: AsyncParsableCommand {
         signal(SIGCHLD, SIG_DFL)
         let program = ShardProgram(
             command: program, shardsMax: shards, environment: environment, sidecar: sidecar, client: client,
-            signals: await ReceivedSignals(), log: Logger(label: "member-agent"))
+            monitoring: monitoring, signals: await ReceivedSignals(), log: Logger(label: "member-agent"))
         MemberAgent.end(await program.run())
+    }
+
+    private func healthCheck() throws -> HealthCheck.Target? {
+        if let healthCommand {
+            guard healthUrl == nil else {
+                throw Failure.usage("Set either --health-url or --health-command, not both.")
+            }
+            guard !healthCommand.allSatisfy(\.isWhitespace) else {
+                throw Failure.usage("--health-command is empty.")
+            }
+            guard FileAccess.exists("/bin/sh") else { throw Failure.usage("--health-command needs /bin/sh.") }
+            return .command(healthCommand)
+        }
+        guard let healthUrl else { return nil }
+        guard let address = WebAddress(healthUrl) else {
+            throw Failure.usage("--health-url must be a URL such as http://127.0.0.1:8080/health.")
+        }
+        return .url(address, address.isSecure ? try TransportSecurity(trust: .default) : nil)
     }
 }

@@ -71,8 +71,9 @@ final class GuardedProgram {
     }
 
     /// Looks whether the program has ended. Call it often: it also ends the program if the guard cannot.
+    /// - Parameter onChildExit: gets the id and exit code of each other child that has ended.
     /// - Returns: its exit code; nil while it runs.
-    func poll() -> Int32? {
+    func poll(onChildExit: (pid_t, Int32) -> Void) -> Int32? {
         program = program ?? GuardSocket.receive(from: socket).map { pid_t(truncatingIfNeeded: $0) }
         var (status, process) = (Int32(0), pid_t())
         repeat {
@@ -81,6 +82,8 @@ final class GuardedProgram {
             if process == guardian {
                 exitCode = ProgramExit.code(status)
                 isOrphaned = status & 0x7F != 0
+            } else if process > 0 {
+                onChildExit(process, ProgramExit.code(status))
             }
         } while process > 0
         if exitCode == nil, Clocks.monotonic() > end + .milliseconds(800) {

@@ -8,10 +8,13 @@ final class HeldShard: Sendable {
         var end: Instant
         var isLost = false
         var hasProgram = false
+        var health: ProgramHealth.State?
     }
 
     private static let beatPeriod = Instant.Span.seconds(5)
     private static let retryPeriod = Instant.Span.seconds(1)
+    /// Limits the beats of a program whose state flaps.
+    private static let beatGapMin = Instant.Span.milliseconds(250)
     private static let beatTimeout = Instant.Span.seconds(4)
 
     let lease: ShardClient.Lease
@@ -60,24 +63,41 @@ final class HeldShard: Sendable {
         }
     }
 
+    /// The state that the beats carry; nil unless a program that reports runs on the shard.
+    var health: ProgramHealth.State? {
+        get { state.withLock { $0.health } }
+        set { state.withLock { $0.health = newValue } }
+    }
+
+    /// Whether the program reports, and is not connected.
+    var isOffline: Bool { health.map { $0 != .connected } ?? false }
+
     /// Sends beats until the shard is lost.
     func keep(_ client: ShardClient, _ troubles: Troubles) async {
         while !isLost {
-            var pause = Self.beatPeriod
+            let (sent, sentAt) = (health, Clocks.monotonic())
+            var pause = isOffline ? Self.retryPeriod : Self.beatPeriod
             do throws(ShardClient.Refusal) {
                 let left = end - Clocks.monotonic()
-                let new = try await client.beat(lease.session, within: min(Self.beatTimeout, left))
+                let new = try await client.beat(
+                    lease.session, health: sent, within: min(Self.beatTimeout, left))
                 guard extend(to: new) else { return }
                 troubles.end()
             } catch {
                 // The program has ended, and gave the shard back.
                 if isLost { return }
-                troubles.note(error)
+                if error.status == 404, isOffline {
+                    troubles.noteRevoked(lease.shard)
+                } else {
+                    troubles.note(error)
+                }
                 if error.status == 401 || error.status == 404 { return lose() }
                 pause = Self.retryPeriod
             }
-            let next = Clocks.monotonic() + min(pause, (end - Clocks.monotonic()) / 3)
-            while !isLost, Clocks.monotonic() < next { await ShardProgram.pause() }
+            let next = sentAt + min(pause, (end - Clocks.monotonic()) / 3)
+            while !isLost, Clocks.monotonic() < (health == sent ? next : sentAt + Self.beatGapMin) {
+                await ShardProgram.pause()
+            }
         }
     }
 }
@@ -166,17 +186,38 @@ final class IdentifyPermit: Sendable {
     /// The turn may come sooner than the node says.
     private static let retryMax = Instant.Span.seconds(10)
 
-    private let isGiven = Atomic(false)
+    /// How late the program may start. A longer gap between two polls is a pause of this process.
+    private static let tolerance = Instant.Span.seconds(1)
+
+    enum Status {
+        case waiting
+        case valid
+        /// The turn may be over, and another bot's may have begun.
+        case expired
+    }
+
+    private struct State {
+        var isGiven = false
+        var polledAt = Clocks.monotonic()
+        /// When the last pause of this process ended.
+        var resumedAt = Instant.zero
+        /// The turn began after this.
+        var earliest = Clocks.monotonic()
+    }
+
+    private let state = Mutex(State())
+    private let delay: Instant.Span
 
     /// Asks for a permit for all of these shards, until it is here or one of them is lost.
     /// - Parameter delay: how long it takes until the program can start.
     init(for shards: [HeldShard], _ client: ShardClient, startsAfter delay: Int = 0) {
+        self.delay = .seconds(delay)
         let seconds = delay + Self.startSeconds + (shards.count - 1) * Self.nextShardSeconds
         Task {
             while !shards.isLost {
                 do throws(ShardClient.Refusal) {
                     try await client.identify(shards.map(\.lease.session), seconds: seconds)
-                    return isGiven.store(true, ordering: .relaxed)
+                    return state.withLock { $0.isGiven = true }
                 } catch {
                     let next = Clocks.monotonic() + min(error.retryAfter, Self.retryMax)
                     while !shards.isLost, Clocks.monotonic() < next { await ShardProgram.pause() }
@@ -185,7 +226,18 @@ final class IdentifyPermit: Sendable {
         }
     }
 
-    var isHere: Bool { isGiven.load(ordering: .relaxed) }
+    /// Says whether the program may start now. Call it several times a second.
+    func poll() -> Status {
+        state.withLock { state in
+            let now = Clocks.monotonic()
+            if state.isGiven { return now < state.earliest + delay + Self.tolerance ? .valid : .expired }
+            if now - state.polledAt >= Self.tolerance { state.resumedAt = now }
+            state.polledAt = now
+            // Right after a pause, an old answer may still wait in the socket.
+            if now - state.resumedAt >= Self.tolerance { state.earliest = now }
+            return .waiting
+        }
+    }
 }
 
 /// Logs a problem with the sidecar when it begins and when it is over, not at each retry.
@@ -215,6 +267,10 @@ final class Troubles: Sendable {
             })
         else { return }
         log.warning("\(text)")
+    }
+
+    func noteRevoked(_ shard: Int) {
+        log.warning("Shard \(shard) was taken away while it was not connected.")
     }
 
     func end() {

@@ -9,8 +9,10 @@ struct ShardProgram {
         case ended(Int32, after: Instant.Span)
         /// A shard was lost, or a signal came before the program ran.
         case lost
+        /// A shard was lost while the program was not connected on it.
+        case lostOffline
         /// There are more shards, and the program may start on them.
-        case grows([HeldShard])
+        case grows([HeldShard], IdentifyPermit)
     }
 
     /// `exec` gives up after this many failures in a row, each within a minute of the start.
@@ -20,6 +22,8 @@ struct ShardProgram {
     private static let notFound: Int32 = 127
     /// How often a running program asks for a further shard. Spares ask more often, and need no restart for it.
     private static let furtherShardPeriod = Instant.Span.seconds(10)
+    /// The pause after a shard was lost while it was not connected, so that a spare gets it.
+    private static let spareHeadStart = Instant.Span.seconds(5)
 
     let command: [String]
     /// How many shards the program gets, if so many are free.
@@ -27,6 +31,7 @@ struct ShardProgram {
     let environment: [String: String]
     let sidecar: Sidecar
     let client: ShardClient
+    let monitoring: ProgramMonitor.Context
     let signals: ReceivedSignals
     let log: Logger
     private var manager: ServiceManager { ServiceManager(environment) }
@@ -47,7 +52,9 @@ struct ShardProgram {
             }
             guard case .ended(let new, let span) = outcome else {
                 code = 0
-                await pause(.seconds(1))
+                let span: Instant.Span =
+                    if case .lostOffline = outcome { Self.spareHeadStart } else { .seconds(1) }
+                await pause(span)
                 continue
             }
             code = new
@@ -93,6 +100,10 @@ struct ShardProgram {
     /// Gives a shard back on which no program runs.
     private func giveBack(_ shard: HeldShard) async {
         shard.lose()
+        // The program may have exited before a beat carried its close code.
+        if let health = shard.health, health.closeCode != nil {
+            _ = try? await client.beat(shard.lease.session, health: health, within: .seconds(2))
+        }
         await client.disconnect(shard.lease.session)
     }
 
@@ -105,31 +116,30 @@ struct ShardProgram {
         }
         guard var shards = settled else { return .lost }
         log.info("Got \(shards.names). The program starts when it may identify with Discord.")
-        let permit = IdentifyPermit(for: shards, client)
-        var lookedAt = Clocks.monotonic()
-        while !permit.isHere {
-            if shards.isLost || signals.isEnding { return .lost }
-            lookedAt = Clocks.monotonic()
-            await Self.pause()
+        var permit = IdentifyPermit(for: shards, client)
+        while !shards.isLost, !signals.isEnding {
+            switch permit.poll() {
+            case .waiting: await Self.pause()
+            case .expired: permit = IdentifyPermit(for: shards, client)
+            case .valid:
+                let outcome = await run(on: shards, of: all)
+                guard case .grows(let more, let next) = outcome else { return outcome }
+                for shard in shards { shard.health = nil }
+                (shards, permit) = (more, next)
+            }
         }
-        // After a pause of this process the turn may be over.
-        guard Clocks.monotonic() - lookedAt < .seconds(1) else { return .lost }
-        while true {
-            if shards.isLost || signals.isEnding { return .lost }
-            let outcome = await run(on: shards, of: all)
-            guard case .grows(let more) = outcome else { return outcome }
-            shards = more
-        }
+        return .lost
     }
 
     /// Runs the program once. It ends early if there are more shards for it.
     private func run(on shards: [HeldShard], of all: ProgramShards) async -> Outcome {
         guard shards.allSatisfy({ $0.giveToProgram() }) else { return .lost }
         let patience = shards.first?.patience ?? .zero
+        let monitor = ProgramMonitor(shards, monitoring, environment: environment(for: shards), log: log)
         let program: GuardedProgram
         do throws(Failure) {
             program = try GuardedProgram(
-                command, environment(for: shards), patience: patience, until: shards.end)
+                command, monitor.environment, patience: patience, until: shards.end)
         } catch {
             log.error("\(error)")
             return .ended(1, after: .zero)
@@ -141,17 +151,23 @@ struct ShardProgram {
         var next: (shards: [HeldShard], permit: IdentifyPermit)?
         var isStopped = false
         while true {
-            if let code = program.poll() {
+            let code = program.poll(onChildExit: monitor.onChildExit)
+            monitor.poll()
+            if let code {
+                if shards.contains(where: { $0.isLost && $0.isOffline }) { return .lostOffline }
                 if shards.isLost { return .lost }
-                if isStopped, let next, !signals.isEnding { return .grows(next.shards) }
+                if isStopped, let next, !signals.isEnding { return .grows(next.shards, next.permit) }
                 return .ended(code, after: Clocks.monotonic() - start)
             }
             program.run(until: shards.end)
-            if let more = all.settled, more.count > shards.count, next?.shards.isLost ?? true {
+            if !isStopped, let planned = next, planned.shards.isLost || planned.permit.poll() == .expired {
+                next = nil
+            }
+            if !isStopped, next == nil, let more = all.settled, more.count > shards.count {
                 let delay = Int(patience.seconds.rounded(.up))
                 next = (more, IdentifyPermit(for: more, client, startsAfter: delay))
             }
-            if !isStopped, shards.isLost || next?.permit.isHere ?? false {
+            if !isStopped, shards.isLost || next?.permit.poll() == .valid {
                 isStopped = true
                 log.warning(
                     shards.isLost
@@ -167,7 +183,6 @@ struct ShardProgram {
     private func environment(for shards: [HeldShard]) -> [String: String] {
         let numbers = shards.numbers
         var environment = environment
-        environment[ServiceManager.variable] = nil
         environment["SHARD_ID"] = numbers.count == 1 ? numbers[0] : nil
         environment["SHARD_COUNT"] = shards.first.map { "\($0.lease.shards)" }
         environment["SHARDS"] = "[\(numbers.joined(separator: ","))]"

@@ -1,0 +1,117 @@
+import GossipCore
+
+/// Derives the state of each shard from one program's notifications and health checks. It does no input or output.
+struct ProgramHealth {
+    /// The `gateway_state` of a beat.
+    enum State: Hashable, Sendable {
+        case starting
+        case connected
+        case disconnected(closeCode: Int?)
+        /// `seconds` count from the last sign of life.
+        case hung(seconds: Int)
+
+        var closeCode: Int? { if case .disconnected(let code) = self { code } else { nil } }
+
+        fileprivate var severity: Int {
+            switch self {
+            case .connected: 0
+            case .starting: 1
+            case .disconnected(let code): code == nil ? 2 : 3
+            case .hung: 4
+            }
+        }
+    }
+
+    enum CheckResult: Hashable, Sendable {
+        case passed
+        case failed(closeCode: Int?)
+        case timedOut
+    }
+
+    /// The health check, or the notifications about one shard.
+    private struct Source {
+        var state: State?
+        /// The `uptime` of the last sign of life; nil while none is expected.
+        var aliveAt: Instant.Span?
+
+        /// A report without a code keeps the previous code, because libraries report one disconnect several times.
+        mutating func disconnect(code: Int?) {
+            let code = code.flatMap { ProgramHealth.closeCodes.contains($0) ? $0 : nil }
+            state = .disconnected(closeCode: code ?? state?.closeCode)
+        }
+    }
+
+    /// RFC 6455, section 7.4.2.
+    static let closeCodes = 1_000...4_999
+    /// Covers a late timer in the program, and the pause between two health checks.
+    private static let slack = Instant.Span.seconds(2)
+    /// A longer gap between two calls of `advance` means that `exec` was paused, and could not listen.
+    private static let stepMax = Instant.Span.seconds(1)
+
+    private let watchdog: Instant.Span
+    private let expectsNotifications: Bool
+    private var notified: [Int: Source]
+    private var check: Source
+    /// The time since the program's start, without the pauses of `exec`.
+    private var uptime = Instant.Span.zero
+    private var advancedAt: Instant
+    private(set) var hasNotified = false
+
+    /// - Parameter expectsNotifications: whether the shards count as starting even before the first notification.
+    init(shards: [Int], watchdog: Instant.Span, hasCheck: Bool, expectsNotifications: Bool, at now: Instant) {
+        self.watchdog = watchdog
+        self.expectsNotifications = expectsNotifications
+        notified = Dictionary(shards.map { ($0, Source()) }) { first, _ in first }
+        check = Source(state: hasCheck ? .starting : nil)
+        advancedAt = now
+    }
+
+    mutating func advance(to now: Instant) {
+        uptime = uptime + min(now - advancedAt, Self.stepMax)
+        advancedAt = now
+    }
+
+    /// Applies one datagram. Unknown lines are ignored, as sd_notify(3) demands.
+    mutating func onNotification(_ text: String) {
+        let lines = text.split(whereSeparator: \.isNewline).map { $0.split(separator: "=", maxSplits: 1) }
+        let scope = lines.last { $0.first == "X_SHARD" }
+        for (shard, var source) in notified {
+            if let scope, scope.last.flatMap({ Int($0) }) != shard { continue }
+            for line in lines where line.count == 2 {
+                switch (line[0], line[1]) {
+                case ("READY", "1"): source.state = .connected
+                case ("WATCHDOG", "1"): source.aliveAt = uptime
+                case ("X_DISCONNECTED", let code): source.disconnect(code: Int(code))
+                default: continue
+                }
+                hasNotified = true
+                if source.aliveAt != nil { source.aliveAt = uptime }
+            }
+            notified[shard] = source
+        }
+    }
+
+    mutating func onCheck(_ result: CheckResult) {
+        switch result {
+        case .timedOut: return
+        case .passed: check.state = .connected
+        case .failed(let code):
+            // Every check fails while the program starts. Only a close code shows that something went wrong.
+            guard check.state != .starting || Self.closeCodes.contains(code ?? 0) else { return }
+            check.disconnect(code: code)
+        }
+        check.aliveAt = uptime
+    }
+
+    /// - Returns: the worse of what notifications and the health check say; nil if the program does not report.
+    func state(of shard: Int) -> State? {
+        let states = [notified[shard], check].compactMap { source -> State? in
+            guard let aliveAt = source?.aliveAt, uptime - aliveAt > watchdog + Self.slack else {
+                return source?.state
+            }
+            return .hung(seconds: Int((uptime - aliveAt).seconds))
+        }
+        return states.max { $0.severity < $1.severity }
+            ?? (hasNotified || expectsNotifications ? .starting : nil)
+    }
+}
