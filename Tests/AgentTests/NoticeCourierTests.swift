@@ -40,7 +40,7 @@ struct NoticeCourierTests {
             await courier.finish(within: .seconds(20), on: MultiThreadedEventLoopGroup.singleton.next())
             let asked = try #require(service.asked.first)
             #expect(service.asked.count == 1)
-            #expect(asked.method == .POST && asked.path == "/api/webhooks/1/hunter2")
+            #expect(asked.method == .POST && asked.path == "/api/webhooks/1/hunter2?wait=true")
             #expect(asked.headers["Content-Type"] == ["application/json"])
             #expect(asked.body.contains("node 2 is dead"))
         }
@@ -92,6 +92,34 @@ struct NoticeCourierTests {
             log: LogLines().logger)
         courier.look([notice(1)], at: Clocks.monotonic())
         await courier.finish(within: .seconds(20), on: MultiThreadedEventLoopGroup.singleton.next())
+    }
+
+    @Test(
+        "A refusal is a failure until the next delivery, with Discord's reason but no token",
+        .timeLimit(.minutes(3)))
+    func failure() async throws {
+        let lines = LogLines()
+        let refusal = FakeService.Reply(
+            status: .notFound, body: #"{"message":"Unknown Webhook hunter2","code":10015}"#)
+        try await FakeService.run([refusal, FakeService.Reply()]) { service in
+            let courier = bringer(.discord(content: nil), service, lines)
+            courier.look([notice(1)], at: Clocks.monotonic())
+            courier.look([], at: Clocks.monotonic() + NoticeQueue.gather)
+            while courier.failure == nil { try await Task.sleep(for: .milliseconds(2)) }
+            #expect(
+                courier.failure?.reason
+                    == "The webhook answered with status 404: Unknown Webhook ... (code 10015)")
+            courier.look([], at: Clocks.monotonic() + NoticeQueue.refusedPause)
+            while !courier.isIdle { try await Task.sleep(for: .milliseconds(2)) }
+            #expect(courier.failure == nil)
+        }
+        #expect(!lines.all.contains { $0.contains("hunter") })
+    }
+
+    @Test("wait=true keeps the rest of the query")
+    func query() throws {
+        let address = try #require(WebAddress("http://127.0.0.1/hook?wait=false&thread_id=7"))
+        #expect(DiscordWebhook.confirming(address).path == "/hook?thread_id=7&wait=true")
     }
 
     @Test(

@@ -27,19 +27,25 @@ struct ProblemWatchTests {
                 isSynchronised: isSynchronised, hasMajority: true, entries: 0, fingerprint: 0,
                 traffic: Traffic()))
         picture.judgement.problems = problems
+        picture.judgement.bots = problems.contains { $0.severity == .down } ? .down : .up
         return picture
     }
 
     /// What is told of problems that change at these seconds, with a look each second.
-    private func told(_ changes: [Int: [Problem]], until end: Int) -> [String] {
-        var watch = ProblemWatch()
+    private func told(
+        _ changes: [Int: [Problem]], until end: Int, unknown: Range<Int> = 0..<0,
+        restoring open: OpenAlarms = OpenAlarms()
+    ) -> [String] {
+        var watch = ProblemWatch(restoring: open)
         var problems: [Problem] = []
         var told: [String] = []
         for second in 0...end {
             problems = changes[second] ?? problems
             let now = Instant.zero + .seconds(Double(second))
             let wall = WallTime(milliseconds: Self.start + UInt64(second) * 1_000)
-            for notice in watch.look(at: picture(problems), now: now, wall: wall) {
+            var current = picture(problems)
+            if unknown.contains(second) { current.judgement.bots = .unknown }
+            for notice in watch.look(at: current, now: now, wall: wall) {
                 let end = notice.secondsLasted.map { " over after \(Int($0))" } ?? ""
                 told.append("\(second): \(notice.problem.what.plain)\(end)")
             }
@@ -83,6 +89,53 @@ struct ProblemWatchTests {
         let old = told([2: [problem(since: -3_600)], 60: []], until: 200)
         #expect(old == ["70: down over after 3660"])
         #expect(told([2: [problem(since: 2)]], until: 200) == ["12: down"])
+    }
+
+    @Test("An outage that began with a node's death counts from that death")
+    func hostCrash() {
+        let pool = ShardPool(application: ApplicationID(name: "default"), name: "default")
+        let dead = Problem(
+            .nodeDead, "n2", .down, "dead", why: "", remedy: "",
+            consequences: ["\(shards: "Shard 0", of: pool)"])
+        let empty = Problem(.nodeDead, "n2", .warning, "still dead", why: "", remedy: "")
+        let dark = Problem(.botDown, "default", .down, "\(shards: "no bot", of: pool)", why: "", remedy: "")
+        let news = told([40: [dead], 99: [empty, dark], 110: [empty]], until: 300)
+        #expect(news == ["50: dead", "109: no bot", "109: still dead", "120: no bot over after 70"])
+    }
+
+    @Test("An all-clear waits for bots that start, and is repeated if they come up later still")
+    func starting() {
+        let outage = [40: [problem()], 100: []]
+        #expect(told(outage, until: 300, unknown: 100..<130) == ["50: down", "130: down over after 60"])
+        let slow = told(outage, until: 300, unknown: 100..<200)
+        #expect(slow == ["50: down", "160: down over after 60", "210: down over after 60"])
+    }
+
+    @Test("After a restart, an alarm gets its all-clear, and is repeated only if it was not delivered")
+    func restart() throws {
+        let old = problem(since: -100)
+        var open = OpenAlarms()
+        open.onQueued([Sample.notice(old)])
+        let queued = try OpenAlarms(decoding: open.encoded())
+        #expect(told([2: [old]], until: 200, restoring: queued) == ["12: down"])
+        open.onQueuesDrained()
+        let delivered = try OpenAlarms(decoding: open.encoded())
+        #expect(told([25: [old]], until: 200, restoring: delivered) == [])
+        #expect(told([:], until: 200, restoring: delivered) == ["30: down over after 120"])
+    }
+
+    @Test("A node owes the all-clear of its own alarms, and of no others")
+    func owing() {
+        var open = OpenAlarms()
+        var allClear = Sample.notice(1)
+        allClear.secondsLasted = 5
+        #expect(!open.owes(allClear))
+        open.onQueued([Sample.notice(1)])
+        open.onQueuesDrained()
+        #expect(open.owes(allClear) && !open.owes(Sample.notice(1)))
+        open.onQueued([allClear])
+        open.onQueuesDrained()
+        #expect(open.alarms.isEmpty)
     }
 
     @Test("Nothing is told before the node is synchronised")

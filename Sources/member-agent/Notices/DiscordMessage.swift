@@ -68,6 +68,7 @@ struct DiscordMessage: Encodable, Equatable {
     private static func text(_ notice: Notice) -> String {
         let problem = notice.problem
         if let seconds = notice.secondsLasted {
+            guard notice.isEndKnown else { return "\u{1F7E2} Over: \(text(problem.what))." }
             return "\u{1F7E2} Over after \(Figures.age(seconds)): \(text(problem.what))."
         }
         let sign = problem.severity == .down ? "\u{1F534}" : "\u{1F7E1}"

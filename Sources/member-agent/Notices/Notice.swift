@@ -10,4 +10,8 @@ struct Notice: Hashable, Sendable {
     var problem: Problem
     /// How long the problem lasted, in seconds; nil while it does.
     var secondsLasted: Double?
+    /// False if the problem ended while this node was not running. `secondsLasted` is then only an upper bound.
+    var isEndKnown = true
+    /// Whether it repeats the previous notice, because that one's headline is no longer true.
+    var isRepeat = false
 }

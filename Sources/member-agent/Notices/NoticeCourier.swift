@@ -17,7 +17,12 @@ final class NoticeCourier: Sendable {
         var queue = NoticeQueue()
         var sending: Task<Void, Never>?
         var throttle = LogThrottle()
+        var failure: Findings.WebhookFailure?
+        var failuresInARow = 0
     }
+
+    /// A timeout, a 5xx or a 429 is a problem only if the retries fail too.
+    private static let transientFailuresMax = 2
 
     private let kind: Kind
     private let hook: NoticeSettings.Hook
@@ -41,6 +46,11 @@ final class NoticeCourier: Sendable {
     }
 
     var sendsJSON: Bool { if case .generic = kind { true } else { false } }
+
+    var isIdle: Bool { state.withLock { $0.queue.isEmpty } }
+
+    /// Why the webhook does not accept messages; nil again after the next delivery.
+    var failure: Findings.WebhookFailure? { state.withLock { $0.failure } }
 
     /// Queues changes, and sends a batch if one is due.
     func look(_ notices: [Notice], changes: [DeprecatedChanges.Item] = [], at now: Instant) {
@@ -88,10 +98,15 @@ final class NoticeCourier: Sendable {
             method: .POST, headers: ["User-Agent": DiscordAsker.userAgent, "Accept": "*/*"], body: body)
         let outcome: NoticeQueue.Outcome
         let reason: String
+        // The text of an error may name the host, so only the log gets it.
+        var summary = "The webhook does not answer; the node's log has the error"
         do {
-            let response = try await client.send(request, to: hook.address)
+            let response = try await client.send(
+                request, to: sendsJSON ? hook.address : DiscordWebhook.confirming(hook.address))
             outcome = NoticeQueue.Outcome(response)
-            reason = "status \(response.status)"
+            let explanation = sendsJSON ? nil : DiscordWebhook.explanation(in: response, from: hook.address)
+            reason = "status \(response.status)" + (explanation.map { ": \($0)" } ?? "")
+            summary = "The webhook answered with \(reason)"
         } catch {
             outcome = .failed
             reason = "\(error)"
@@ -100,6 +115,15 @@ final class NoticeCourier: Sendable {
         let isLogged = state.withLock { state in
             state.queue.ended(outcome, at: now)
             state.sending = nil
+            state.failuresInARow = outcome == .delivered ? 0 : state.failuresInARow + 1
+            if outcome == .delivered {
+                state.failure = nil
+            } else if outcome == .rejected || outcome == .refused
+                || state.failuresInARow > Self.transientFailuresMax
+            {
+                state.failure = Findings.WebhookFailure(
+                    setting: hook.origin, reason: summary, since: state.failure?.since ?? Clocks.wall())
+            }
             return state.throttle.allows("\(outcome)", at: now)
         }
         report(outcome, reason, batch.notices.count, isLogged: isLogged)

@@ -2,7 +2,7 @@ import FoundationEssentials
 import GossipCore
 import Membership
 
-/// A batch of notices as JSON, for programs (docs/operators.md).
+/// A batch of notices as JSON, for programs (docs/webhooks.md).
 struct NoticeDocument: Encodable {
     var node: String
     var nodeId: String

@@ -12,6 +12,9 @@ struct NoticeService: Service {
     let timing: Timing
     let couriers: [NoticeCourier]
     let loop: any EventLoop
+    let alarmsPath: String
+    let disk: NIOThreadPool
+    let log: Logger
 
     /// The time between two looks.
     static let period = Instant.Span.milliseconds(500)
@@ -19,20 +22,24 @@ struct NoticeService: Service {
     static let finishMax = TimeAmount.seconds(1)
 
     private struct State {
-        var watch = ProblemWatch()
+        var watch: ProblemWatch
+        var open: OpenAlarms
+        var failures: [Findings.WebhookFailure] = []
         var duty: NoticeDuty<Notice>
         var changes = DeprecatedChanges()
         var changeDuty: NoticeDuty<DeprecatedChanges.Item>
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
+        var open = await cancelWhenGracefulShutdown {
+            let restored = loadAlarms()
             var state = State(
+                watch: ProblemWatch(restoring: restored), open: restored,
                 duty: NoticeDuty(own: id, timing: timing), changeDuty: NoticeDuty(own: id, timing: timing))
             while true {
                 let isLast = Task.isCancelled
                 look(&state)
-                if isLast { return }
+                if isLast { return state.open }
                 try? await Task.sleep(nanoseconds: UInt64(Self.period.nanoseconds))
             }
         }
@@ -41,13 +48,39 @@ struct NoticeService: Service {
                 group.addTask { await courier.finish(within: Self.finishMax, on: loop) }
             }
         }
+        record([], in: &open)
+    }
+
+    private func loadAlarms() -> OpenAlarms {
+        guard FileAccess.exists(alarmsPath) else { return OpenAlarms() }
+        do {
+            return try OpenAlarms(decoding: FileAccess.read(alarmsPath, bytesMax: OpenAlarms.fileBytesMax))
+        } catch {
+            log.warning(
+                "cannot read the open alarms; they may get no all-clear", metadata: ["file": "\(alarmsPath)"])
+            return OpenAlarms()
+        }
+    }
+
+    /// Saves in the background: a slow or full disk must not delay an alarm.
+    private func record(_ queued: [Notice], in open: inout OpenAlarms) {
+        let former = open
+        open.onQueued(queued)
+        if couriers.allSatisfy(\.isIdle) { open.onQueuesDrained() }
+        guard open != former else { return }
+        disk.submit { [open] _ in
+            do {
+                try FileAccess.writeSecret(open.encoded(), to: alarmsPath)
+            } catch {
+                log.warning("cannot save the open alarms", metadata: ["reason": "\(error)"])
+            }
+        }
     }
 
     private func look(_ state: inout State) {
         let picture = gossip.pictures.current
         let now = Clocks.monotonic()
         let news = state.watch.look(at: picture, now: now, wall: Clocks.wall())
-        let own = news.filter(\.problem.kind.isLocal)
         let told = state.duty.look(
             news.filter { !$0.problem.kind.isLocal }, isNotifier: picture.status.isNotifier,
             members: picture.members.lazy.map(\.record), at: now)
@@ -57,7 +90,13 @@ struct NoticeService: Service {
         let changes = state.changeDuty.look(
             found, isNotifier: picture.status.isNotifier, members: picture.members.lazy.map(\.record), at: now
         )
-        for courier in couriers { courier.look(own + told, changes: changes, at: now) }
+        let own = news.filter { $0.problem.kind.isLocal || state.open.owes($0) && !told.contains($0) }
+        // A new notifier's backlog comes first, because a message has the headline of its last notice.
+        for courier in couriers { courier.look(told + own, changes: changes, at: now) }
+        record(told + own, in: &state.open)
+        let failures = couriers.compactMap(\.failure)
+        if failures != state.failures { gossip.mailbox.post(.webhookFailures(failures)) }
+        state.failures = failures
     }
 }
 
@@ -81,6 +120,7 @@ extension Agent {
         guard !couriers.isEmpty else { return nil }
         return NoticeService(
             gossip: gossip, id: id, timing: settings.profile.timing, couriers: couriers,
-            loop: loops.http.next())
+            loop: loops.http.next(), alarmsPath: directory.path + "/" + OpenAlarms.fileName, disk: loops.disk,
+            log: log)
     }
 }

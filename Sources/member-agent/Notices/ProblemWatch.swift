@@ -14,20 +14,30 @@ struct ProblemWatch {
         var begun: WallTime
         /// What the last message said of it; nil if there was none.
         var told: Statement?
+        /// Whether it is from before a restart, and has not been seen since.
+        var isRestored = false
     }
 
     /// A message repeats a problem only if this changes. The texts of warnings may count something.
     private enum Statement: Hashable {
-        case down(Phrase, [Phrase])
+        case down(String, [String])
         case warning
+        /// The node stopped before it knew whether the message had arrived.
+        case unconfirmed
 
         init(_ problem: Problem) {
-            self = problem.severity == .down ? .down(problem.what, problem.consequences) : .warning
+            self =
+                problem.severity == .down
+                ? .down(problem.what.plain, problem.consequences.map(\.plain)) : .warning
         }
     }
 
     private var known: [Problem.Key: Known] = [:]
     private var steadyAt: Instant?
+    private var outages = OutageStarts()
+    /// The last notice, unless its headline said that the bots are up.
+    private var lastBadNews: Notice?
+    private var upSince: Instant?
 
     /// How long bots must be down, or a problem over, before it is told.
     static let patience = Instant.Span.seconds(10)
@@ -35,12 +45,24 @@ struct ProblemWatch {
     static let warningPatience = Instant.Span.seconds(60)
     /// How long after the start older problems are still found. They are known already.
     static let warmUp = Instant.Span.seconds(30)
+    /// How long the all-clear of an outage waits for bots that are still starting.
+    static let startingPatience = Instant.Span.seconds(60)
+
+    init(restoring open: OpenAlarms = OpenAlarms()) {
+        known = open.alarms.mapValues { alarm in
+            Known(
+                problem: alarm.problem, wasDown: alarm.problem.severity == .down, changedAt: .zero,
+                begun: alarm.problem.since ?? WallTime(milliseconds: .max),
+                told: alarm.isDelivered ? Statement(alarm.problem) : .unconfirmed, isRestored: true)
+        }
+    }
 
     mutating func look(at picture: FleetPicture, now: Instant, wall: WallTime) -> [Notice] {
         guard picture.status.isSynchronised || steadyAt != nil else { return [] }
         let steadyAt = steadyAt ?? now + Self.warmUp
         self.steadyAt = steadyAt
         let problems = picture.judgement.problems.filter { $0.severity > .notice }
+        outages.update(picture, now: now, wall: wall)
         for problem in problems {
             let isOld =
                 now < steadyAt && !problem.kind.isLocal
@@ -49,10 +71,42 @@ struct ProblemWatch {
         }
         let present = Set(problems.map(\.key))
         for (key, entry) in known where !entry.isOver && !present.contains(key) {
+            if entry.isRestored && now + Self.patience < steadyAt || isHidden(entry, in: picture) { continue }
             known[key]?.isOver = true
             known[key]?.changedAt = now
         }
-        return notices(picture.judgement.headline, now, wall)
+        let isUp = picture.judgement.bots == .up
+        upSince = isUp ? upSince ?? now : nil
+        var notices = notices(picture.judgement, now, wall)
+        if notices.isEmpty, let notice = correction(picture.judgement.headline, now, wall) {
+            notices = [notice]
+        }
+        if let last = notices.last { lastBadNews = isUp || picture.judgement.bots == .none ? nil : last }
+        return notices
+    }
+
+    /// Whether a problem may be missing only because this node has no majority, and so cannot judge it.
+    private func isHidden(_ entry: Known, in picture: FleetPicture) -> Bool {
+        guard !picture.status.hasMajority, !entry.problem.kind.isLocal, entry.told != nil else {
+            return false
+        }
+        return entry.isRestored
+            || entry.problem.kind == .nodeDead
+                && picture.members.contains {
+                    $0.record.name == entry.problem.subject && $0.record.state == .dead
+                }
+    }
+
+    /// Repeats the last notice once the bots are up, so that the last message describes the present.
+    private func correction(_ headline: Phrase, _ now: Instant, _ wall: WallTime) -> Notice? {
+        guard var notice = lastBadNews, let upSince, now - upSince >= Self.patience else { return nil }
+        if let entry = known[notice.problem.key] {
+            // Otherwise another notice about this problem is due soon.
+            guard !entry.isOver, entry.told == Statement(entry.problem) else { return nil }
+            notice.problem = entry.problem
+        }
+        (notice.at, notice.headline, notice.isRepeat) = (wall, headline, true)
+        return notice
     }
 
     private mutating func take(_ problem: Problem, isOld: Bool, _ now: Instant, _ wall: WallTime) {
@@ -62,28 +116,37 @@ struct ProblemWatch {
                 problem: problem, changedAt: now, begun: problem.since ?? wall,
                 told: isOld ? Statement(problem) : nil)
         let hasChanged = entry.told != nil && Statement(entry.problem) != Statement(problem)
-        if entry.isOver || hasChanged { entry.changedAt = now }
+        if entry.isOver || entry.isRestored || hasChanged { entry.changedAt = now }
         entry.isOver = false
         entry.wasDown = entry.wasDown || problem.severity == .down
+        entry.isRestored = false
+        entry.begun = min(entry.begun, problem.since ?? wall, outages.start(of: problem) ?? wall)
         entry.problem = problem
+        entry.problem.since = entry.begun
         known[problem.key] = entry
     }
 
-    private mutating func notices(_ headline: Phrase, _ now: Instant, _ wall: WallTime) -> [Notice] {
+    private mutating func notices(_ judgement: Judgement, _ now: Instant, _ wall: WallTime) -> [Notice] {
         var notices: [Notice] = []
-        for (key, entry) in known.sorted(by: { $0.key < $1.key }) {
-            let isPatient =
-                !entry.isOver && entry.problem.severity < .down && (entry.told != nil || !entry.wasDown)
-            guard entry.changedAt + (isPatient ? Self.warningPatience : Self.patience) <= now else {
-                continue
-            }
+        let headline = judgement.headline
+        let isStarting = judgement.bots == .unknown && judgement.problems.allSatisfy { $0.severity < .down }
+        for (key, entry) in known.sorted(by: { $0.key < $1.key }) where entry.isOver || !entry.isRestored {
+            let patience =
+                if entry.isOver {
+                    isStarting && entry.wasDown && entry.told != nil ? Self.startingPatience : Self.patience
+                } else {
+                    entry.wasDown ? Self.patience : Self.warningPatience
+                }
+            guard entry.changedAt + patience <= now else { continue }
             if entry.isOver {
                 known[key] = nil
                 guard entry.told != nil else { continue }
                 let age = Double(wall.milliseconds) - Double(entry.begun.milliseconds)
                 let lasted = max(0, age / 1_000 - (now - entry.changedAt).seconds)
                 notices.append(
-                    Notice(at: wall, headline: headline, problem: entry.problem, secondsLasted: lasted))
+                    Notice(
+                        at: wall, headline: headline, problem: entry.problem, secondsLasted: lasted,
+                        isEndKnown: !entry.isRestored))
             } else if entry.told != Statement(entry.problem) {
                 known[key]?.told = Statement(entry.problem)
                 notices.append(Notice(at: wall, headline: headline, problem: entry.problem))
