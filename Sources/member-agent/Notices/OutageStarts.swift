@@ -13,7 +13,7 @@ struct OutageStarts {
 
     mutating func update(_ picture: FleetPicture, now: Instant, wall: WallTime) {
         outages = outages.filter {
-            picture.judgement.bots != .up && now - $0.value.seenAt < ProblemWatch.patience
+            !picture.areBotsRunning && now - $0.value.seenAt < ProblemWatch.patience
         }
         for problem in picture.judgement.problems where problem.severity == .down {
             for pool in Self.pools(in: [problem.what] + problem.consequences) {

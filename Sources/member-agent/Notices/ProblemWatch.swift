@@ -75,7 +75,7 @@ struct ProblemWatch {
             known[key]?.isOver = true
             known[key]?.changedAt = now
         }
-        let isUp = picture.judgement.bots == .up
+        let isUp = picture.areBotsRunning
         upSince = isUp ? upSince ?? now : nil
         var notices = notices(picture.judgement, now, wall)
         if notices.isEmpty, let notice = correction(picture.judgement.headline, now, wall) {
@@ -129,7 +129,9 @@ struct ProblemWatch {
     private mutating func notices(_ judgement: Judgement, _ now: Instant, _ wall: WallTime) -> [Notice] {
         var notices: [Notice] = []
         let headline = judgement.headline
-        let isStarting = judgement.bots == .unknown && judgement.problems.allSatisfy { $0.severity < .down }
+        let isStarting =
+            upSince == nil && judgement.bots == .unknown
+            && judgement.problems.allSatisfy { $0.severity < .down }
         for (key, entry) in known.sorted(by: { $0.key < $1.key }) where entry.isOver || !entry.isRestored {
             let patience =
                 if entry.isOver {
