@@ -22,8 +22,8 @@ class Client:
             if not wanted or payload["op"] in wanted:
                 return payload
 
-    async def identify(self, shard: int = 0, shards: int = 2, token: str = TOKEN) -> dict:
-        await self.socket.send_json({"op": 2, "d": {"token": token, "shard": [shard, shards]}})
+    async def identify(self, shard: int = 0, shards: int = 2, token: str = TOKEN, intents: int = 513) -> dict:
+        await self.socket.send_json({"op": 2, "d": {"token": token, "shard": [shard, shards], "intents": intents}})
         return await self.hear(0, 9)
 
     async def resume(self, session: str) -> dict:

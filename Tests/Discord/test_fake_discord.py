@@ -102,7 +102,7 @@ def test_one_identify_over_the_daily_limit_ends_all_sessions(new_fake):
     async def story() -> None:
         async with connected(fake) as one, connected(fake) as two:
             assert (await one.identify(0))["t"] == "READY"
-            await two.socket.send_json({"op": 2, "d": {"token": TOKEN, "shard": [1, 2]}})
+            await two.socket.send_json({"op": 2, "d": {"token": TOKEN, "shard": [1, 2], "intents": 0}})
             assert (await two.closed_with(), await one.closed_with()) == (4004, 4004)
     run(story())
     answer = requests.get(f"{fake.url}/users/@me", headers={"Authorization": f"Bot {TOKEN}"}, timeout=5)

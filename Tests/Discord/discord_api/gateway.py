@@ -1,0 +1,188 @@
+"""The gateway: connections, identifies and resumes."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import random
+import time
+import zlib
+from itertools import count
+from typing import Any
+
+from aiohttp import WSCloseCode, WSMsgType, web
+
+from . import protocol
+from .members import send_members
+from .objects import APPLICATION, USER, channel_object, guild_object, member_object
+from .state import Connection, Session, State
+
+
+class Gateway:
+    def __init__(self, state: State) -> None:
+        self.state, self.settings = state, state.settings
+        self.identified_at: dict[int, float] = {}
+        self.numbers = count(1)
+        self.unreachable: set[str] = set()
+        """The addresses (`Connection.via`) at which the handshake gets 503. "*" stands for all."""
+
+    async def gateway(self, request: web.Request) -> web.WebSocketResponse:
+        via = request.url.host or ""
+        if self.unreachable & {via, "*"}:
+            self.state.log("unreachable", via=via)
+            raise web.HTTPServiceUnavailable
+        socket = web.WebSocketResponse(max_msg_size=1 << 20)
+        await socket.prepare(request)
+        is_packed = request.query.get("compress") == "zlib-stream"
+        connection = Connection(next(self.numbers), socket, request.remote or "", via,
+                                zlib.compressobj() if is_packed else None)
+        self.state.connections.add(connection)
+        watch = asyncio.create_task(self.watch(connection))
+        try:
+            if request.query.get("v", "10") not in ("9", "10"):
+                await connection.close(protocol.BAD_VERSION)
+            await connection.send(protocol.HELLO, {"heartbeat_interval": self.settings.heartbeat_ms})
+            async for message in socket:
+                if message.type not in (WSMsgType.TEXT, WSMsgType.BINARY):
+                    continue
+                size = len(message.data.encode() if message.type is WSMsgType.TEXT else message.data)
+                if size > protocol.PAYLOAD_BYTES_MAX:
+                    await connection.close(protocol.UNDECODABLE)
+                    break
+                try:
+                    payload = json.loads(message.data)
+                    await self.receive(connection, int(payload["op"]), payload.get("d"), request)
+                except (ValueError, KeyError, TypeError, AttributeError):
+                    await connection.close(protocol.UNDECODABLE)
+        finally:
+            watch.cancel()
+            self.state.connections.discard(connection)
+            self.left(connection)
+        return socket
+
+    def left(self, connection: Connection) -> None:
+        """Handles a closed connection. Codes 1000 and 1001 end the session. After others the bot may resume it."""
+        code = connection.closed_by_us or connection.socket.close_code or WSCloseCode.ABNORMAL_CLOSURE
+        self.state.log("close", connection, code=int(code), by="discord" if connection.closed_by_us else "bot")
+        session = connection.session
+        if session is not None and session.connection is connection:
+            session.connection, session.left_at = None, time.monotonic()
+            if code in (WSCloseCode.OK, WSCloseCode.GOING_AWAY):
+                self.state.sessions.pop(session.id, None)
+
+    async def watch(self, connection: Connection) -> None:
+        """Closes a connection without heartbeats. Assumed: after two intervals, with 4009, and it can be resumed."""
+        span = self.settings.heartbeat_ms / 1000
+        while time.monotonic() - connection.beat_at < 2 * span:
+            await asyncio.sleep(span / 4)
+        await connection.close(protocol.SESSION_TIMED_OUT)
+
+    async def receive(self, connection: Connection, op: int, data: Any, request: web.Request) -> None:
+        if connection.payloads.use() > protocol.PAYLOADS_A_MINUTE:
+            await connection.close(protocol.RATE_LIMITED)
+        elif op == protocol.HEARTBEAT:
+            connection.beat_at = time.monotonic()
+            await connection.send(protocol.HEARTBEAT_ACK)
+        elif op == protocol.IDENTIFY and connection.session is None:
+            await self.identify(connection, data, request)
+        elif op == protocol.RESUME and connection.session is None:
+            await self.resume(connection, data)
+        elif op in (protocol.IDENTIFY, protocol.RESUME):
+            await connection.close(protocol.ALREADY_AUTHENTICATED)
+        elif op not in protocol.COMMANDS:
+            await connection.close(protocol.UNKNOWN_OPCODE)
+        elif connection.session is None or connection.session.id not in self.state.sessions:
+            await connection.close(protocol.NOT_AUTHENTICATED)
+        elif op == protocol.REQUEST_MEMBERS:
+            await send_members(self.state, connection.session, data)
+
+    def mistake(self, identify: dict[str, Any], shard: int, shards: int) -> tuple[str, int] | None:
+        """Why an identify is invalid, and its close code. Assumed: the order of the checks."""
+        intents = identify.get("intents")
+        if identify.get("token") != self.settings.token:
+            return "token", protocol.BAD_TOKEN
+        if not 0 <= shard < shards or shards % self.settings.shard_multiple:
+            return "shard", protocol.BAD_SHARD
+        guilds = range(shard, self.settings.guilds, shards)
+        if shards < self.settings.required_shards or len(guilds) > protocol.GUILDS_A_SHARD:
+            return "sharding required", protocol.SHARDING_REQUIRED
+        if not isinstance(intents, int) or intents & ~protocol.ALL_INTENTS:
+            return "intents", protocol.BAD_INTENTS
+        if intents & protocol.PRIVILEGED_INTENTS & ~self.settings.approved_intents:
+            return "privileged intents", protocol.DISALLOWED_INTENTS
+        return None
+
+    async def identify(self, connection: Connection, data: dict, request: web.Request) -> None:
+        shard, shards = data.get("shard") or (0, 1)
+        bucket = shard % self.settings.max_concurrency
+        fields = {"shard": shard, "shards": shards, "bucket": bucket}
+        self.state.log("identify", connection, **fields)
+        if (mistake := self.mistake(data, shard, shards)) is not None:  # Assumed: these cost no identify.
+            return await self.refuse(connection, *mistake, **fields)
+        now = time.monotonic()
+        is_early = now - self.identified_at.get(bucket, -protocol.WINDOW_SECONDS) < protocol.WINDOW_SECONDS
+        self.identified_at[bucket] = now
+        self.state.day_left()
+        self.settings.remaining -= 1  # Assumed: also for one that comes too early.
+        if self.settings.remaining < 0:
+            return await self.reset_token(connection, **fields)
+        if is_early:
+            return await self.refuse(connection, "bucket", None, **fields)
+        delay = random.random() * self.settings.skew_ms / 1000
+        session = Session(f"{next(self.numbers):032x}", shard, shards, data["intents"], connection=connection, delay=delay)
+        self.state.sessions[session.id] = session
+        connection.session = session
+        self.state.log("ready", connection)
+        guilds = [guild for guild in range(self.settings.guilds) if guild % shards == shard]
+        await connection.send(protocol.DISPATCH, {
+            "v": 10, "user": USER, "guilds": [{"id": str(guild << 22), "unavailable": True} for guild in guilds],
+            "session_id": session.id, "shard": [shard, shards],
+            "resume_gateway_url": f"ws://{request.host}/gateway-socket",
+            "application": {"id": APPLICATION["id"], "flags": 0}}, "READY")
+        for guild in guilds if session.intents & protocol.GUILDS else ():
+            await session.emit("GUILD_CREATE", guild_object(guild) | {
+                "channels": [channel_object(guild)], "members": [member_object(0)], "member_count": self.settings.members})
+
+    async def refuse(self, connection: Connection, why: str, code: int | None, **fields: Any) -> None:
+        """Refuses an identify with a close code, or with op 9 if it came too early, as Discord does."""
+        self.state.log("refused", connection, why=why, **fields)
+        if code is None:
+            await connection.send(protocol.INVALID_SESSION, False)
+        else:
+            await connection.close(code)
+
+    async def reset_token(self, connection: Connection, **fields: Any) -> None:
+        """Ends all sessions and the token, as Discord does after too many identifies in a day."""
+        self.state.log("refused", connection, why="budget", **fields)
+        await self.replace_token("")
+
+    async def replace_token(self, token: str) -> None:
+        """Assumed: open connections are closed with 4004."""
+        self.settings.token = token
+        self.state.sessions.clear()
+        for each in list(self.state.connections):
+            await each.close(protocol.BAD_TOKEN)
+
+    async def resume(self, connection: Connection, data: dict) -> None:
+        self.state.expire_sessions()
+        session = self.state.sessions.get(data.get("session_id") or "")
+        self.state.log("resume", connection, session=data.get("session_id"))
+        if data.get("token") != self.settings.token:
+            return await connection.close(protocol.BAD_TOKEN)
+        if session is None:
+            return await connection.send(protocol.INVALID_SESSION, False)
+        seen = int(data.get("seq") or 0)
+        if not 0 <= seen <= session.sequence:
+            del self.state.sessions[session.id]
+            return await connection.close(protocol.BAD_SEQUENCE)
+        if seen < session.sequence - len(session.sent):  # Assumed: op 9 if the missed events are no longer kept.
+            del self.state.sessions[session.id]
+            return await connection.send(protocol.INVALID_SESSION, False)
+        former, session.connection, connection.session = session.connection, connection, session
+        if former is not None:  # Assumed: the newer connection wins.
+            await former.close(protocol.ALREADY_AUTHENTICATED)
+        self.state.log("resumed", connection)
+        for sequence, text in list(session.sent):
+            if sequence > seen:
+                await connection.send_text(text)
+        await connection.send(protocol.DISPATCH, {}, "RESUMED")

@@ -1,0 +1,152 @@
+"""The REST routes, behind the token and the rate limits."""
+
+from __future__ import annotations
+
+import json
+import math
+import time
+import zlib
+from collections import defaultdict
+from typing import Any
+
+from aiohttp import web
+from aiohttp.typedefs import Handler
+
+from .limits import Window
+from .objects import APPLICATION, USER, channel_object, guild_object, message_object
+from .state import State
+
+ACKNOWLEDGE_SECONDS = 3
+FOLLOW_UP_SECONDS = 15 * 60
+
+
+def answer(body: Any, status: int = 200) -> web.Response:
+    """Answers with exactly this content type, because discord.py parses no other as JSON."""
+    return web.Response(body=json.dumps(body).encode(), status=status, content_type="application/json")
+
+
+def error(status: int, code: int, message: str) -> web.Response:
+    return answer({"message": message, "code": code}, status)
+
+
+def constant(body: Any) -> Handler:
+    async def handler(_: web.Request) -> web.Response:
+        return answer(body)
+    return handler
+
+
+class Rest:
+    def __init__(self, state: State) -> None:
+        self.state, self.settings = state, state.settings
+        self.all_requests = Window(1)
+        self.buckets: dict[tuple[str, str], Window] = defaultdict(lambda: Window(self.settings.route_window_ms / 1000))
+        self.invalid_requests: dict[str | None, Window] = defaultdict(lambda: Window(600))
+
+    def routes(self) -> list[web.RouteDef]:
+        with_token = [
+            ("GET", "/users/@me", constant(USER)),
+            ("GET", "/oauth2/applications/@me", constant(APPLICATION)),
+            ("GET", "/applications/@me", constant(APPLICATION)),
+            ("GET", "/users/@me/guilds", self.guild_list),
+            ("GET", "/guilds/{id}", self.guild),
+            ("GET", "/guilds/{id}/channels", self.channels),
+            ("GET", "/gateway/bot", self.gateway_bot),
+            ("POST", "/channels/{id}/messages", self.create_message)]
+        routes = [(method, path, self.limited(method + path, handler)) for method, path, handler in with_token] + [
+            ("GET", "/gateway", self.gateway_url),
+            ("POST", "/interactions/{id}/{token}/callback", self.acknowledge),
+            ("POST", "/webhooks/{id}/{token}", self.follow_up)]
+        return [web.route(method, prefix + path, self.unless_banned(handler))
+                for method, path, handler in routes for prefix in ("", "/api/v10")]
+
+    def unless_banned(self, handler: Handler) -> Handler:
+        async def checked(request: web.Request) -> web.StreamResponse:
+            invalid = self.invalid_requests[request.remote]
+            if invalid.used() >= self.settings.invalid_limit:
+                self.state.log("limited", scope="ban")
+                return web.Response(status=429, text="banned")  # Assumed: the status, and that it ends with the window.
+            response = await handler(request)
+            if response.status in (401, 403, 429):
+                invalid.use()
+            return response
+        return checked
+
+    def limited(self, route: str, handler: Handler) -> Handler:
+        async def checked(request: web.Request) -> web.StreamResponse:
+            if request.headers.get("Authorization") != f"Bot {self.settings.token}":
+                return error(401, 0, "401: Unauthorized")
+            if self.all_requests.use() > self.settings.global_limit:
+                return self.too_many(self.all_requests, "global")
+            if "id" not in request.match_info:  # Assumed: only routes of a guild or a channel have their own limit.
+                return await handler(request)
+            window = self.buckets[route, request.match_info["id"]]
+            left = self.settings.route_limit - window.use()
+            response = self.too_many(window, "user") if left < 0 else await handler(request)
+            response.headers.update({
+                "X-RateLimit-Limit": str(self.settings.route_limit), "X-RateLimit-Remaining": str(max(left, 0)),
+                "X-RateLimit-Reset": f"{time.time() + window.seconds_left():.3f}",
+                "X-RateLimit-Reset-After": f"{window.seconds_left():.3f}",
+                "X-RateLimit-Bucket": f"{zlib.crc32(route.encode()):08x}"})
+            return response
+        return checked
+
+    def too_many(self, window: Window, scope: str) -> web.Response:
+        self.state.log("limited", scope=scope)
+        seconds = window.seconds_left()
+        response = answer({"message": "Too many requests", "retry_after": seconds, "global": scope == "global"}, 429)
+        # Assumed: Via. Without it, discord.py takes a 429 for a ban.
+        response.headers.update({"Retry-After": str(math.ceil(seconds)), "X-RateLimit-Scope": scope, "Via": "1.1 fake"})
+        if scope == "global":
+            response.headers["X-RateLimit-Global"] = "true"
+        return response
+
+    async def create_message(self, request: web.Request) -> web.Response:
+        guild, content = int(request.match_info["id"]) >> 22, (await request.json()).get("content")
+        self.state.log("reply", guild=guild, content=content)
+        return answer(message_object(guild, 0) | {"author": USER, "content": content})
+
+    async def acknowledge(self, request: web.Request) -> web.Response:
+        """Assumed, here and in `follow_up`: which status and error code go with which mistake."""
+        interaction = self.state.interactions.get(request.match_info["token"])
+        if interaction is not None and interaction.is_acknowledged:
+            self.state.log("acknowledged_again", id=interaction.number)
+            return error(400, 40060, "Acknowledged before")
+        if interaction is None or time.monotonic() - interaction.sent_at > ACKNOWLEDGE_SECONDS:
+            return error(404, 10062, "Unknown interaction")
+        interaction.is_acknowledged = True
+        self.state.log("acknowledged", id=interaction.number)
+        if request.query.get("with_response", "").lower() in ("1", "true"):
+            return answer({"interaction": {"id": request.match_info["id"], "type": 2}})
+        return web.Response(status=204)
+
+    async def follow_up(self, request: web.Request) -> web.Response:
+        interaction = self.state.interactions.get(request.match_info["token"])
+        if interaction is None or not interaction.is_acknowledged:
+            return error(404, 10015, "Unknown webhook")
+        if time.monotonic() - interaction.sent_at > FOLLOW_UP_SECONDS:
+            return error(401, 50027, "The token has expired")
+        self.state.log("followed_up", id=interaction.number)
+        return answer(message_object(interaction.guild, interaction.number) | {"author": USER})
+
+    async def guild_list(self, request: web.Request) -> web.Response:
+        after = int(request.query.get("after", "-1"))
+        known = [guild for guild in range(self.settings.guilds) if guild << 22 > after]
+        return answer([guild_object(guild) for guild in known[:int(request.query.get("limit", "200"))]])
+
+    async def guild(self, request: web.Request) -> web.Response:
+        return answer(guild_object(int(request.match_info["id"]) >> 22))
+
+    async def channels(self, request: web.Request) -> web.Response:
+        return answer([channel_object(int(request.match_info["id"]) >> 22)])
+
+    async def gateway_url(self, request: web.Request) -> web.Response:
+        return answer({"url": f"ws://{request.host}/gateway-socket"})
+
+    async def gateway_bot(self, request: web.Request) -> web.Response:
+        self.state.log("gateway_bot", remote=request.remote)
+        reset_after = round(self.state.day_left() * 1000)
+        if self.settings.zero_reset_after:
+            reset_after = 0
+        limit = {key: getattr(self.settings, key) for key in ("total", "remaining", "max_concurrency")}
+        return answer({"url": f"ws://{request.host}/gateway-socket", "shards": self.settings.shards,
+                       "session_start_limit": limit | {"reset_after": reset_after}})

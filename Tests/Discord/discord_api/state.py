@@ -1,0 +1,166 @@
+"""The settings, the sessions and the log of one application."""
+
+from __future__ import annotations
+
+import json
+import time
+import zlib
+from collections import defaultdict, deque
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from aiohttp import web
+
+from .limits import Window
+from .protocol import DISPATCH, PRIVILEGED_INTENTS
+
+
+@dataclass
+class Settings:
+    """Discord's settings for a bot. Tests change them while it runs."""
+
+    token: str = "fake-token"
+    shards: int = 1
+    """The number that `GET /gateway/bot` recommends."""
+    required_shards: int = 1
+    """An identify with fewer shards is refused with 4011, as if a shard had too many guilds."""
+    max_concurrency: int = 1
+    total: int = 1000
+    remaining: int = 1000
+    """The identifies that are left today. The next day begins with `total`."""
+    reset_after_ms: int = 86_400_000
+    """The length of the first day. It begins with the first identify or request for it. Later days have 24 h."""
+    heartbeat_ms: int = 5_000
+    guilds: int = 0
+    """The bot is in so many guilds. Their ids are multiples of 2^22, so that `id >> 22` counts them."""
+    skew_ms: int = 0
+    """Messages reach each session up to so much later than Discord sends them, always in order."""
+    members: int = 1
+    """In each guild, including the bot."""
+    shard_multiple: int = 1
+    """The number that Discord assigns to a large bot. A number of shards that is no multiple of it gets 4010."""
+    approved_intents: int = PRIVILEGED_INTENTS
+    resume_ms: int = 180_000
+    """A session without a connection expires after this time. Assumed: the documentation gives no exact figure."""
+    global_limit: int = 50
+    """REST requests a second."""
+    route_limit: int = 5
+    route_window_ms: int = 1000
+    """Assumed, like `route_limit`: the limits of routes are not published."""
+    invalid_limit: int = 10_000
+    """So many answers with 401, 403 or 429 in ten minutes ban an address."""
+    zero_reset_after: int = 0
+    """With 1, `GET /gateway/bot` says `reset_after: 0`. Assumed to be possible."""
+
+
+@dataclass(eq=False)
+class Connection:
+    """One gateway connection."""
+
+    id: int
+    socket: web.WebSocketResponse
+    remote: str
+    via: str
+    """The address of the fake that the bot used. It tells bots on one host apart."""
+    deflate: Any = None
+    session: Session | None = None
+    beat_at: float = field(default_factory=time.monotonic)
+    closed_by_us: int | None = None
+    payloads: Window = field(default_factory=lambda: Window(60))
+
+    async def send(self, op: int, data: Any = None, event: str | None = None) -> None:
+        if event is not None and self.session is not None:
+            await self.session.emit(event, data)
+        else:
+            await self.send_text(json.dumps({"op": op, "d": data, "s": None, "t": event}))
+
+    async def send_text(self, text: str) -> None:
+        try:
+            if self.deflate is None:
+                await self.socket.send_str(text)
+            else:
+                packed = self.deflate.compress(text.encode()) + self.deflate.flush(zlib.Z_SYNC_FLUSH)
+                await self.socket.send_bytes(packed)
+        except (ConnectionError, RuntimeError):
+            pass  # The connection is closed, which the reader notices.
+
+    async def close(self, code: int) -> None:
+        self.closed_by_us = code
+        await self.socket.close(code=code)
+
+
+@dataclass(eq=False)
+class Session:
+    """A gateway session. It begins with READY, and can be resumed until it is ended."""
+
+    id: str
+    shard: int
+    shards: int
+    intents: int
+    sequence: int = 0
+    left_at: float = 0.0
+    connection: Connection | None = None
+    delay: float = 0.0
+    """The seconds that messages need to this session."""
+    sent: deque[tuple[int, str]] = field(default_factory=lambda: deque(maxlen=20_000))
+    """The last events, for a bot that resumes."""
+
+    def has(self, guild: int | None) -> bool:
+        """Whether it gets the events of this guild. Shard 0 gets those without a guild."""
+        return (guild or 0) % self.shards == self.shard
+
+    async def emit(self, event: str, data: Any) -> None:
+        """Sends an event. Without a connection, the bot gets it when it resumes."""
+        self.sequence += 1
+        text = json.dumps({"op": DISPATCH, "d": data, "s": self.sequence, "t": event})
+        self.sent.append((self.sequence, text))
+        if self.connection is not None:
+            await self.connection.send_text(text)
+
+
+@dataclass
+class Interaction:
+    number: int
+    guild: int
+    sent_at: float = field(default_factory=time.monotonic)
+    is_acknowledged: bool = False
+
+
+class State:
+    """What the gateway, REST and the traffic share."""
+
+    def __init__(self, settings: Settings, log: Path) -> None:
+        self.settings = settings
+        self.file = log.open("a", buffering=1)
+        self.sessions: dict[str, Session] = {}
+        self.connections: set[Connection] = set()
+        self.day_ends: float | None = None
+        self.interactions: dict[str, Interaction] = {}
+        """By their tokens."""
+        self.member_requests: dict[int, Window] = defaultdict(lambda: Window(30))
+
+    def log(self, event: str, connection: Connection | None = None, **more: Any) -> None:
+        line: dict[str, Any] = {"at": round(time.monotonic(), 6), "event": event}
+        if connection is not None:
+            line |= {"connection": connection.id, "remote": connection.remote, "via": connection.via}
+            if connection.session is not None:
+                session = connection.session
+                line |= {"session": session.id, "shard": session.shard, "shards": session.shards}
+        self.file.write(json.dumps(line | more) + "\n")
+
+    def day_left(self) -> float:
+        """The seconds until the next day. Begins it if it is due."""
+        now = time.monotonic()
+        if self.day_ends is None:
+            self.day_ends = now + self.settings.reset_after_ms / 1000
+        if now >= self.day_ends:
+            self.log("new_day", left=self.settings.remaining)
+            self.day_ends, self.settings.remaining = now + 86_400, self.settings.total
+        return self.day_ends - now
+
+    def expire_sessions(self) -> None:
+        for session in list(self.sessions.values()):
+            if session.connection is None and time.monotonic() - session.left_at > self.settings.resume_ms / 1000:
+                del self.sessions[session.id]
+                self.log("expired", session=session.id, shard=session.shard)

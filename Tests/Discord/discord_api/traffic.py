@@ -1,0 +1,65 @@
+"""What users do: messages, direct messages, slash commands, and joining a guild."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from itertools import count
+from typing import Any
+
+from .objects import direct_message_object, interaction_object, member_object, message_object
+from .protocol import DIRECT_MESSAGES, GUILD_MEMBERS, GUILD_MESSAGES
+from .state import Interaction, Session, State
+
+
+class Traffic:
+    """Numbers each event, logs it under its kind, and sends it to every session with its guild and its intent."""
+
+    def __init__(self, state: State) -> None:
+        self.state = state
+        self.numbers = count(1)
+        self.talking: asyncio.Task[None] | None = None
+        self.deliveries: set[asyncio.Task[None]] = set()
+
+    def set_rate(self, rate: float, kind: str) -> None:
+        if self.talking is not None:
+            self.talking.cancel()
+        self.talking = asyncio.create_task(self.talk(rate, kind)) if rate > 0 else None
+
+    async def talk(self, rate: float, kind: str) -> None:
+        begin = time.monotonic()
+        for sent in count():
+            await asyncio.sleep(begin + sent / rate - time.monotonic())
+            await self.send(kind)
+
+    async def send(self, kind: str, guild: int | None = None) -> None:
+        """Without `guild`, the guilds take turns."""
+        number = next(self.numbers)
+        if guild is None:
+            guild = number % max(self.state.settings.guilds, 1)
+        match kind:
+            case "message":
+                event, intent, data = "MESSAGE_CREATE", GUILD_MESSAGES, message_object(guild, number)
+            case "direct_message":
+                event, intent, data, guild = "MESSAGE_CREATE", DIRECT_MESSAGES, direct_message_object(number), None
+            case "member":
+                event, intent = "GUILD_MEMBER_ADD", GUILD_MEMBERS
+                data = member_object(self.state.settings.members + number) | {"guild_id": str(guild << 22)}
+            case "interaction":
+                event, intent, data = "INTERACTION_CREATE", 0, interaction_object(guild, number)
+                self.state.interactions[data["token"]] = Interaction(number, guild)
+            case _:
+                raise ValueError(f"unknown kind of event: {kind}")
+        self.state.expire_sessions()
+        heard = [each for each in self.state.sessions.values() if each.has(guild) and each.intents & intent == intent]
+        self.state.log(kind, id=number, guild=guild, sessions=len(heard))
+        for session in heard:
+            if session.delay == 0:
+                await session.emit(event, data)
+            else:
+                asyncio.get_running_loop().call_later(session.delay, self.emit_later, session, event, data)
+
+    def emit_later(self, session: Session, event: str, data: dict[str, Any]) -> None:
+        task = asyncio.create_task(session.emit(event, data))
+        self.deliveries.add(task)
+        task.add_done_callback(self.deliveries.discard)
