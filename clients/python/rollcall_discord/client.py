@@ -14,6 +14,7 @@ from discord.gateway import DiscordWebSocket
 from discord.shard import Shard
 
 from .events import Events
+from .gateway import Gateway
 from .lease import Lease, now
 from .sidecar import ShardLost, Sidecar, log
 
@@ -32,9 +33,11 @@ class Client(discord.AutoShardedClient):
     lease: Lease
     """The right to run the shard. It is set before the bot logs in."""
     _events: Events
+    _gateway_watch: Gateway
     _running: asyncio.Task[None]
     _sidecar: Sidecar
     _learning: asyncio.Task[None] | None = None
+    _waits_for_turn = False
 
     async def _begin(self, token: str, sidecar: Sidecar, lease: Lease, shard_count: int, *, stands_by: bool) -> None:
         """Starts this bot on its shard of `shard_count`. A bot that stands by handles no events yet."""
@@ -42,6 +45,8 @@ class Client(discord.AutoShardedClient):
         self._sidecar, self.lease = sidecar, lease
         self.shard_ids, self.shard_count = [lease.shard_id], shard_count
         self._events = Events(are_held=stands_by)
+        self._gateway_watch = Gateway(lease, self.http.ws_connect)
+        self.http.ws_connect = self._gateway_watch.ws_connect  # type: ignore[method-assign]
         parsers = self._connection.parsers
         for name, parse in parsers.items():
             parsers[name] = functools.partial(self._events.read, name, parse)
@@ -53,10 +58,18 @@ class Client(discord.AutoShardedClient):
             raise RuntimeError("This bot has no shard yet. Start it with `rollcall_discord.run`, not with its own `run`.")
         if self.lease.handover is None:
             await asyncio.sleep(self.lease.identify_at - LOGIN_SECONDS - now())
-        await super().start(token, reconnect=reconnect)
+        try:
+            await super().start(token, reconnect=reconnect)
+        except discord.LoginFailure:
+            self._gateway_watch.on_login_refused()
+            raise
+        except Exception:
+            self._gateway_watch.on_disconnected()
+            raise
 
     async def _leave(self, *, hands_over: bool) -> dict[str, Any] | None:
         """Closes the connection to Discord. Returns what the next bot needs to take over the session, if it can."""
+        self._gateway_watch.stop_reporting()
         self._running.cancel()
         if self._learning is not None:
             self._learning.cancel()
@@ -80,8 +93,10 @@ class Client(discord.AutoShardedClient):
 
     async def before_identify_hook(self, shard_id: int | None, *, initial: bool = False) -> None:
         """Waits for this shard's turn. discord.py calls this before each identify, and identifies when it returns."""
+        self._waits_for_turn = True
         try:
             await self._sidecar.identify(self.lease)
+            self._waits_for_turn = False
         except ShardLost:
             await asyncio.Event().wait()  # This bot is about to be closed. After an error, discord.py would try again.
 
@@ -95,11 +110,18 @@ class Client(discord.AutoShardedClient):
         if event == "socket_event_type":
             if self.lease.is_over():
                 raise asyncio.CancelledError
+            if args[0] in ("READY", "RESUMED"):
+                self._gateway_watch.on_connected()
             return super().dispatch(event, *args, **kwargs)
+        if event == "shard_disconnect" and not self.is_closed() and not self.lease.is_over():
+            self._gateway_watch.on_disconnected()
         self._events.handle(functools.partial(super().dispatch, event, *args, **kwargs), event)
 
     async def launch_shard(self, gateway: yarl.URL, shard_id: int, *, initial: bool = False) -> None:
         """Takes over the session that another bot left, if there is one. discord.py calls this until it succeeds."""
+        if not initial and not self._waits_for_turn:  # A retry. A long wait for the turn causes one, too, but is no failure.
+            self._gateway_watch.on_disconnected()
+        self._waits_for_turn = False
         session = self.lease.handover
         if session is None:
             return await super().launch_shard(gateway, shard_id, initial=initial)

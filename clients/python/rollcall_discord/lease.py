@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+import asyncio
 import math
+import threading
 import time
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Literal
+
+GatewayState = Literal["starting", "connected", "disconnected", "hung"]
+
+_ending = threading.Lock()
+"""Keeps the event loop from extending a lease that the watchdog's thread is ending."""
 
 
 def now() -> float:
@@ -31,6 +38,31 @@ class Lease:
     order: str = ""
     """What the last answer to a beat told the bot to do, while the number of shards changes."""
 
+    def __post_init__(self) -> None:
+        self.gateway_state: GatewayState | None = None
+        """What beats say about the connection to Discord. Set it with `report`."""
+        self.close_code: int | None = None
+        self._changed = asyncio.Event()
+
+    def report(self, state: GatewayState, close_code: int | None = None) -> None:
+        """Sets the state of the connection to Discord. If it has changed, `Sidecar.keep` beats at once.
+
+        Report "starting" first, "connected" on READY and RESUMED, and "disconnected" when the connection fails.
+        """
+        if (state, close_code) != (self.gateway_state, self.close_code):
+            self.gateway_state, self.close_code = state, close_code
+            self._changed.set()
+
+    def _is_offline(self) -> bool:
+        return self.gateway_state not in (None, "connected")
+
+    async def _wait_for_change(self, seconds: float) -> None:
+        timer = asyncio.get_running_loop().call_later(seconds, self._changed.set)
+        try:
+            await self._changed.wait()
+        finally:
+            timer.cancel()
+
     def seconds_left(self) -> float:
         return self.ends_at - now()
 
@@ -40,8 +72,10 @@ class Lease:
 
     def extend(self, ends_at: float) -> None:
         """Does nothing if the lease is over: the bot may have dropped events, so it must start anew."""
-        if not self.is_over():
-            self.ends_at = ends_at
+        with _ending:
+            if not self.is_over():
+                self.ends_at = ends_at
 
     def end(self) -> None:
-        self.ends_at = -math.inf
+        with _ending:
+            self.ends_at = -math.inf

@@ -19,7 +19,9 @@ DEFAULT_URL = "http://127.0.0.1:9190"
 BEAT_SECONDS = 5.0
 """Between two beats."""
 RETRY_SECONDS = 1.0
-"""Between two beats while Rollcall does not accept them, or while the number of shards changes."""
+"""Between two beats while Rollcall does not accept them, the bot is not connected, or the number of shards changes."""
+YIELD_SECONDS = 5.0
+"""A bot that lost its shard while it was not connected waits this long, so that a spare gets the shard."""
 DELAY_BEATS = 60
 """How many beats the average delay of the event loop covers."""
 REMEDIES = {
@@ -61,7 +63,8 @@ class Sidecar:
                 await close_gateway()
                 await sidecar.disconnect(lease)
 
-    `run_gateway` awaits `identify` before each identify. It drops all events once `lease.is_over()`.
+    `run_gateway` awaits `identify` before each identify. It drops all events once `lease.is_over()`. It calls
+    `lease.report` whenever its connection to Discord changes.
     """
 
     def __init__(self, secret: str, url: str = DEFAULT_URL, *, instance: str | None = None,
@@ -84,6 +87,7 @@ class Sidecar:
             self._headers["Rollcall-Handover"] = "1"
         self._http: aiohttp.ClientSession | None = None
         self._problem = ""
+        self._yields_until = 0.0
 
     @classmethod
     def from_environment(cls) -> Sidecar:
@@ -107,6 +111,7 @@ class Sidecar:
 
         With `can_stand_by`, the bot may have to wait with its events (`Lease.stands_by`).
         """
+        await asyncio.sleep(max(0, self._yields_until - now()))
         headers = {"Rollcall-Identify": "ask"} | ({"Rollcall-Standby": "1"} if can_stand_by else {})
         answer = await self._request("GET", "/connect", timeout=10, headers=headers)
         while answer.status != 200:
@@ -127,15 +132,18 @@ class Sidecar:
         """
         loop_delay = 0.0
         while not lease.is_over():
+            lease._changed.clear()
             accepted = await self.beat(lease, **{"loop_delay": loop_delay} | dict(details()))
             if accepted:
                 follow(lease.order)
             if not lease.is_over():
-                pause = BEAT_SECONDS if accepted and not lease.order and not lease.stands_by else RETRY_SECONDS
+                is_settled = accepted and not (lease.order or lease.stands_by or lease._is_offline())
+                pause = BEAT_SECONDS if is_settled else RETRY_SECONDS
                 wakes_at = now() + max(0.1, min(pause, lease.seconds_left() / 3))
-                await asyncio.sleep(wakes_at - now())
+                await asyncio.sleep(0.1)  # Limits the beats of a connection that flaps.
+                await lease._wait_for_change(wakes_at - now())
                 # A machine that was suspended is no slow event loop.
-                loop_delay += (min(now() - wakes_at, BEAT_SECONDS) - loop_delay) / DELAY_BEATS
+                loop_delay += (min(max(0, now() - wakes_at), BEAT_SECONDS) - loop_delay) / DELAY_BEATS
         log.warning("Shard %d is lost", lease.shard_id)
 
     async def beat(self, lease: Lease, *, guild_count: int | None = None, latency: float | None = None,
@@ -150,6 +158,7 @@ class Sidecar:
         if seconds_left <= 0:
             return False
         details = {"guild_count": guild_count, "loop_delay": loop_delay, "extra": extra,
+                   "gateway_state": lease.gateway_state, "close_code": lease.close_code,
                    "latency": latency if latency is not None and math.isfinite(latency) else None} | switching
         answer = await self._request(
             "POST", "/beat", timeout=min(4, seconds_left),
@@ -177,6 +186,7 @@ class Sidecar:
 
     async def disconnect(self, lease: Lease) -> None:
         """Frees the shard. Another bot may run it at once, so close the connection to Discord first."""
+        await self._before_release(lease)
         await self._request("GET", "/disconnect", timeout=5, params={"session_id": lease.session_id})
 
     async def handover(self, lease: Lease, session: Any) -> None:
@@ -184,7 +194,14 @@ class Sidecar:
 
         That bot finds it in `Lease.handover`. `session` is any JSON of up to 512 bytes.
         """
+        await self._before_release(lease)
         await self._request("POST", "/handover", timeout=5, params={"session_id": lease.session_id}, json=session)
+
+    async def _before_release(self, lease: Lease) -> None:
+        if lease.close_code is not None:  # The bot may have ended before `keep` could send the cause.
+            await self.beat(lease)
+        if lease.is_over() and lease._is_offline():
+            self._yields_until = now() + YIELD_SECONDS
 
     async def _request(self, method: str, path: str, *, timeout: float, **options: Any) -> Answer:
         if self._http is None:

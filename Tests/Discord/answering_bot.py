@@ -1,0 +1,84 @@
+"""A bot that answers each message with its number, so the fake's log shows what users would see.
+
+KIND says how it gets its shard: `package`, `exec`, `plain` (shardman's requests only) or `argus` (plain, with Argus).
+While the file FAULT exists, the bot has the fault that it names: `hang`, `crash` or `linger`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import os
+import sys
+import time
+from pathlib import Path
+
+import discord
+import rollcall_discord
+from discord.ext import commands
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples"))
+
+import sharded_bot  # noqa: E402
+
+
+def has_fault(name: str) -> bool:
+    with contextlib.suppress(FileNotFoundError):
+        return Path(os.environ["FAULT"]).read_text() == name
+    return False
+
+
+class Answering:
+    async def on_message(self, message: discord.Message) -> None:
+        while has_fault("hang"):
+            time.sleep(0.2)
+        if has_fault("crash"):
+            os._exit(1)
+        await message.channel.send(message.content)
+
+
+class PackageBot(Answering, rollcall_discord.Client):
+    def __init__(self) -> None:
+        super().__init__(intents=discord.Intents.default())
+
+    async def start(self, token: str, *, reconnect: bool = True) -> None:
+        try:
+            await super().start(token, reconnect=reconnect)
+        except discord.ConnectionClosed:
+            while has_fault("linger"):  # It keeps its shard after a fatal close code.
+                await asyncio.sleep(0.2)
+            raise
+
+
+class ExecBot(Answering, sharded_bot.Bot):
+    pass
+
+
+class PlainBot(Answering, commands.AutoShardedBot):
+    pass
+
+
+async def run_plain(*, with_argus: bool) -> None:
+    sidecar = rollcall_discord.Sidecar.from_environment()
+    if with_argus:
+        sidecar._headers["Rollcall-Cluster"] = os.environ["CLUSTER_ID"]
+    async with sidecar:
+        lease = await sidecar.connect()
+        bot = PlainBot("!", intents=discord.Intents.default(), shard_ids=[lease.shard_id], shard_count=lease.shard_count)
+        if with_argus:
+            from argus import Argus
+            Argus(bot, cluster_id=os.environ["CLUSTER_ID"])
+        async with bot:
+            running = asyncio.create_task(bot.start(os.environ["DISCORD_TOKEN"]))
+            await sidecar.keep(lease)
+            running.cancel()
+
+
+if __name__ == "__main__":
+    match os.environ["KIND"]:
+        case "package":
+            rollcall_discord.run(PackageBot)
+        case "exec":
+            ExecBot().run(os.environ["DISCORD_TOKEN"])
+        case kind:
+            asyncio.run(run_plain(with_argus=kind == "argus"))
