@@ -21,6 +21,8 @@ let isTerminated = false; // SIGTERM or Ctrl-C came.
 let isStopping = false;
 let lease; // The right to run a shard until `lease.endsAt`
 let session = null; // Discord's session, with the number of the last event
+let connection = { gateway_state: "starting" }; // What beats say about the connection to Discord
+let wake = () => {}; // Ends the pause between two beats.
 const handling = new Set();
 
 /** Sends a request to the sidecar. Without an answer in time, `status` is 0. */
@@ -62,16 +64,27 @@ async function waitForIdentify(_, signal) {
   }
 }
 
+/** Sends the state of the connection with a beat, at once. A planned stop is not reported. */
+function report(state, code) {
+  if (isStopping) return;
+  connection = { gateway_state: state, close_code: code };
+  wake();
+}
+
+function beat() {
+  return ask("POST", "/beat", 4, { body: { session_id: lease.session_id, ...connection } });
+}
+
 /** Beats for the shard until it is lost. */
 async function keep() {
-  let pause = Math.min(5, lease.runSeconds / 3);
   while (!isStopping) {
-    await sleep(pause * 1000);
+    const changed = new Promise((resolve) => (wake = resolve));
     const sentAt = uptime();
-    const { status, runSeconds } = await ask("POST", "/beat", 4, { body: { session_id: lease.session_id } });
+    const { status, runSeconds } = await beat();
     if (status === 401 || status === 404) return;
     if (status === 204) lease.endsAt = sentAt + runSeconds;
-    pause = status === 204 ? Math.min(5, runSeconds / 3) : 1;
+    const pause = status === 204 && connection.gateway_state === "connected" ? Math.min(5, runSeconds / 3) : 1;
+    await Promise.race([sleep(pause * 1000), changed]);
   }
 }
 
@@ -88,6 +101,9 @@ function createGateway() {
     },
     buildIdentifyThrottler: () => ({ waitForIdentify }),
   });
+  gateway.on(WebSocketShardEvents.Ready, () => report("connected"));
+  gateway.on(WebSocketShardEvents.Resumed, () => report("connected"));
+  gateway.on(WebSocketShardEvents.Closed, (code) => report("disconnected", code));
   gateway.on(WebSocketShardEvents.Dispatch, (event) => {
     if (isStopping || uptime() >= lease.endsAt) return;
     const work = handle(event).catch(console.error);
@@ -103,6 +119,7 @@ async function stop(gateway, code) {
   isStopping = true;
   await Promise.race([gateway.destroy({ code: 4000 }), sleep(3000)]);
   await Promise.race([Promise.allSettled(handling), sleep(5000)]);
+  if (connection.close_code) await beat();
   const query = `?session_id=${lease.session_id}`;
   if (session) await ask("POST", `/handover${query}`, 5, { body: session });
   else await ask("GET", `/disconnect${query}`, 5);
@@ -118,6 +135,7 @@ async function main() {
   const gateway = createGateway();
   const fail = (error) => {
     console.error(error);
+    if (error.status === 401) report("disconnected", 4004);
     stop(gateway, 1);
   };
   gateway.on(WebSocketShardEvents.Error, fail); // One that the library cannot recover from, such as a wrong token
