@@ -53,7 +53,7 @@ public struct Roster: Sendable {
         self.painter = painter
         clusters = Clusters(own: node.own, settings: settings, restored, members: node.members, at: now)
         registrations = PendingRegistrations(settings: settings)
-        numbers = NumberAuthority(own: own)
+        numbers = NumberAuthority(own: own, inherited: InheritedNumbers(restored.entries))
         reports = Reports(run: boot.low, interval: settings.heartbeatInterval)
         subscription = ReportSubscription(own: own)
         shards = Shards(own: own, boot: boot.high, terms: settings.shardTerms)

@@ -104,6 +104,9 @@ extension NumberAuthority {
     private mutating func open(_ fleet: FleetName, _ view: NumberView) {
         guard ledgers[fleet] == nil, ledgers.count < Self.ledgersMax else { return }
         ledgers[fleet] = Ledger(fleet: fleet, isBehind: view.book.highest(of: fleet) != nil)
+        let holders = inherited.roll(of: fleet, given: view.book.highest(of: fleet))
+        for identity in holders { _ = ledgers[fleet]?.enqueue(identity, asker: own) }
+        if !holders.isEmpty { ready.append(fleet) }
     }
 
     private mutating func answer(

@@ -24,6 +24,7 @@ struct NumberAuthority: Sendable {
     static let ledgersMax = Limits.registersMax
 
     let own: NodeID
+    let inherited: InheritedNumbers
 
     // As a home.
     private var wants: [NumberRequest: Want] = [:]
@@ -67,7 +68,10 @@ struct NumberAuthority: Sendable {
         }
     }
 
-    init(own: NodeID) { self.own = own }
+    init(own: NodeID, inherited: InheritedNumbers = InheritedNumbers()) {
+        self.own = own
+        self.inherited = inherited
+    }
 
     var nextDeadline: Instant? { deadlines.next }
     var wantCount: Int { wants.count }
