@@ -1318,6 +1318,11 @@ components:
         loop_delay:
           type: [number, string, "null"]
           description: "How late the bot's event loop is on average, in seconds. From 0.5 on, the pool should have more shards."
+        gateway_state:
+          enum: [starting, connected, disconnected, hung, null]
+          description: The bot's connection to Discord. A bot that sends it beats at least every 5 s.
+        close_code: {description: "With `disconnected`: the gateway's close code, if there is one."}
+        hung_seconds: {description: "With `hung`: the time since the bot's last sign of life."}
         extra: {description: "Anything, for `/status`. At most 512 bytes as JSON without white space; text in a form."}
         max_shards:
           description: >-
@@ -1691,6 +1696,8 @@ components:
         shards: {type: integer, description: How many shards the pool has.}
         held: {type: integer, description: How many of them a bot runs.}
       additionalProperties: false
+    ShardState:
+      enum: [free, starting, connected, disconnected, silent, held]
     Pool:
       type: object
       description: The shards of one application.
@@ -1718,13 +1725,19 @@ components:
         largest_guild_count: {type: [integer, "null"], description: "Guilds on the fullest shard. Discord allows 2,500."}
         identify:
           type: [object, "null"]
-          description: How often bots may identify in a day. Null until a node has asked Discord.
+          description: How often bots may identify in a day. Null until the pool has a size.
           required: [total, left, reset_at]
           properties:
             total: {type: integer}
             left: {type: integer}
             reset_at: {type: string, format: date-time}
+            assumed: {const: true, description: Present if Discord has not told the limit.}
           additionalProperties: false
+        states:
+          type: object
+          description: The number of shards in each state. `counts` is about their leases.
+          propertyNames: {$ref: "#/components/schemas/ShardState"}
+          additionalProperties: {type: integer}
         counts:
           type: object
           required: [held, grace, lost, free]
@@ -1751,6 +1764,17 @@ components:
               has_majority: {type: boolean}
               coordinator: {type: [string, "null"], description: The node that gives out the shards.}
               term: {type: [integer, "null"], description: Counts the coordinators.}
+              shard_states:
+                type: array
+                description: An element for each row.
+                items:
+                  type: object
+                  required: [shard_id, state, close_code]
+                  properties:
+                    shard_id: {type: integer}
+                    state: {$ref: "#/components/schemas/ShardState"}
+                    close_code: {type: [integer, "null"]}
+                  additionalProperties: false
               problems: {$ref: "#/components/schemas/Problems"}
               columns:
                 description: >-
@@ -1829,7 +1853,7 @@ components:
           enum: [up, down, unknown, none]
           description: >-
             Whether the bots run. `down` means that at least one does not, or stops soon; `unknown` that they start, may be
-            down, or are not heard; and `none` that there never was one.
+            down, are not heard, or do not report their connections; and `none` that there never was one.
         headline: {$ref: "#/components/schemas/Phrase", description: The same in words.}
         problem_count: {type: integer, description: How many problems there are. At most 100 are listed.}
         problems: {$ref: "#/components/schemas/Problems"}
@@ -1855,7 +1879,8 @@ components:
             enum: [bot down, cluster down, cluster pending, cluster disconnected, shared identity, node
               dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
-              name, settings, drained, upgrade, outdated node]
+              name, settings, drained, upgrade, outdated node,
+              shard disconnected, shard starting, crash loop, bot token, not known, webhook]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.

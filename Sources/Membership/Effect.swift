@@ -49,6 +49,8 @@ enum Effect: Sendable {
 
     /// Something that the view shows of this cluster changed.
     case repaint(ClusterIdentity)
+    /// A cluster has a new report, which says whether its shards are connected.
+    case reported(ClusterIdentity)
     /// A node said something else about a pool, or went, or came back.
     case readWish(ApplicationID)
 }

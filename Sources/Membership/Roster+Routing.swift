@@ -90,6 +90,7 @@ extension Roster {
             withShards(.request(id, request, fresh: fresh), at: now)
         case .discord(let application, let word?): withShards(.discord(application, word), at: now)
         case .discord(_, nil): break
+        case .tokenRefused(let application): withShards(.tokenRefused(application), at: now)
         case .look(let id, let subject):
             let voters = otherVoters
             let end = now + ReportSubscription.lookSpan
@@ -134,7 +135,7 @@ extension Roster {
         }
         if let due = shards.nextDeadline, due <= now {
             readRegisters(at: now)
-            withShards(.mayGrow(settings.growHours?.contains(node.commonTime) ?? true), at: now)
+            withShards(.conditions(poolConditions), at: now)
             withShards(.wake, at: now)
             route(at: moment, into: &outbox)
         }
@@ -224,12 +225,16 @@ extension Roster {
         case .stopReports(let identity): reports.stop(identity)
         case .dropReports(let identity): reports.drop(identity)
 
+        case .reported(let identity):
+            guard shards.coordinatesAny(at: now), let report = reports.report(of: identity) else { return }
+            withShards(.snapshot(cluster: Shards.hash(identity.text), report.shards), at: now)
         case .repaint(let identity):
             if let index = clusters.index(of: identity) { painter.change(index, clusters[index]) }
         case .readWish(let application) where !mayTakePart(in: application): return
         case .readWish(let application):
             let homes = clusters.homes
-            let wish = noticeBoard.notices.wish(for: application) { !homes.isGone($0) }
+            var wish = noticeBoard.notices.wish(for: application) { !homes.isGone($0) }
+            wish.inherited = ShardRegisters.inheritedSize(of: application, at: node)
             withShards(.pool(application, wish), at: now)
         }
     }
@@ -269,10 +274,12 @@ extension Roster {
         case .entry(let entry) where entry.key.space == .notices:
             painter.touch()
             noticeBoard.take(entry, into: &effects)
+            if node.voting.voters.contains(entry.stamp.writer) { tellShardsOfLevels(at: moment.now) }
             meshLevel.onChange(node.voting, at: moment.now)
         case .entry(let entry) where entry.key.space == .levels:
             painter.touch()
             meshLevel.onEntry(entry)
+            tellShardsOfLevels(at: moment.now)
             meshLevel.onChange(node.voting, at: moment.now)
         case .entry(let entry) where entry.key.space == KeyRotation.space:
             groupKeys.take(entry, members: node.members, at: moment.now, into: &effects)
@@ -397,6 +404,24 @@ extension Roster {
         let voting = node.voting
         withShards(.voters(voting.voters, isVoter: voting.isVoter), at: now)
         withShards(.yields(voting.isYielding), at: now)
+        tellShardsOfLevels(at: now)
+    }
+
+    private mutating func tellShardsOfLevels(at now: Instant) {
+        let old = node.voting.voters.filter {
+            noticeBoard.notices.level(of: $0) ?? meshLevel.level < Feature.shardStates.level
+        }
+        withShards(.oldVoters(Set(old)), at: now)
+    }
+
+    private var poolConditions: PoolConditions {
+        var conditions = PoolConditions()
+        conditions.time = node.commonTime
+        conditions.moveAfter = settings.moveAfter
+        conditions.mayGrow = settings.growHours?.contains(conditions.time) ?? true
+        conditions.mayExtendRegisters =
+            meshLevel.level >= Feature.extensibleFormats.level && shards.oldVoters.isEmpty
+        return conditions
     }
 
     /// Tells the shards whether a member is here.

@@ -15,6 +15,8 @@ public enum RosterInput {
     case shard(RequestID, ShardRequest, fresh: SessionID)
     /// Discord's answer after `Change.discordIsDue`; nil if there was none.
     case discord(ApplicationID, GatewayInfo?)
+    /// Discord refused the bot token.
+    case tokenRefused(ApplicationID)
     /// Somebody looks at metrics, and perhaps at the history of a subject.
     case look(RequestID, HistorySubject?)
     /// Requests that the HTTP server refused lately because of their token.

@@ -24,6 +24,8 @@ public struct Settings: Hashable, Sendable {
     public var shardTerms = ShardTerms()
     /// When pools may grow by themselves, if this node coordinates them; nil for always.
     public var growHours: HoursOfDay?
+    /// How long a shard may be disconnected or hung before it moves, if this node coordinates it; zero for never.
+    public var moveAfter = PoolConditions().moveAfter
     /// Whether this node can send notifications.
     public var notifies = false
     /// The host that founds the voters if there are none; nil if `--bootstrap-expect` says who does.

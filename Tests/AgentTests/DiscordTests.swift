@@ -48,6 +48,7 @@ struct DiscordTests {
         while true {
             mailbox.take(emptied: &letters)
             if case .discord(_, let info)? = letters.first { return info }
+            if case .tokenRefused? = letters.first { return nil }
             try await Task.sleep(for: .milliseconds(2))
         }
     }

@@ -91,7 +91,7 @@ struct NoticeTextTests {
         let body = NoticeDocument(batch, node: "node-a", id: NodeID(high: 0, low: 1)).body
         #expect(
             String(decoding: body, as: UTF8.self) == """
-                {"dropped":2,"node":"node-a","node_id":"00000000000000000000000000000001","notices":[\
+                {"changes":[],"dropped":2,"node":"node-a","node_id":"00000000000000000000000000000001","notices":[\
                 {"at":"2027-01-15T08:00:00Z","consequences":[],"headline":"The bot is up","is_over":true,\
                 "kind":"cluster down","remedy":"Start it.","severity":"down","subject":"asia",\
                 "what":"a is down","why":"It is silent."}]}

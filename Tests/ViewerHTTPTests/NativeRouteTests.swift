@@ -14,6 +14,7 @@ struct NativeRouteTests {
             #expect(
                 answer.text.hasPrefix(
                     #"{"name":"node-a","node_id":"0123456789abcdeffedcba9876543210","version":"1.2.3","#
+                        + #""commit":null,"feature_level":2,"mesh_level":2,"upgrade":{"mesh_level":2,"waiting":[]},"#
                         + #""region":"asia","started_at":"2026-11-21T08:58:12.238Z","#
                         + #""members":{"alive":1,"suspect":1,"dead":1,"left":1},"#
                         + #""epoch":null,"voters":[],"has_majority":true,"without_majority":"stop","lineage":null,"#
@@ -32,6 +33,7 @@ struct NativeRouteTests {
                 answer.text.hasPrefix(
                     #"[{"name":"node-a","node_id":"0123456789abcdeffedcba9876543210","#
                         + #""address":"10.0.0.1:9189","http":"10.0.0.1:9190","region":"asia","version":"0.2.0","#
+                        + #""commit":null,"feature_level":1,"#
                         + #""state":"alive","incarnation":3,"voter":false,"admitted":true,"since":"2026-11-21T08:58:12.238Z","#
                         + #""rtt_seconds":null,"max_seconds":60.0,"lease_grace":10.0,"group_keys":["0a0b0c0d"]},"#
                 ))

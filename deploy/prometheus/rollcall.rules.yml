@@ -13,6 +13,14 @@ groups:
           description: >-
             The bot is offline in their guilds. Look at its log, and start it. `member-agent doctor` says how many shards run.
 
+      - alert: RollcallShardNotConnected
+        expr: max by (kind, subject) (rollcall_problem{kind=~"shard disconnected|shard starting|crash loop"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Shards of {{ $labels.subject }} are not connected to Discord"
+          description: Run `member-agent doctor`. It names the shards, and the close code if there is one.
+
       - alert: RollcallClusterDown
         expr: max by (subject) (rollcall_problem{kind=~"cluster down|node removed"})
         for: 2m
@@ -92,6 +100,7 @@ groups:
         expr: |-
           max by (kind, subject) (rollcall_problem{
             kind!~"bot down|cluster down|node removed|node dead|node left",
+            kind!~"shard disconnected|shard starting|crash loop",
             kind!~"no majority|no voters|quarrel|identifies|refused requests|disk|clock"})
         for: 15m
         labels: {severity: warning}

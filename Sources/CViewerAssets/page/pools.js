@@ -3,6 +3,10 @@
 
 // For each state of a shard the sign of a cluster's state, a letter for its cell, and a word.
 export const shardStates = {
+  connected: { sign: "up", letter: "C", word: "connected" },
+  starting: { sign: "pending", letter: "S", word: "starting" },
+  disconnected: { sign: "down", letter: "D", word: "disconnected" },
+  silent: { sign: "suspect", letter: "?", word: "silent" },
   held: { sign: "up", letter: "H", word: "held" },
   grace: { sign: "suspect", letter: "G", word: "in grace" },
   lost: { sign: "down", letter: "L", word: "lost" },
@@ -14,15 +18,18 @@ export function mergedPools(answer, known) {
   const at = Date.parse(answer.generated_at);
   return { ...answer, applications: answer.applications.map((it) => {
     const former = known?.applications.find((other) => other.name === it.name);
-    const { rows, columns, ...rest } = it;
-    return { ...rest, entries: entries(it, at, former, answer.partial === true) };
+    const { rows, columns, shard_states: _, ...rest } = it;
+    // The page tells apart two causes that only the lease shows: it has ended, or its node is gone.
+    const { grace, lost, free } = it.counts;
+    const counts = it.states ? { ...it.states, silent: it.states.silent - lost, grace, lost, free } : it.counts;
+    return { ...rest, counts, entries: entries(it, at, former, answer.partial === true) };
   }) };
 }
 
-function entries({ columns, rows, total_shards: total }, at, former, isPartial) {
+function entries({ columns, rows, shard_states: states, total_shards: total }, at, former, isPartial) {
   const formerly = new Map(former?.entries.map((it) => [it.shard, it]));
   const place = Object.fromEntries(columns.map((name, index) => [name, index]));
-  const listed = new Map(rows.map((row) => [row[place.shard_id], entry(row, place, at)]));
+  const listed = new Map(rows.map((row, index) => [row[place.shard_id], entry(row, place, at, states?.[index])]));
   const made = [];
   for (let shard = 0; shard < (total ?? 0); shard += 1) {
     const known = formerly.get(shard);
@@ -39,10 +46,11 @@ const free = (shard) => ({
   shard, state: "free", holder: null, identity: null, fleet: null, number: null, until: null, guilds: null, latency: null, since: NaN,
 });
 
-function entry(row, place, at) {
+function entry(row, place, at, connection) {
   const left = row[place.lease_seconds_left];
   return {
-    shard: row[place.shard_id], state: row[place.state], holder: row[place.holder], identity: row[place.identity],
+    shard: row[place.shard_id], state: row[place.state] === "held" && connection ? connection.state : row[place.state],
+    closeCode: connection?.close_code, holder: row[place.holder], identity: row[place.identity],
     fleet: row[place.fleet], number: row[place.number], until: left === null ? null : at + left * 1000,
     guilds: row[place.guilds], latency: row[place.latency_seconds], since: Date.parse(row[place.since]),
   };
@@ -54,7 +62,7 @@ const sameTime = 250;
 function kept(known, fresh) {
   if (known === undefined || known === fresh) return fresh;
   const isSameCell = known.state === fresh.state && known.holder === fresh.holder && known.identity === fresh.identity
-    && known.fleet === fresh.fleet && known.number === fresh.number;
+    && known.fleet === fresh.fleet && known.number === fresh.number && known.closeCode === fresh.closeCode;
   if (!isSameCell) return fresh;
   if (Object.is(known.since, fresh.since) && known.guilds === fresh.guilds && known.latency === fresh.latency
     && (known.until === fresh.until || Math.abs(known.until - fresh.until) < sameTime)) return known;
@@ -67,5 +75,6 @@ export const isInUse = (pool) => pool.total_shards !== null || Object.values(poo
 
 // The counts under the names of cluster states, for bars and legends.
 export const asStates = ({ counts }) => ({
-  up: counts.held, suspect: counts.grace, pending: counts.free, down: counts.lost ?? 0,
+  up: counts.held + (counts.connected ?? 0), suspect: counts.grace + (counts.silent ?? 0),
+  pending: counts.free + (counts.starting ?? 0), down: (counts.lost ?? 0) + (counts.disconnected ?? 0),
 });

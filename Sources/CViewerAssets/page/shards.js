@@ -11,8 +11,14 @@ import { count, latency, plural, short } from "./words.js";
 const rowsAtOnce = 100;
 const rowsMore = 1000;
 
-const words = { up: "held", suspect: "in grace", pending: "free", down: "lost" };
-const severity = { lost: 3, grace: 2, free: 1, held: 0 };
+const severity = { lost: 7, disconnected: 6, silent: 5, grace: 4, free: 3, starting: 2, held: 1, connected: 0 };
+
+// For each colour of the bar, the states that it stands for in this pool.
+const wordsOf = ({ counts }) => Object.fromEntries(Object.entries({ up: "held", suspect: "in grace", pending: "free", down: "lost" })
+  .map(([colour, usual]) => [colour, Object.entries(shardStates).filter(([state, it]) => it.sign === colour && counts[state] > 0)
+    .map(([, it]) => it.word).join(" or ") || usual]));
+
+const wordFor = (it) => shardStates[it.state].word + (it.closeCode ? ` (${it.closeCode})` : "");
 
 const columns = [
   { key: "shard", name: "Shard", isFigure: true, sort: (it) => it.shard },
@@ -25,7 +31,10 @@ const columns = [
   { key: "latency", name: "Latency", isFigure: true, isWide: true, sort: (it) => it.latency ?? -1, startsDown: true },
 ];
 
-const shows = { "": "All", held: "Held", grace: "In grace", lost: "Lost", free: "Free" };
+const shows = {
+  "": "All", connected: "Connected", held: "Held", starting: "Starting", disconnected: "Disconnected", silent: "Silent",
+  grace: "In grace", lost: "Lost", free: "Free",
+};
 
 // How many rows are drawn, for which application; and the drawn rows, by entry.
 let limit = { of: null, rows: rowsAtOnce };
@@ -49,7 +58,7 @@ function list(applications) {
     h("h1", {}, plural(applications.length, "application", "applications")),
     h("section", { class: "map-section" }, table("Applications", heads, applications.map((pool) => h("tr", { key: pool.name },
       h("th", { scope: "row" }, h("a", { href: places.shardsAt(pool.name) }, pool.name)),
-      cell(heads[1], h("div", { class: "health-cell" }, bar(asStates(pool), { slim: true, words }), h("span", {}, sentence(pool)))),
+      cell(heads[1], h("div", { class: "health-cell" }, bar(asStates(pool), { slim: true, words: wordsOf(pool) }), h("span", {}, sentence(pool)))),
       cell(heads[2], pool.identify ? count(pool.identify.left) : "\u2013"))))),
   ];
 }
@@ -59,6 +68,7 @@ function onePool(feed, pool, again) {
   const { name } = place;
   const { entries } = pool;
   const states = asStates(pool);
+  const words = wordsOf(pool);
   const show = place.options.show in shows ? place.options.show : "";
   const wanted = (place.options.find ?? "").trim().toLowerCase();
   const found = wanted === "" ? null : entries.filter((it) => isFound(it, wanted));
@@ -86,14 +96,16 @@ function onePool(feed, pool, again) {
   ];
 }
 
-const worst = ({ counts, total_shards: total }) =>
-  (counts.lost > 0 ? "down" : counts.grace > 0 ? "suspect" : counts.free > 0 || total === null ? "pending" : "up");
+const worst = (pool) =>
+  ["down", "suspect", "pending"].find((colour) => asStates(pool)[colour] > 0) ?? (pool.total_shards === null ? "pending" : "up");
 
 // "2 of 2,000 shards are lost, 15 are free."
 function sentence({ counts, total_shards: total }) {
   if (total === null) return "The size of the pool is unknown.";
-  const wrong = [["lost", "lost"], ["free", "free"], ["grace", "in grace"]].filter(([state]) => counts[state] > 0);
-  if (wrong.length === 0) return total === 1 ? "The only shard is held." : `All ${count(total)} shards are held.`;
+  const wrong = ["lost", "disconnected", "silent", "free", "grace", "starting"].map((state) => [state, shardStates[state].word])
+    .filter(([state]) => counts[state] > 0);
+  const all = counts.connected === total ? "connected" : "held";
+  if (wrong.length === 0) return total === 1 ? `The only shard is ${all}.` : `All ${count(total)} shards are ${all}.`;
   if (counts.free === total) return total === 1 ? "The only shard is free." : `All ${count(total)} shards are free.`;
   const are = (state, word) => `${counts[state] === 1 ? "is" : "are"} ${word}`;
   return `${wrong.map(([state, word], index) =>
@@ -107,16 +119,17 @@ function facts(pool) {
   return h("ul", { class: "facts" },
     h("li", { key: "budget" }, sign(state), identify
       ? h("span", {}, `${count(identify.left)} of ${count(identify.total)} identifies left, reset in `, until(Date.parse(identify.reset_at)))
-      : h("span", { title: "No node has asked Discord yet. That needs the bot token." }, "identifies left: unknown")),
+      : h("span", { title: "The coordinator has not told this yet." }, "identifies left: unknown")),
     source ? h("li", { key: "source" }, `${source}, ${plural(buckets, "identify bucket", "identify buckets")}`) : null,
     typeof largest === "number" ? h("li", { key: "largest" }, `${count(largest)} guilds on the fullest shard`) : null);
 }
 
 // The details of the selected shard.
 function details(it, pool) {
-  const { sign: state, word } = shardStates[it.state];
-  const time = it.until === null ? null : [it.state === "held" ? ", lease ends in " : ", free in ", until(it.until),
-    it.state === "held" ? " without another beat" : it.state === "lost" ? " unless its bot beats again" : ""];
+  const [state, word] = [shardStates[it.state].sign, wordFor(it)];
+  const isLeased = it.state !== "grace" && it.state !== "lost";
+  const time = it.until === null ? null : [isLeased ? ", lease ends in " : ", free in ", until(it.until),
+    isLeased ? " without another beat" : it.state === "lost" ? " unless its bot beats again" : ""];
   const isOutside = pool.total_shards !== null && it.shard >= pool.total_shards;
   return [sign(state), h("b", {}, `Shard ${it.shard}`), ` ${word}`, isOutside ? ", beyond the end of the pool" : "",
     it.state === "free" ? ": the next bot that connects gets the lowest free one" : it.holder === null && it.identity === null ? "" : ` by ${holderName(it)}`,
@@ -192,7 +205,7 @@ function rows(place, pool, listed, again) {
 function row(it, place) {
   const known = drawn.get(it);
   if (known) return known;
-  const { sign: state, word } = shardStates[it.state];
+  const [state, word] = [shardStates[it.state].sign, wordFor(it)];
   const made = h("tr", { key: it.shard, class: state === "down" || state === "suspect" ? state : null },
     h("th", { scope: "row", class: "figure" }, String(it.shard)),
     cell(columns[1], h("span", { class: `told ${state}` }, sign(state), word)),

@@ -122,7 +122,10 @@ struct Reports: Sendable {
 
     /// Takes reports of this home's clusters, or of another home's.
     mutating func take(_ rows: [ReportRow], into effects: inout Effects) {
-        for row in rows where book.take(row, interval: interval) { effects.append(.repaint(row.identity)) }
+        for row in rows where book.take(row, interval: interval) {
+            effects.append(.repaint(row.identity))
+            effects.append(.reported(row.identity))
+        }
     }
 
     /// Answers a node that follows this one.

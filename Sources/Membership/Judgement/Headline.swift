@@ -21,14 +21,15 @@ enum Headline {
             let hasShards =
                 !evidence.usedPools.isEmpty
                 || evidence.settings.applications.contains { $0.shards != nil || $0.hasToken }
-            return hasShards || evidence.picture.fleets.isEmpty ? alone : clusters(evidence)
+            return hasShards || evidence.picture.fleets.isEmpty ? alone : clusters(evidence, problems)
         }
         let pools = evidence.usedPools
         if findings.lacksShards, !pools.isEmpty || startedAgo < 10 {
             return former ?? noNews
         }
         if evidence.isHandover, let former { return former }
-        return pools.isEmpty ? clusters(evidence) : shards(pools, evidence, problems, isStarting: isStarting)
+        return pools.isEmpty
+            ? clusters(evidence, problems) : shards(pools, evidence, problems, isStarting: isStarting)
     }
 
     private static let justStarted: Answer = (
@@ -52,10 +53,14 @@ enum Headline {
     ) -> Answer {
         let tally = evidence.tally(pools.filter { $0.resize == nil })
         let (running, total) = (tally.running, tally.total)
+        let isFailing = problems.contains {
+            $0.severity == .down
+                && [.shardDisconnected, .shardStarting, .crashLoop, .identifies].contains($0.kind)
+        }
         if running == total, let pool = pools.first(where: { $0.resize != nil }), let resize = pool.resize {
             let subject: Phrase = pools.count == 1 ? "The bot" : "The pool of \(pool.name)"
             return (
-                .unknown,
+                problems.contains { $0.severity == .down } ? .down : .unknown,
                 """
                 \(subject) is changing from \(resize.formerShards) to \(pool.size?.shards ?? 0) shards: \
                 \(resize.movedShards) moved
@@ -69,16 +74,26 @@ enum Headline {
             let clusters = Phrase.count(silent, "cluster is", "clusters are")
             return (.down, "\(subject) \(state), \(bots == .up ? "but" : "and") \(clusters) down")
         }
+        if running == total, tally.held > 0 {
+            // Without `Rollcall-Cluster`, a snapshot cannot be matched to a lease.
+            if !evidence.partlyConnected.isEmpty { return disconnectedClusters(evidence, problems) }
+            let shards: Phrase = total == 1 ? "its only shard" : "all \(total) shards"
+            let unknown: Phrase =
+                tally.held == total
+                ? "no connection is reported" : "\(total - tally.held) known to be connected"
+            return answer(.unknown, "\(pools.count == 1 ? "has" : "have") \(shards) held; \(unknown)")
+        }
         if running == total {
             return answer(
                 .up, "\(verb) up: \(total == 1 ? "its only shard runs" : "all \(total) shards run")")
         }
         let isCalm = isStarting && problems.allSatisfy { $0.severity < .down }
-        if isCalm || running + tally.starting == total {
+        if isCalm || !isFailing && running + tally.starting == total {
+            let activity = tally.disconnected > 0 ? "reconnecting" : "starting"
             return answer(
-                .unknown, "\(verb) starting: \(running) of \(.count(total, "shard runs", "shards run"))")
+                .unknown, "\(verb) \(activity): \(running) of \(.count(total, "shard runs", "shards run"))")
         }
-        if running + tally.starting + tally.unheard == total {
+        if !isFailing, running + tally.starting + tally.unheard == total {
             if total == 1 { return answer(.unknown, "may be down: its only shard is not heard") }
             let are = tally.unheard == 1 ? "is" : "are"
             return answer(
@@ -95,8 +110,16 @@ enum Headline {
         )
     }
 
+    private static func disconnectedClusters(_ evidence: Evidence, _ problems: [Problem]) -> Answer {
+        let clusters = Phrase.count(evidence.partlyConnected.count, "cluster has", "clusters have")
+        return (
+            problems.contains { $0.kind == .clusterDisconnected } ? .down : .unknown,
+            "\(clusters) shards that are not connected to Discord"
+        )
+    }
+
     /// The answer for bots that take no shards from here.
-    private static func clusters(_ evidence: Evidence) -> Answer {
+    private static func clusters(_ evidence: Evidence, _ problems: [Problem]) -> Answer {
         let total = evidence.picture.fleets.reduce(0) { $0 + $1.clusters.count }
         guard total > 0 else {
             let isKnown = evidence.picture.status.hasMajority && evidence.findings.knowsShards
@@ -105,6 +128,7 @@ enum Headline {
         let down = evidence.silent.count
         let unheard = evidence.orphans.values.reduce(0) { $0 + $1.count }
         if down + unheard == 0 {
+            if !evidence.partlyConnected.isEmpty { return disconnectedClusters(evidence, problems) }
             let unknown = evidence.unheardCount
             guard unknown > 0 else {
                 return (.up, total == 1 ? "The only cluster is up" : "All \(total) clusters are up")

@@ -36,6 +36,7 @@ struct Judge: Sendable {
         let found =
             VoterProblems.find(evidence) + findPoolProblems(evidence) + NodeProblems.find(evidence)
             + ClusterProblems.find(evidence) + OwnProblems.find(evidence) + findSetupProblems(evidence)
+            + ConnectionProblems.unknown(evidence)
         let isOld = lastAnswer.map { evidence.age(of: $0.at) > Self.newsSeconds } ?? true
         let startedAgo = evidence.age(of: picture.status.startedAt)
         var seen: [Problem.Key: Seen] = [:]
@@ -65,7 +66,9 @@ struct Judge: Sendable {
                 ? one.offset < other.offset : one.element.severity > other.element.severity
         }
         judgement.problems = ranked.map(\.element)
-        let isStarting = seen.contains { $0.key.kind == .botDown && !$0.value.isShown }
+        let isStarting = seen.contains {
+            [.botDown, .shardDisconnected].contains($0.key.kind) && !$0.value.isShown
+        }
         wasDown = judgement.problems.contains { $0.severity == .down }
         let former = lastAnswer.flatMap { evidence.age(of: $0.at) < Self.handoverSeconds ? $0.answer : nil }
         let answer = Headline.of(evidence, judgement.problems, isStarting: isStarting, former: former)
@@ -113,7 +116,8 @@ extension Problem.Kind {
     fileprivate var patienceSeconds: Double {
         switch self {
         case .botDown: 20
-        case .clusterDisconnected: 15
+        case .clusterDisconnected, .shardDisconnected: 15
+        case .notKnown: 60
         // A new mesh gets its level within seconds.
         case .upgrade: 5
         default: 0

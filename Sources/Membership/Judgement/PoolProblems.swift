@@ -4,12 +4,13 @@ import GossipCore
 enum PoolProblems {
     /// - Parameter lastHomes: the node at which each shard's bot beat last, where this node knows it.
     static func find(_ pool: ShardPool, lastHomes: [Int: NodeID], _ evidence: Evidence) -> [Problem] {
-        guard let size = pool.size else { return unknownSize(pool, evidence) }
-        return bots(pool, size, lastHomes, evidence) + limits(pool, size)
+        let connections = ConnectionProblems.find(pool, evidence)
+        guard let size = pool.size else { return connections + unknownSize(pool, evidence) }
+        return connections + bots(pool, size, lastHomes, evidence) + limits(pool, size)
     }
 
     /// Names the application, if there are several.
-    private static func suffix(_ pool: ShardPool) -> String {
+    static func suffix(_ pool: ShardPool) -> String {
         pool.name == ShardApplication.defaultName ? "" : " of \(pool.name)"
     }
 
@@ -39,7 +40,11 @@ enum PoolProblems {
     ) -> [Problem] {
         let silent = pool.holders.filter { evidence.isSilent($0) }
         let held = Set(pool.holders.filter { $0.state != .grace }.map(\.shard))
-        let missing = pool.resize == nil ? (0..<size.shards).filter { !held.contains($0) } : []
+        // Shards are free for a moment while they move. Those below both counts always need a bot.
+        let expected =
+            pool.resize.map { pool.health.stall == nil ? 0 : min($0.formerShards, size.shards) }
+            ?? size.shards
+        let missing = (0..<expected).filter { !held.contains($0) }
         let free = missing.count
         guard pool.wasUsed, !silent.isEmpty || free > 0 else { return [] }
         if free == size.shards {
@@ -90,11 +95,12 @@ enum PoolProblems {
 
     private static func limits(_ pool: ShardPool, _ size: PoolSize) -> [Problem] {
         var problems: [Problem] = []
-        if let discord = pool.discord,
-            discord.identifiesLeft < max(UInt64(size.shards), discord.identifiesTotal / 10)
+        if let budget = pool.budget,
+            budget.left < max(UInt64(size.shards), budget.total / 10, IdentifyPacer.reserve + 1)
         {
-            let isSpent = discord.identifiesLeft <= IdentifyPacer.reserve
-            let left = "\(discord.identifiesLeft) of \(discord.identifiesTotal) identifies"
+            let isSpent = budget.left <= IdentifyPacer.reserve
+            let left = "\(budget.left) of \(budget.total) identifies"
+            let setting = pool.discord == nil ? " If Discord allows more, set --identifies-per-day." : ""
             problems.append(
                 Problem(
                     .identifies, pool.name, isSpent ? .down : .warning,
@@ -104,7 +110,7 @@ enum PoolProblems {
                     why: isSpent
                         ? "\(left) are left, and Rollcall keeps the last \(Int(IdentifyPacer.reserve)) for you."
                         : "Each start of a shard costs one. Without them no bot can start before tomorrow.",
-                    remedy: "Stop the bot that starts again and again. Running bots go on."))
+                    remedy: "Stop the bot that starts again and again. Running bots go on.\(setting)"))
         }
         return problems + count(of: pool, size)
     }
@@ -131,6 +137,12 @@ enum PoolProblems {
                     .warning, what,
                     "\(.count(resize.unableBots, "bot", "bots")) cannot change to the new number while running.",
                     "Let their shards restart one after the other: \(command: "member-agent resize \(pool.name) \(size.shards)")"
+                )
+            }
+            if let stall = pool.health.stall {
+                return problem(
+                    .warning, what, "It has stopped. \(stall.explanation)",
+                    "It continues when that is repaired. Or go back: \(command: "member-agent resize \(pool.name) \(resize.formerShards)")"
                 )
             }
             return problem(.notice, what, "", "")
@@ -178,21 +190,18 @@ extension Evidence {
     /// The shard of a bot that is not heard is free after this time.
     var takeoverSeconds: Int { Int((settings.shardTerms.promise + settings.shardTerms.grace).seconds) }
 
-    /// A bot beats every 5 s. After this a silent one is probably dead.
-    var silenceSeconds: Double { min(45, settings.shardTerms.promise.seconds * 0.75) }
-
     func isSilent(_ holder: ShardPool.Holder) -> Bool {
         // A new coordinator has not heard the bot yet.
         holder.state == .held && !isLost(holder) && holder.lastBeat.milliseconds > 0
-            && age(of: holder.lastBeat) >= silenceSeconds
+            && holder.shardState == .silent && !holder.isHung
     }
-
-    /// Discord takes some moments to let a bot in whose turn has come.
-    private static let loginMilliseconds: UInt64 = 2_000
 
     /// The shards of a pool, by what is known of their bots.
     struct Tally {
+        /// Connected or held.
         var running = 0
+        var held = 0
+        var disconnected = 0
         /// The bot identifies, or waits for its turn to do so.
         var starting = 0
         var unheard = 0
@@ -205,12 +214,13 @@ extension Evidence {
             let shards = pool.size?.shards ?? 0
             tally.total += shards
             for holder in pool.holders where holder.shard < shards && holder.state != .grace {
-                if isLost(holder) || holder.lastBeat.milliseconds == 0 || isSilent(holder) {
-                    tally.unheard += 1
-                } else if now.milliseconds < holder.turnAt.milliseconds + Self.loginMilliseconds {
-                    tally.starting += 1
-                } else {
-                    tally.running += 1
+                switch isLost(holder) ? .silent : holder.shardState {
+                case .free: break
+                case .starting: tally.starting += 1
+                case .connected: tally.running += 1
+                case .held: (tally.running, tally.held) = (tally.running + 1, tally.held + 1)
+                case .silent where !holder.isHung: tally.unheard += 1
+                case .disconnected, .silent: tally.disconnected += 1
                 }
             }
         }

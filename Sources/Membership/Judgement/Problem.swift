@@ -53,6 +53,11 @@ public struct Problem: Hashable, Sendable {
         case name
         case settings
         case drained
+        case shardDisconnected = "shard disconnected"
+        case shardStarting = "shard starting"
+        case crashLoop = "crash loop"
+        case botToken = "bot token"
+        case notKnown = "not known"
         case upgrade
         case outdatedNode = "outdated node"
         case webhook
@@ -104,7 +109,7 @@ public struct Judgement: Hashable, Sendable {
         case up
         /// At least one does not, or stops soon.
         case down
-        /// They start, they may be down, or this node does not know.
+        /// They start, may be down, or do not report their connections, or this node does not know.
         case unknown
         /// There never was one.
         case none
@@ -134,7 +139,8 @@ extension Problem.Kind {
     /// Whether only the node with this problem knows of it. All nodes see the others.
     public var isLocal: Bool {
         switch self {
-        case .refusedRequests, .weakSecret, .otherGroupKey, .disk, .clone, .oldCopy, .maxShards, .drained,
+        case .notKnown, .refusedRequests, .weakSecret, .otherGroupKey, .disk, .clone, .oldCopy, .maxShards,
+            .drained,
             .nodeAlone, .sharedIdentity, .webhook:
             true
         default: false
@@ -143,7 +149,9 @@ extension Problem.Kind {
 
     fileprivate var isOfPool: Bool {
         switch self {
-        case .botDown, .poolSize, .resize, .maxShards, .identifies: true
+        case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
+            .crashLoop, .botToken:
+            true
         default: false
         }
     }

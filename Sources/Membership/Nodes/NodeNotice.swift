@@ -12,8 +12,9 @@ public import GossipCore
 /// keys             varint count, as many hints of 4; the first one seals
 /// promise, grace   varint, milliseconds
 /// applications     varint count, each: id 8 | flags 1 | shards, buckets, growsTo: varint
-/// level 1          the feature level; this and the commit are absent at level 1
+/// level 1          the feature level; this and the rest are absent at level 1
 /// commit           varint length, ASCII
+/// identifies       varint for each application, 0 if not set
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -46,16 +47,19 @@ public struct NodeNotice: Hashable, Sendable {
         public var shards: Int?
         public var buckets: Int?
         public var growsTo: Int?
+        /// `--identifies-per-day`.
+        public var identifies: Int?
 
         public init(
             id: ApplicationID, hasToken: Bool = false, shards: Int? = nil, buckets: Int? = nil,
-            growsTo: Int? = nil
+            growsTo: Int? = nil, identifies: Int? = nil
         ) {
             self.id = id
             self.hasToken = hasToken
             self.shards = shards
             self.buckets = buckets
             self.growsTo = growsTo
+            self.identifies = identifies
         }
     }
 
@@ -74,7 +78,8 @@ public struct NodeNotice: Hashable, Sendable {
         terms = settings.shardTerms
         applications = settings.applications.prefix(Self.applicationsMax).map {
             Application(
-                id: $0.id, hasToken: $0.hasToken, shards: $0.shards, buckets: $0.buckets, growsTo: $0.growsTo)
+                id: $0.id, hasToken: $0.hasToken, shards: $0.shards, buckets: $0.buckets, growsTo: $0.growsTo,
+                identifies: $0.identifies)
         }
     }
 }
@@ -106,6 +111,7 @@ extension NodeNotice {
         if level > .first {
             writer.byte(level.number)
             writer.text(commit?.text ?? "", max: AgentVersion.bytesMax)
+            for application in applications { writer.varint(UInt64(application.identifies ?? 0)) }
         }
         return writer.bytes
     }
@@ -136,6 +142,10 @@ extension NodeNotice {
         guard let number = reader.byte(), number > FeatureLevel.first.number else { return }
         level = FeatureLevel(number)
         commit = reader.text(max: AgentVersion.bytesMax).flatMap(AgentVersion.init)
+        for place in self.applications.indices {
+            self.applications[place].identifies = Self.number(
+                &reader, max: ShardApplication.identifiesRange.upperBound)
+        }
     }
 
     private static func application(_ reader: inout PayloadReader) -> Application? {

@@ -20,6 +20,9 @@ public struct NodeNotices: Sendable, Sequence {
         return notices[place].notice
     }
 
+    /// The level that a node announced last, in any run.
+    func level(of node: NodeID) -> FeatureLevel? { find(node).map { notices[$0].notice.level } }
+
     /// Reads one value from each member's present notice; nil if there is none.
     func values<Value>(of members: [MemberRecord], _ value: (NodeNotice) -> Value?) -> [Value?] {
         // Reads the notices in place, because copying them is expensive.
@@ -30,21 +33,25 @@ public struct NodeNotices: Sendable, Sequence {
         }
     }
 
-    /// The settings of all nodes for a pool. If their sizes differ, the latest notice counts.
+    /// The settings of all nodes for a pool. If their sizes differ, the latest notice counts. A node that is gone still
+    /// tells that there is a pool, but nothing else.
     func wish(for application: ApplicationID, isHere: (NodeID) -> Bool) -> PoolWish {
         var wish = PoolWish()
-        var (shards, buckets, growsTo) = (Latest(), Latest(), Latest())
+        var (shards, buckets, growsTo, identifies) = (Latest(), Latest(), Latest(), Latest())
         // By position, since an iterator would copy each notice.
         for place in notices.indices {
             guard let told = notices[place].notice.applications.first(where: { $0.id == application })
             else { continue }
             let stamp = notices[place].stamp
             shards.take(told.shards, stamp)
+            guard isHere(notices[place].node) else { continue }
             buckets.take(told.buckets, stamp)
+            identifies.take(told.identifies, stamp)
             growsTo.take(told.growsTo, stamp)
-            if told.hasToken, isHere(notices[place].node) { wish.nodesWithToken.append(notices[place].node) }
+            if told.hasToken { wish.nodesWithToken.append(notices[place].node) }
         }
         (wish.shards, wish.buckets, wish.growsTo) = (shards.value, buckets.value, growsTo.value)
+        wish.identifies = identifies.value
         return wish
     }
 

@@ -42,10 +42,13 @@ struct NoticeBoard: Sendable {
         for application in notice.applications { effects.append(.readWish(application.id)) }
     }
 
-    /// A member changed. It may have gone, or come back, with its tokens for Discord.
+    /// A member changed. It may have gone, or come back, with its settings and its tokens for Discord.
     mutating func take(_ member: MemberRecord, into effects: inout Effects) {
         guard member.state != .forgotten else { return notices.forget(member.id) }
-        for application in notices.notice(of: member)?.applications ?? [] where application.hasToken {
+        for application in notices.notice(of: member)?.applications ?? []
+        where application.hasToken
+            || application.buckets ?? application.growsTo ?? application.identifies != nil
+        {
             effects.append(.readWish(application.id))
         }
     }

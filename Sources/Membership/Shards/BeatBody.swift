@@ -2,6 +2,8 @@
 /// live resize `"max_shards"?, "ready_for"?, "switched_at"?`. Other keys are ignored, and of a repeated key the last counts. A
 /// value that is omitted or null is unknown from then on.
 ///
+/// `"gateway_state"?, "close_code"?, "hung_seconds"?` give the `GatewayState`.
+///
 /// As lax as the original, whose framework is pydantic 1: "7" is 7 and "0.12" is 0.12.
 public struct BeatBody: Hashable, Sendable {
     /// nil where it is no ULID, so that no session has this name.
@@ -21,6 +23,7 @@ public struct BeatBody: Hashable, Sendable {
             var guilds = JSONScalar.null
             var (latency, loopDelay) = (JSONScalar.null, JSONScalar.null)
             var extra = 0..<0
+            var gateway = (state: JSONScalar.null, code: JSONScalar.null, seconds: JSONScalar.null)
             var (shards, readyFor, since) = (JSONScalar.null, JSONScalar.null, JSONScalar.null)
             do throws(BodyError) {
                 try scanner.readBody { scanner, key throws(JSONError) in
@@ -37,6 +40,9 @@ public struct BeatBody: Hashable, Sendable {
                     if scanner.text(key, is: "max_shards") { shards = value }
                     if scanner.text(key, is: "ready_for") { readyFor = value }
                     if scanner.text(key, is: "switched_at") { since = value }
+                    if scanner.text(key, is: "gateway_state") { gateway.state = value }
+                    if scanner.text(key, is: "close_code") { gateway.code = value }
+                    if scanner.text(key, is: "hung_seconds") { gateway.seconds = value }
                 }
             } catch .notAnObject {
                 throw BeatProblems([.notAnObject])
@@ -45,9 +51,13 @@ public struct BeatBody: Hashable, Sendable {
             }
             // Most bots send none of these.
             let hasNone = shards == .null && readyFor == .null && since == .null
-            return try Self.body(
+            var body = try Self.body(
                 scanner, session, guilds, latency, loopDelay, extra,
                 hasNone ? [] : [(.shards, shards), (.readyFor, readyFor), (.since, since)])
+            do throws(BeatProblem) {
+                body.report.gateway = try scanner.gateway(gateway.state, gateway.code, gateway.seconds)
+            } catch { throw BeatProblems([error]) }
+            return body
         }
     }
 
@@ -122,6 +132,22 @@ extension JSONScanner {
             guard !text.hasEscapes else { throw .notInteger }
             return try wholeNumber(trimmed(text.range))
         case .notFinite, .container: throw .notInteger
+        }
+    }
+
+    /// A close code that is none counts as unknown: libraries report -1, and that must not cost the lease.
+    fileprivate func gateway(_ state: JSONScalar, _ code: JSONScalar, _ seconds: JSONScalar)
+        throws(BeatProblem) -> GatewayState?
+    {
+        switch state {
+        case .null: nil
+        case .text(let name) where text(name, is: "starting"): .starting
+        case .text(let name) where text(name, is: "connected"): .connected
+        case .text(let name) where text(name, is: "disconnected"):
+            .disconnected((try? guilds(code)).flatMap(CloseCode.init))
+        case .text(let name) where text(name, is: "hung"):
+            .hung(seconds: UInt16(clamping: (try? guilds(seconds)) ?? 0))
+        default: throw .unknownState
         }
     }
 

@@ -92,6 +92,9 @@ struct BotRequests: Sendable {
         return (target, .question(number, request.application, question))
     }
 
+    /// The same for all repetitions of a question.
+    static func key(of number: UInt64) -> UInt64 { number >> repetitionBits }
+
     /// Whether a question was sent before and got no answer.
     static func isRepetition(_ number: UInt64) -> Bool { number % (1 << repetitionBits) != 0 }
 
@@ -112,7 +115,7 @@ struct BotRequests: Sendable {
     mutating func answered(
         _ number: UInt64, _ answer: CoordinatorAnswer, by sender: NodeID, at now: Instant
     ) -> (reply: Reply?, message: Message?) {
-        let key = number >> Self.repetitionBits
+        let key = Self.key(of: number)
         guard let request = requests[key], request.asked.contains(sender) else { return (nil, nil) }
         let verdict: ShardAnswer
         var message: Message?

@@ -13,6 +13,9 @@ struct DiscordSchedule: Sendable {
     /// Discord's last answer, and when it was asked for.
     private(set) var answer: (info: GatewayInfo, askedAt: Instant)?
 
+    /// Nodes whose bot token Discord refused.
+    private(set) var refused: Set<NodeID> = []
+
     private static let patienceMin = Instant.Span.seconds(10)
     private static let patienceMax = Instant.Span.seconds(300)
     private static let period = Instant.Span.seconds(600)
@@ -21,6 +24,10 @@ struct DiscordSchedule: Sendable {
 
     /// - Returns: the node that is to ask Discord now, of those that can.
     mutating func next(of nodes: [NodeID], at now: Instant) -> NodeID? {
+        // A node restarts to get a new token.
+        if !refused.isSubset(of: nodes) {
+            (refused, dueAt, patience) = (refused.intersection(nodes), now, Self.patienceMin)
+        }
         guard dueAt <= now, !nodes.isEmpty else { return nil }
         askedAt = now
         dueAt = now + patience
@@ -35,14 +42,19 @@ struct DiscordSchedule: Sendable {
     mutating func take(_ info: GatewayInfo, from node: NodeID, at now: Instant) -> Bool {
         guard asked.contains(node) else { return false }
         asked = []
+        refused.remove(node)
         answer = (info, askedAt)
         patience = Self.patienceMin
         dueAt = now + Self.period
         // Ask again soon after Discord begins to count the day's identifies anew.
         let (wait, isPast) = info.resetAt.milliseconds.subtractingReportingOverflow(info.askedAt.milliseconds)
-        if !isPast, wait < 600_000 { dueAt = min(dueAt, now + .milliseconds(Int(wait)) + .seconds(5)) }
+        if !isPast, wait > 0, wait < 600_000 {
+            dueAt = min(dueAt, now + .milliseconds(Int(wait)) + .seconds(5))
+        }
         return true
     }
+
+    mutating func onRefusal(at node: NodeID) { if asked.contains(node) { refused.insert(node) } }
 
     /// The pool's register has this answer now.
     mutating func adopt(_ decided: GatewayInfo?) {

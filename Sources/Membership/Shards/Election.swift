@@ -165,8 +165,9 @@ struct Election: Sendable {
 
     /// Writes `next` if the register still has exactly the value `former`.
     private static func replace(_ former: PoolRecord, by next: PoolRecord) -> RegisterChange {
-        let (former, next) = (former.encoded, next.encoded)
-        return RegisterChange { $0 == former ? next : nil }
+        // Compares the meaning, because an older release may have set a flag that has none.
+        let next = next.encoded
+        return RegisterChange { $0.flatMap(PoolRecord.init(encoded:)) == former ? next : nil }
     }
 
     private func predecessors(_ record: PoolRecord, since: Instant, at now: Instant) -> Predecessors {
@@ -185,7 +186,7 @@ struct Election: Sendable {
         else { return .nothing }
         // A decision is newer than any copy, also where `recover-voters` set its numbers back.
         if seen?.record != standing { seen = (standing, now) }
-        guard standing == request.record else {
+        guard value == request.record.encoded else {
             guard let record else { return .nothing }
             guard standing.isSameTerm(as: record), standing.state == .serving else { return end() }
             // An earlier request of unknown outcome was decided.

@@ -29,6 +29,16 @@ public struct GatewayInfo: Hashable, Sendable {
 }
 
 extension GatewayInfo {
+    /// Begins the next day without an answer from Discord, a minute late in case the clocks differ.
+    mutating func refill(at time: WallTime) {
+        let day: UInt64 = 86_400_000
+        // `reset_after: 0` says that no day is running. It begins with the next identify.
+        let end = resetAt > askedAt ? resetAt.milliseconds : askedAt.milliseconds + day
+        guard time.milliseconds >= end + 60_000 else { return }
+        identifiesLeft = identifiesTotal
+        resetAt = WallTime(milliseconds: time.milliseconds + day)
+    }
+
     func write(to writer: inout PayloadWriter) {
         for number in [
             UInt64(recommendedShards), UInt64(buckets), identifiesTotal, identifiesLeft, resetAt.milliseconds,

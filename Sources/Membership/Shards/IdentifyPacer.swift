@@ -1,7 +1,7 @@
 import GossipCore
 
 /// Paces the identifies of one pool: one bot in 5 s in each bucket, and no more in a day than Discord allows
-/// (docs/shards.md, Identifies). A bot is told its turn only when the pool's register covers it. So a new
+/// (docs/identifies.md). A bot is told its turn only when the pool's register covers it. So a new
 /// coordinator knows how long to wait.
 struct IdentifyPacer: Sendable {
     /// Between two identifies of a bucket: 5 s, and a margin.
@@ -33,6 +33,21 @@ struct IdentifyPacer: Sendable {
         var permitted: Instant.Span?
     }
 
+    /// The order of the queues: dark shards, then connections for a live resize, then repeated tries. Within these it is
+    /// Discord's order, in rounds of `max_concurrency` shards.
+    struct Rank: Comparable, Sendable {
+        var isPreparing = false
+        var isRetry = false
+        var round = 0
+        private var tier: Int { (isRetry ? 2 : 0) + (isPreparing ? 1 : 0) }
+
+        static func < (left: Rank, right: Rank) -> Bool {
+            (left.tier, left.round) < (right.tier, right.round)
+        }
+
+        func isLaterRound(than other: Rank) -> Bool { tier == other.tier && round > other.round }
+    }
+
     /// A process that asked for its turn.
     struct Waiting: Sendable {
         /// Of its first shard.
@@ -48,16 +63,19 @@ struct IdentifyPacer: Sendable {
         var since: Instant
         /// When its node last repeated the question.
         var askedAt: Instant
+        var rank = Rank()
+        /// The sessions of its other shards.
+        var others: [SessionID] = []
     }
 
     /// No turn begins before this, because of the turns that former coordinators promised.
     private let opensAt: Instant
     private var turns: [Int: [Turn]] = [:]
-    /// By bucket, in the order in which bots asked.
+    /// By bucket, ordered by rank, and then by when the bots asked.
     private var queues: [Int: [Waiting]] = [:]
     /// Until when the register covers turns.
     private var coveredUntil = Instant.zero
-    /// Identifies that were taken from the day and not given out yet; nil where Discord told no limit.
+    /// Identifies that were taken from the day and not given out yet; nil until the register has a budget.
     private(set) var permits: Int?
     /// Identifies of the day that are still in the register.
     private var leftInRegister: UInt64 = 0
@@ -72,7 +90,7 @@ struct IdentifyPacer: Sendable {
     /// Identifies that are left today.
     var left: UInt64? { permits.map { leftInRegister + UInt64($0) } }
 
-    /// Identifies that can still be given out today; nil where Discord told no limit.
+    /// Identifies that can still be given out today; nil until the register has a budget.
     var available: UInt64? { left.map { $0 - min(leftInRegister, Self.reserve) } }
 
     /// How many identifies Discord may not have counted yet when it was asked at this instant.
@@ -83,6 +101,11 @@ struct IdentifyPacer: Sendable {
     /// When the next turn of a bucket can begin.
     func opening(of bucket: Int, at now: Instant) -> Instant {
         max(now, opensAt, turns[bucket]?.last.map { $0.end + Self.window } ?? .zero)
+    }
+
+    /// Whether a bot that stops now would find its next turn without a wait.
+    func isNear(_ bucket: Int, at now: Instant) -> Bool {
+        opening(of: bucket, at: now) - now <= .seconds(5) && queues[bucket]?.isEmpty ?? true
     }
 
     private mutating func add(_ turn: Turn, to bucket: Int, at now: Instant) {
@@ -115,6 +138,11 @@ struct IdentifyPacer: Sendable {
         turns[bucket]?.last {
             $0.session == session && $0.permitted == nil && now < $0.begin + Self.delivery
         }
+    }
+
+    /// Whether a session still has the turn that came with its shard.
+    func hasTurn(_ session: SessionID, in bucket: Int, at now: Instant) -> Bool {
+        turns[bucket]?.contains { $0.session == session && $0.permitted == nil && now < $0.end } ?? false
     }
 
     /// Ends the turn of a session that nobody runs any more. Its process may have identified until now.
@@ -160,8 +188,12 @@ struct IdentifyPacer: Sendable {
         var wait = Instant.Span.zero
         for bucket in waiting.buckets {
             let queue = queues[bucket] ?? []
-            let place = queue.firstIndex { $0.session == waiting.session } ?? queue.count
-            let former = place..<min(place + 1, queue.count)
+            let known = queue.firstIndex { $0.session == waiting.session }
+            let place = known ?? queue.firstIndex { $0.rank > waiting.rank } ?? queue.count
+            let former = place..<(known == nil ? place : place + 1)
+            // All queues must keep one order, or processes with several shards could wait for each other.
+            var waiting = waiting
+            if let known { waiting.rank = queue[known].rank }
             // This request is older than the known one: the bot gave it up and asked at another node.
             if let known = queue[former].first, known.asker.node != waiting.asker.node,
                 known.since > waiting.since
@@ -179,6 +211,7 @@ struct IdentifyPacer: Sendable {
     /// shards is not overtaken for ever.
     mutating func due(at now: Instant) -> [Waiting] {
         var permitted: [Waiting] = []
+        let lowest = queues.values.compactMap { $0.first?.rank }.min() ?? Rank()
         for bucket in queues.keys.sorted() {
             // A node repeats the question for as long as its bot waits.
             queues[bucket]?.removeAll { now - $0.askedAt > .seconds(2) }
@@ -188,7 +221,7 @@ struct IdentifyPacer: Sendable {
             }
             let end = now + Self.delivery + first.span
             guard now - first.askedAt <= Self.silence, permits ?? .max >= first.shards, isCovered(end),
-                opening(for: first, at: now) <= now,
+                opening(for: first, at: now) <= now, !first.rank.isLaterRound(than: lowest),
                 first.buckets.allSatisfy({ queues[$0]?.first?.session == first.session })
             else { continue }
             let turn = Turn(session: first.session, begin: now, end: end, permitted: first.span)
@@ -241,18 +274,20 @@ struct IdentifyPacer: Sendable {
         record.turns = UInt64(cover.nanoseconds / 1_000_000)
         // The register may cover less as soon as this is decided.
         coveredUntil = min(coveredUntil, now + .milliseconds(Int(clamping: record.turns)))
-        guard let left = record.discord?.identifiesLeft, left > Self.reserve else { return }
-        let missing = next.map(\.shards).reduce(max(wanted, Self.batch), max) - (permits ?? 0)
+        guard let left = record.identifiesLeft, left > Self.reserve else { return }
+        let missing = max(next.map(\.shards).reduce(0, +), wanted, Self.batch) - (permits ?? 0)
         guard missing > 0 else { return }
-        record.discord?.identifiesLeft = left - min(UInt64(missing), left - Self.reserve)
+        let taken = min(UInt64(missing), left - Self.reserve)
+        record.discord?.identifiesLeft = left - taken
+        record.assumed?.spend(taken)
     }
 
     /// The record of the last `update` was decided.
     /// - Parameter taken: how many identifies it took from the day.
     mutating func adopt(_ record: PoolRecord, askedAt: Instant, taken: UInt64) {
         coveredUntil = askedAt + .milliseconds(Int(clamping: record.turns))
-        guard let discord = record.discord else { return }
+        guard let left = record.identifiesLeft else { return }
         permits = (permits ?? 0) + Int(clamping: taken)
-        leftInRegister = discord.identifiesLeft
+        leftInRegister = left
     }
 }

@@ -34,6 +34,11 @@ struct Lease: Sendable {
     /// When it is the bot's turn to identify; nil where a former coordinator told it.
     var turnAt: Instant?
     var report = SessionReport()
+    var health = LeaseHealth()
+    /// The request that got the last permit. If its node repeats it, the permit was lost.
+    var permitted: UInt64?
+
+    var bot: BotPlace? { node.map { BotPlace(node: $0, instance: instance) } }
 
     /// Records that the bot is told now that it may run.
     mutating func promise(_ terms: ShardTerms, at now: Instant) {

@@ -61,6 +61,11 @@ struct LeaseTable: Sendable {
         isHeld && leases.allSatisfy { $0.map { $0.phase != .held || $0.report.switching != nil } ?? true }
     }
 
+    /// The shards that a session holds, in order.
+    var held: [Int] { leases.indices.filter { leases[$0]?.phase == .held } }
+
+    func isFree(_ shard: Int) -> Bool { self[shard]?.phase ?? .freeing == .freeing }
+
     /// Shards that this table covers.
     var reach: Int { leases.count }
 
@@ -270,7 +275,9 @@ struct LeaseTable: Sendable {
     /// - Returns: whether the lease changed.
     private mutating func settle(_ shard: Int, _ slot: ShardSlot) -> Bool {
         guard let lease = leases[shard] else {
-            if slot.instance != 0 { instances[slot.instance] = shard }
+            // A free slot still names its last instance, which may hold another shard by now.
+            let holdsAnother = instances[slot.instance].flatMap { leases[$0] }?.instance == slot.instance
+            if slot.instance != 0, slot.session != nil || !holdsAnother { instances[slot.instance] = shard }
             guard let session = slot.session, session.shard == shard else { return false }
             // A session without an instance only ever gets a free shard. One with an instance may have replaced a
             // session whose bot still runs.

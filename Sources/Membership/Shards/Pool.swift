@@ -14,8 +14,7 @@ struct Pool: Sendable {
     /// Whether another mesh gives out the shards (docs/voting.md, Quarrels). The coordinator then stays, so that no
     /// voter takes over that does not know it yet, but it does not act.
     var isYielding = false
-    /// Whether the pool may get more shards by itself at this time of the day.
-    var mayGrow = true
+    var conditions = PoolConditions()
 
     /// All that a pool wants done.
     struct Outbox: Sendable {
@@ -112,6 +111,12 @@ struct Pool: Sendable {
         coordinator?.take(info, from: node, at: now)
     }
 
+    mutating func onTokenRefused(at node: NodeID) { coordinator?.onTokenRefused(at: node) }
+
+    mutating func onSnapshot(_ shards: [DiscordShard], of cluster: UInt64, at now: Instant) {
+        coordinator?.onSnapshot(shards, of: cluster, at: now)
+    }
+
     /// - Parameter rank: this voter's place among those that may take over.
     mutating func wake(rank: Int, at now: Instant, into outbox: inout Outbox) {
         if coordinator == nil, isWanted {
@@ -154,9 +159,10 @@ struct Pool: Sendable {
     /// Renews the term, answers what can be answered now, and changes slots.
     private mutating func advance(at now: Instant, into outbox: inout Outbox) {
         guard var coordinator = coordinator.take() else { return }
+        coordinator.conditions = conditions
         if mayAct(at: now) { coordinator.advance(at: now, into: &outbox.replies) }
         var (wish, isUrgent) = (wish, coordinator.needsRenewal || isWishNew)
-        if !mayGrow { wish.growsTo = nil }
+        if !conditions.mayGrow { wish.growsTo = nil }
         let renewal = election.renew(isUrgent: isUrgent, at: now) { record in
             coordinator.update(&record, wish, at: now)
         }

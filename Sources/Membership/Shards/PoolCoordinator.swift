@@ -24,8 +24,11 @@ struct PoolCoordinator: Sendable {
         var askedAt: Instant
         /// The bot was told to ask again. Until it does, it still counts as one that waits.
         var isGivenUp = false
+
+        var bot: BotPlace { BotPlace(node: asker.node, instance: instance) }
     }
 
+    var conditions = PoolConditions()
     private let term: UInt64
     private let terms: ShardTerms
     private var size: PoolSize?
@@ -43,8 +46,8 @@ struct PoolCoordinator: Sendable {
     private(set) var hasReadAll = false
     /// Whether the register must say something new before a bot can be answered.
     private(set) var needsRenewal = false
-    /// Identifies that the renewal under way takes from the day.
-    private var identifiesAsked: UInt64 = 0
+    private var budget = DailyBudget()
+    private var supervisor = PoolSupervisor()
     private var discord: DiscordSchedule
     /// For how long no bot had held a shard, and when that was; nil while one does, and if none ever did.
     private var idle: (milliseconds: UInt64, at: Instant)?
@@ -97,7 +100,9 @@ struct PoolCoordinator: Sendable {
                 WallTime(milliseconds: moment.wall.milliseconds - min(moment.wall.milliseconds, $0))
             }
             return .pool(
-                PoolSummary(size: size, term: term, discord: discord, resize: progress, idleSince: idleSince))
+                PoolSummary(
+                    size: size, term: term, discord: discord, resize: progress, idleSince: idleSince,
+                    health: supervisor.health))
         }
         guard key < leases.reach, let lease = leases[key], lease.phase != .granting else {
             return .free(shard: key)
@@ -142,6 +147,7 @@ struct PoolCoordinator: Sendable {
             lease.node = node
             lease.heardAt = now
             lease.hasBeaten = true
+            lease.health.onBeat(report.gateway, at: now)
             let known = lease.report.switching
             lease.report = report
             // An old beat that comes late does not undo what the bot said since.
@@ -149,6 +155,7 @@ struct PoolCoordinator: Sendable {
                 lease.report.switching = known
             }
         }
+        supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
         switch resize.step(on: session.shard, leases, at: now) {
         case .goOn(let order): return .renewed(promise: promiseMilliseconds, order)
         case .hasMoved:
@@ -158,6 +165,17 @@ struct PoolCoordinator: Sendable {
         case .stop:
             leases.end(session.shard, deadline: leases[session.shard]?.deadline ?? now)
             return .notFound
+        }
+    }
+
+    mutating func onSnapshot(_ shards: [DiscordShard], of cluster: UInt64, at now: Instant) {
+        for reported in shards {
+            guard let shard = Int(reported.id), shard >= 0, leases[shard]?.cluster == cluster else {
+                continue
+            }
+            leases.update(shard) { $0.health.onSnapshot(isUp: reported.isUp, at: now) }
+            supervisor.failover.onBeat(leases[shard]?.health.gateway, of: shard, at: now)
+            changed.insert(shard)
         }
     }
 
@@ -200,7 +218,9 @@ struct PoolCoordinator: Sendable {
         }
         pacer.end(session, at: now)
         handovers.leave(handover, on: session.shard, of: resize.counts.count(of: lease.session), at: now)
-        leases.end(session.shard, deadline: lease.phase == .over ? max(now, lease.formerDeadline) : now)
+        // A bot that has sent a beat has shown that the session before it is gone.
+        let mayHaveFormer = lease.phase == .over && !lease.hasBeaten
+        leases.end(session.shard, deadline: mayHaveFormer ? max(now, lease.formerDeadline) : now)
         changed.insert(session.shard)
         return .ended
     }
@@ -263,12 +283,17 @@ struct PoolCoordinator: Sendable {
         let generation: UInt8
         switch choose(for: connect, size, at: now) {
         case .place(let place): (shard, generation) = place
-        case .none: return .noShards
-        case .later: return nil
+        case .none:
+            supervisor.failover.onSpare(connect.bot, at: now)
+            return .noShards
+        case .later:
+            supervisor.failover.onSpare(connect.bot, at: now)
+            return nil
         }
         let session = request.granted(shard, generation, in: term)
         if handover(for: session, connect, at: now) == nil, !connect.abilities.contains(.askForTurn) {
             if pacer.permits == 0 { return waitForPermits() }
+            if supervisor.backoff.delay(of: shard, for: connect.bot, at: now) != nil { return .later(5_000) }
             guard let turn = pacer.reserve(session, in: shard % size.buckets, at: now) else {
                 return .later(5_000)
             }
@@ -280,6 +305,7 @@ struct PoolCoordinator: Sendable {
         lease.promise(terms, at: now)
         lease.node = connect.asker.node
         leases.grant(lease)
+        supervisor.failover.onGrant(of: shard, to: connect.bot)
         return nil
     }
 
@@ -292,12 +318,20 @@ struct PoolCoordinator: Sendable {
 
     /// Chooses a shard for a bot: that of its instance, else the lowest free one.
     private mutating func choose(for connect: Connect, _ size: PoolSize, at now: Instant) -> Resize.Choice {
+        if supervisor.failover.prefersAnother(to: connect.bot, leases, at: now) { return .none }
         if resize.isUnderWay {
             let canStandBy = connect.abilities.contains(.standBy)
             return resize.choose(for: connect.instance, canStandBy: canStandBy, leases, at: now)
         }
         let own = leases.shard(ofInstance: connect.instance).flatMap { $0 < size.shards ? $0 : nil }
-        guard let shard = own ?? leases.lowestFree(below: size.shards) else { return .none }
+        guard var shard = own ?? leases.lowestFree(below: size.shards) else { return .none }
+        if own == nil, supervisor.backoff.delay(of: shard, for: connect.bot, at: now) != nil {
+            // A shard in back-off must not keep the others from starting.
+            shard =
+                (shard..<size.shards).first {
+                    leases.isFree($0) && supervisor.backoff.delay(of: $0, for: connect.bot, at: now) == nil
+                } ?? shard
+        }
         return .place((shard, resize.counts.generation))
     }
 
@@ -324,6 +358,7 @@ struct PoolCoordinator: Sendable {
                 return nil
             }
             turnAt = turn.begin
+            if !lease.isTold { countIdentify(of: shard, at: turnAt) }
         }
         handovers.take(lease.session)
         let terms = terms
@@ -332,6 +367,7 @@ struct PoolCoordinator: Sendable {
             lease.isTold = true
             lease.heardAt = now
             lease.turnAt = turnAt
+            lease.health.onWait(until: turnAt)
         }
         changed.insert(shard)
         return .connected(
@@ -367,21 +403,47 @@ struct PoolCoordinator: Sendable {
             guard lease.phase == .held else { return .notFound }
         }
         guard let size else { return .notFound }
+        let bot = leases[session.shard]?.bot ?? BotPlace(node: asker.node, instance: 0)
+        let isPermitLost = leases[session.shard]?.permitted == BotRequests.key(of: asker.number)
+        if !isPermitLost, !pacer.hasTurn(session, in: session.shard % size.buckets, at: now),
+            let delay = supervisor.backoff.delay(of: session.shard, for: bot, at: now)
+        {
+            // The bot asks again after a minute at most, in case the coordinator has changed.
+            return wait(min(delay, .seconds(60)), sessions, isSlowed: true, at: now)
+        }
+        let lease = leases[session.shard]
+        let rank = IdentifyPacer.Rank(
+            isPreparing: resize.isLive
+                && (lease?.health.gateway == .connected || lease?.report.switching?.isStandby == true),
+            isRetry: supervisor.backoff.isRetrying(session.shard),
+            round: (sessions.map(\.shard).min() ?? 0) / size.buckets)
         let since = now + Instant.Span(nanoseconds: -Int64(clamping: min(age, 600_000)) * 1_000_000)
         let waiting = IdentifyPacer.Waiting(
             session: session, shards: sessions.count,
             buckets: Set(sessions.map { $0.shard % size.buckets }).sorted(), span: turn.span, asker: asker,
-            since: since, askedAt: now)
+            since: since, askedAt: now, rank: rank, others: turn.others)
         switch pacer.ask(waiting, at: now) {
         case .permit: return .permit
         case .wait(let span):
-            for session in sessions {
-                leases.update(session.shard) { $0.turnAt = now + span }
-                changed.insert(session.shard)
-            }
-            return .turn(UInt64(max(span.nanoseconds / 1_000_000, 1)))
+            for session in sessions { leases.update(session.shard) { $0.turnAt = now + span } }
+            return wait(span, sessions, isSlowed: false, at: now)
         case .superseded: return .later(1_000)
         }
+    }
+
+    private mutating func wait(_ span: Instant.Span, _ sessions: [SessionID], isSlowed: Bool, at now: Instant)
+        -> CoordinatorAnswer
+    {
+        for session in sessions {
+            leases.update(session.shard) { $0.health.onWait(until: now + span, isSlowed: isSlowed) }
+            changed.insert(session.shard)
+        }
+        return .turn(UInt64(max(span.nanoseconds / 1_000_000, 1)))
+    }
+
+    private mutating func countIdentify(of shard: Int, at turn: Instant) {
+        leases.update(shard) { $0.health.onTurn(at: turn) }
+        if let bot = leases[shard]?.bot { supervisor.backoff.onIdentify(of: shard, by: bot, at: turn) }
     }
 
     mutating func permitDelivered(_ session: SessionID, at now: Instant) {
@@ -391,7 +453,18 @@ struct PoolCoordinator: Sendable {
     // MARK: Resizing
 
     mutating func resize(to shards: Int, _ mode: ResizeMode) -> CoordinatorAnswer? {
-        guard size != nil else { return .later(5_000) }
+        guard let size else { return .later(5_000) }
+        if !resize.isUnderWay, shards != size.shards {
+            // A new coordinator learns the guilds from the next beats.
+            if shards < size.shards,
+                !leases.isRead || leases.held.contains(where: { leases[$0]?.heardAt == nil })
+            {
+                return nil
+            }
+            if let refusal = ShardLimits(size, budget.discord, leases).refusal(of: shards) {
+                return .resize(refusal)
+            }
+        }
         let reply = resize.request(shards, mode)
         if reply == nil { needsRenewal = true }
         return reply.map { .resize($0) }
@@ -401,7 +474,7 @@ struct PoolCoordinator: Sendable {
     private mutating func moveShards(at now: Instant) {
         guard leases.isRead, now >= grantsFrom else { return }
         let moved = resize.endPass(
-            &leases, groupsMax: size?.buckets ?? 1, identifies: pacer.available, at: now)
+            &leases, pacer, buckets: size?.buckets ?? 1, at: now)
         changed.formUnion(moved)
     }
 
@@ -431,7 +504,21 @@ struct PoolCoordinator: Sendable {
                 replies.append((connect.asker, answer))
             }
         }
-        for waiting in pacer.due(at: now) { replies.append((waiting.asker, .permit)) }
+        for waiting in pacer.due(at: now) {
+            replies.append((waiting.asker, .permit))
+            let request = BotRequests.key(of: waiting.asker.number)
+            for session in [waiting.session] + waiting.others
+            where leases[session.shard]?.permitted != request {
+                leases.update(session.shard) { $0.permitted = request }
+                countIdentify(of: session.shard, at: now + waiting.span)
+            }
+        }
+        if supervisor.isDue(at: now) {
+            changed.formUnion(
+                supervisor.review(
+                    &leases, resize, pacer, budget, discord, terms: terms, moveAfter: conditions.moveAfter,
+                    at: now))
+        }
         if resize.isUnderWay { moveShards(at: now) }
         watchUse(at: now)
     }
@@ -457,15 +544,22 @@ struct PoolCoordinator: Sendable {
             record.discord?.identifiesLeft -= min(unused, answer.info.identifiesLeft)
         }
         record.size = wish.size(after: record.size, record.discord)
+        budget.refill(&record, limit: identifyLimit(wish), pacer, at: conditions.time)
         if let next = growth.next(record, limit: wish.growsTo, leases, at: now) {
             _ = resize.request(next, leases.canAllSwitch ? .live : .stepwise)
         }
         record.reach = max(record.reach, UInt64(record.size?.shards ?? 0))
         resize.update(&record, leases, at: now)
         record.idle = idleMilliseconds(at: now)
-        let left = record.discord?.identifiesLeft ?? 0
-        pacer.update(&record, wanted: connects.count, at: now)
-        identifiesAsked = left - (record.discord?.identifiesLeft ?? 0)
+        budget.draw(
+            from: &record, for: &pacer, wanted: connects.count, mayExtend: conditions.mayExtendRegisters,
+            at: now)
+    }
+
+    private func identifyLimit(_ wish: PoolWish) -> UInt64 {
+        wish.identifies.map(UInt64.init)
+            ?? AssumedBudget.limit(
+                shards: size?.shards ?? 0, guilds: size.map { ShardLimits($0, nil, leases).totalGuilds } ?? 0)
     }
 
     /// The register has this record now.
@@ -476,11 +570,14 @@ struct PoolCoordinator: Sendable {
             changed.insert(ShardRow.poolKey)
         }
         if size?.buckets != record.size?.buckets { pacer.emptyQueues() }
+        // Under another count, a shard's number stands for other guilds.
+        if size?.shards != record.size?.shards {
+            supervisor = PoolSupervisor()
+        }
         size = record.size
         resize.adopt(record, at: askedAt)
         leases.grow(to: Int(clamping: record.reach))
-        pacer.adopt(record, askedAt: askedAt, taken: identifiesAsked)
-        identifiesAsked = 0
+        budget.adopt(record, for: &pacer, askedAt: askedAt)
     }
 
     // MARK: Discord
@@ -489,6 +586,8 @@ struct PoolCoordinator: Sendable {
     mutating func nodeToAskDiscord(_ wish: PoolWish, at now: Instant) -> NodeID? {
         discord.next(of: wish.nodesWithToken, at: now)
     }
+
+    mutating func onTokenRefused(at node: NodeID) { discord.onRefusal(at: node) }
 
     mutating func take(_ info: GatewayInfo, from node: NodeID, at now: Instant) {
         if discord.take(info, from: node, at: now) { needsRenewal = true }

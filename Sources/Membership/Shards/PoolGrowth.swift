@@ -23,9 +23,13 @@ struct PoolGrowth: Sendable {
         lookedAt = now
         let reports = (0..<leases.reach).lazy.compactMap { leases[$0]?.report }
         let wished = size.wished(recommended: record.discord?.recommendedShards, reports)
-        let next = size.multiple(for: wished)
+        let limits = ShardLimits(size, record.discord, leases)
+        let next =
+            stride(from: size.multiple(for: wished), through: limit, by: size.shards).first {
+                limits.refusal(of: $0) == nil
+            } ?? limit + 1
         // All shards identify then. As many identifies must be left for a restart of all bots.
-        let isAffordable = record.discord.map { $0.identifiesLeft >= UInt64(2 * next) } ?? true
+        let isAffordable = record.identifiesLeft.map { $0 >= UInt64(2 * next) } ?? true
         guard wished > size.shards, next <= limit, isAffordable else {
             since = nil
             return nil
@@ -47,6 +51,8 @@ extension SessionReport {
 extension PoolSize {
     /// The most guilds that Discord lets one shard have.
     static let guildsPerShardMax: UInt64 = 2_500
+    /// Discord treats a bot with more guilds as a large one.
+    static let largeBotGuilds: UInt64 = 150_000
 
     /// How many shards the pool should have: what Discord recommends, and a quarter more if one of them has too much to do.
     func wished(recommended: Int?, _ reports: some Sequence<SessionReport>) -> Int {

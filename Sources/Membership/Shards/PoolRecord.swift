@@ -29,15 +29,17 @@ package struct PoolRecord: Hashable, Sendable {
     package var size: PoolSize?
     /// Only shards below this number can be held. It does not fall when the pool shrinks.
     package var reach: UInt64 = 0
+    var phase = ResizePhase.steady
     /// The number of shards before the resize that is under way; nil without one.
-    package var formerShards: Int?
-    /// Whether bots change to the new number while they run.
-    package var isLiveResize = false
+    package var formerShards: Int? { phase.formerShards }
     /// Flips at each resize. Sessions carry it.
     package var generation: UInt8 = 0
     /// Discord's last answer. `identifiesLeft` does not include those that the coordinator took to give them
     /// out.
     package var discord: GatewayInfo?
+    /// Counts the identifies until Discord answers.
+    var assumed: AssumedBudget?
+    var identifiesLeft: UInt64? { discord?.identifiesLeft ?? assumed?.left }
 
     /// For how many milliseconds no bot has held a shard; nil while one does, and if none ever did.
     package var idle: UInt64?
@@ -56,10 +58,12 @@ package struct PoolRecord: Hashable, Sendable {
 
     /// Begins a resize, turns back the one that is under way, or changes its mode.
     mutating func resize(to shards: Int, isLive: Bool) {
-        isLiveResize = isLive
-        guard let former = size?.shards, former != shards else { return }
+        guard let former = size?.shards, former != shards else {
+            phase = ResizePhase(from: formerShards, isLive: isLive)
+            return
+        }
         size?.shards = shards
-        formerShards = former
+        phase = ResizePhase(from: former, isLive: isLive)
         generation ^= 1
         reach = max(reach, UInt64(shards))
     }
@@ -73,8 +77,8 @@ package struct PoolRecord: Hashable, Sendable {
 /// `format 1 | coordinator 16 | boot 8 | term, renewal varint | state 1, with 128 added if grants may be lost |
 /// hold, turns, reach varint |
 /// size, discord: each a byte 1 and the value, or a byte 0`. Then, only if one of them is set:
-/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | tail`. The flags are 1 generation,
-/// 2 live resize, and 4 if there is a tail without `idle`.
+/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | tail`. The flags are 1 generation,
+/// 2 live resize, 4 if something follows without `idle`, and 8 if there is an assumed budget.
 extension PoolRecord {
     private static let format: UInt8 = 1
     private static let lostGrantsFlag: UInt8 = 0x80
@@ -92,13 +96,16 @@ extension PoolRecord {
         for number in [hold, turns, reach] { writer.varint(number) }
         writer.optional(size) { $1.write(to: &$0) }
         writer.optional(discord) { $1.write(to: &$0) }
-        if formerShards != nil || generation != 0 || idle != nil || isLiveResize || unknownFlags != 0
-            || !tail.isEmpty
-        {
+        let skipsIdle = idle == nil && (assumed != nil || !tail.isEmpty)
+        var flags = generation | unknownFlags
+        if phase.isLive { flags |= 2 }
+        if skipsIdle { flags |= 4 }
+        if assumed != nil { flags |= 8 }
+        if formerShards != nil || flags != 0 || idle != nil {
             writer.varint(UInt64(formerShards ?? 0))
-            writer.byte(
-                generation | (isLiveResize ? 2 : 0) | (idle == nil && !tail.isEmpty ? 4 : 0) | unknownFlags)
+            writer.byte(flags)
             if let idle { writer.varint(idle) }
+            assumed?.write(to: &writer)
         }
         return writer.bytes + tail
     }
@@ -121,12 +128,16 @@ extension PoolRecord {
         guard reader.remaining > 0 else { return }
         guard let former = reader.varint(), former <= PoolSize.shardsMax, let generation = reader.byte()
         else { return nil }
-        formerShards = former == 0 ? nil : Int(former)
-        (self.generation, isLiveResize) = (generation & 1, generation & 2 != 0)
-        unknownFlags = generation & ~7
+        phase = ResizePhase(from: former == 0 ? nil : Int(former), isLive: generation & 2 != 0)
+        self.generation = generation & 1
+        unknownFlags = generation & ~15
         if generation & 4 == 0, reader.remaining > 0 {
             guard let idle = reader.varint() else { return nil }
             self.idle = idle
+        }
+        if generation & 8 != 0 {
+            guard let assumed = AssumedBudget(from: &reader) else { return nil }
+            self.assumed = assumed
         }
         tail = reader.tail()
     }

@@ -36,6 +36,7 @@ struct PoolTable: Sendable {
             // A new coordinator knows nothing of the bot before its next beat.
             if holding.node == nil, let former, former.session == holding.session {
                 (holding.node, holding.turnAt, holding.report) = (former.node, former.turnAt, former.report)
+                (holding.isFromSnapshot, holding.darkSince) = (former.isFromSnapshot, former.darkSince)
                 if former.heardAt.milliseconds + Self.memoryMilliseconds > wall.milliseconds {
                     holding.heardAt = former.heardAt
                 }
@@ -60,6 +61,7 @@ struct PoolTable: Sendable {
             discord: summary?.discord)
         pool.coordinator = coordinator.map { node($0).name ?? $0.description }
         pool.term = summary?.term
+        pool.health = summary?.health ?? PoolHealth()
         pool.resize = summary?.resize
         pool.idleSince = summary?.idleSince
         pool.configuredShards = application.shards
@@ -67,9 +69,12 @@ struct PoolTable: Sendable {
         var until: WallTime?
         for holding in holdings.values where wall < holding.freeAt {
             let next = wall < holding.endsAt ? holding.endsAt : holding.freeAt
-            until = min(until ?? next, next)
-            pool.holders.append(
-                Self.holder(holding, at: wall, holding.node.map(node), cluster(holding.cluster)))
+            var holder = Self.holder(holding, at: wall, holding.node.map(node), cluster(holding.cluster))
+            let (state, end) = holding.state(at: wall, isNodeGone: holder.state == .lost)
+            holder.shardState = state
+            if holding.darkSince.milliseconds > 0 { holder.darkSince = holding.darkSince }
+            until = min(until ?? next, end ?? next, next)
+            pool.holders.append(holder)
         }
         pool.holders.sort { $0.shard < $1.shard }
         // The coordinator may be gone since then.

@@ -7,6 +7,10 @@ package struct PoolWish: Hashable, Sendable {
     package var buckets: Int?
     /// `--grow-to`, likewise.
     var growsTo: Int?
+    /// `--identifies-per-day`, likewise.
+    var identifies: Int?
+    /// The size that the pool had under schema 2, where `--max-shards` overrode it.
+    var inherited: PoolSize?
     /// Living nodes that have a bot token, in order.
     package var nodesWithToken: [NodeID] = []
 
@@ -17,11 +21,12 @@ package struct PoolWish: Hashable, Sendable {
     }
 
     /// Whether there is a pool at all.
-    var isWanted: Bool { shards != nil || !nodesWithToken.isEmpty }
+    var isWanted: Bool { shards != nil || inherited != nil || !nodesWithToken.isEmpty }
 
     /// The pool's size from now on. The setting of the operator and Discord's recommendation count only for a
     /// pool without a size: afterwards `resize` changes it, because bots have to restart for that.
     func size(after former: PoolSize?, _ discord: GatewayInfo?) -> PoolSize? {
+        let former = former ?? (shards == nil ? inherited : nil)
         let buckets = buckets ?? discord?.buckets ?? former?.buckets ?? 1
         if let former { return PoolSize(shards: former.shards, buckets: buckets, source: former.source) }
         if let shards { return PoolSize(shards: shards, buckets: buckets, source: .setting) }

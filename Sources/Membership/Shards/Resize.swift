@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The change of a pool's number of shards, as the pool's coordinator drives it (docs/shards.md, Resizing).
+/// The change of a pool's number of shards, as the pool's coordinator drives it (docs/resizing.md).
 ///
 /// The groups of shards move to the new count one after the other, up to `max_concurrency` at a time. The bots of a group are
 /// told to stop, and its new shards are granted once no other session shares guilds with them. A group moves only when
@@ -29,16 +29,13 @@ struct Resize: Sendable {
         case stop
     }
 
-    private(set) var counts = ShardCounts(current: 0)
-    private(set) var isLive = false
+    private var state = ResizeState()
+    var counts: ShardCounts { state.counts }
+    var isLive: Bool { state.isLive }
     /// What an operator asked for, until the pool's register has it.
     private var wanted: (shards: Int, isLive: Bool)?
-    /// Groups whose bots were told to stop, and whose new shards are not all held yet.
-    private var moving: Set<Int> = []
     /// How many more bots the next group needs.
     private(set) var missingBots = 0
-    /// Whether the register is to say that the resize is over. Until then all grants are of the new count.
-    private var isEnding = false
 
     /// The next shard that `choose` looks at; nil between two passes.
     private var cursor: Int?
@@ -99,26 +96,28 @@ struct Resize: Sendable {
     mutating func update(_ record: inout PoolRecord, _ leases: LeaseTable, at now: Instant) {
         if let wanted {
             record.resize(to: wanted.shards, isLive: wanted.isLive)
-        } else if record.formerShards != nil, leases.isRead, isEnding || isDone(leases, at: now) {
-            record.formerShards = nil
-            record.isLiveResize = false
-            isEnding = true
+        } else if record.formerShards != nil, isCurrent(record), leases.isRead,
+            state.isEnding || isDone(leases, at: now)
+        {
+            record.phase = .steady
+            state.onAllMoved()
         }
+    }
+
+    /// A renewal of unknown outcome may have changed the record without an `adopt`.
+    private func isCurrent(_ record: PoolRecord) -> Bool {
+        (record.formerShards, record.generation) == (counts.former, counts.generation)
     }
 
     /// The register has this record now.
     mutating func adopt(_ record: PoolRecord, at now: Instant) {
         guard let shards = record.size?.shards else { return }
-        let next = ShardCounts(
-            current: shards, former: record.formerShards, generation: record.generation)
-        isLive = record.isLiveResize
-        if let wanted, wanted == (shards, isLive) { self.wanted = nil }
-        guard next != counts else { return }
+        let former = counts
+        state.onDecision(shards: shards, record.phase, generation: record.generation)
+        if let wanted, wanted.shards == shards, wanted.isLive == isLive || !isUnderWay { self.wanted = nil }
+        guard counts != former else { return }
         if isLive { changedAt = now }
-        counts = next
-        moving = []
         missingBots = 0
-        isEnding = false
     }
 
     /// Whether all sessions have the new count, and each group has one.
@@ -150,7 +149,9 @@ struct Resize: Sendable {
     func progress(_ leases: LeaseTable) -> ResizeProgress? {
         guard let former = counts.former else { return nil }
         let moved = (0..<min(counts.current, leases.reach)).count { shard in
-            leases[shard].map { $0.phase == .held && !counts.isFormer($0.session) && !mayStandBy($0) }
+            leases[shard].map {
+                $0.phase == .held && !counts.isFormer($0.session) && !mayStandBy($0) && !$0.health.isDark
+            }
                 ?? false
         }
         let unable = (0..<former).count { shard in
@@ -222,7 +223,7 @@ struct Resize: Sendable {
 
     /// Whether the shards of a group are still granted under the former count.
     private func hasFormerCount(_ group: Int, _ leases: LeaseTable) -> Bool {
-        if isEnding || moving.contains(group) { return false }
+        if state.isEnding || state.moving.contains(group) { return false }
         var hasFormer = false
         for place in counts.places(of: group) {
             guard let lease = leases[place], lease.phase != .freeing else { continue }
@@ -236,11 +237,10 @@ struct Resize: Sendable {
 
     /// Ends the pass, and tells the bots of the next groups to stop.
     /// - Parameters:
-    ///   - groupsMax: how many groups may move at a time.
-    ///   - identifies: how many are left today; nil for any number.
+    ///   - buckets: `max_concurrency`. Groups move side by side only if their shards identify in different buckets.
     /// - Returns: the shards that changed.
     mutating func endPass(
-        _ leases: inout LeaseTable, groupsMax: Int, identifies: UInt64?, at now: Instant
+        _ leases: inout LeaseTable, _ pacer: IdentifyPacer, buckets: Int, at now: Instant
     ) -> [Int] {
         guard cursor != nil else { return [] }
         cursor = nil
@@ -248,18 +248,20 @@ struct Resize: Sendable {
             missingBots = max((0..<counts.current).count { leases[$0] == nil } - waiting, 0)
             return []
         }
-        var left = identifies ?? .max
-        for group in moving.sorted() {
+        guard !state.isEnding else { return [] }
+        var left = pacer.available ?? .max
+        for group in state.moving.sorted() {
             let (held, stopping) = census(of: group, leases)
             let missing = counts.size(of: group) - held
-            if missing == 0 { moving.remove(group) }
+            if missing == 0 { state.onGroupHeld(group) }
             // The bots that were told to stop come back. The other shards go to bots that wait.
             waiting -= max(missing - stopping.count, 0)
             left -= min(left, UInt64(max(missing, 0)))
         }
         missingBots = max(-waiting, 0)
         var changed: [Int] = []
-        for group in 0..<counts.groups where moving.count < groupsMax && !moving.contains(group) {
+        var busy = Set((0..<counts.current).filter { isStarting($0, leases, at: now) }.map { $0 % buckets })
+        for group in 0..<counts.groups where state.moving.count < buckets && !state.moving.contains(group) {
             let (held, running) = census(of: group, leases)
             // A shard that is being granted or freed is soon held or free.
             guard !running.isEmpty, running.allSatisfy({ leases[$0]?.phase == .held }) else { continue }
@@ -267,16 +269,36 @@ struct Resize: Sendable {
             let more = max(size - held - running.count, 0)
             missingBots = max(more - waiting, 0)
             guard missingBots == 0, left >= size else { break }
+            let needed = counts.shards(of: group, below: counts.current).map { $0 % buckets }
+            guard busy.isDisjoint(with: needed), needed.allSatisfy({ pacer.isNear($0, at: now) }) else {
+                continue
+            }
+            busy.formUnion(needed)
             for shard in running {
                 guard let lease = leases[shard] else { continue }
                 leases.end(shard, deadline: lease.deadline)
             }
             changed += running
-            moving.insert(group)
+            state.onGroupStopped(group)
             waiting -= more
             left -= UInt64(size)
         }
         return changed
+    }
+
+    /// Whether a shard of the new count has lost its former bot, and is not connected yet.
+    private func isStarting(_ shard: Int, _ leases: LeaseTable, at now: Instant) -> Bool {
+        if state.moving.contains(shard % counts.groups) { return true }
+        // While a pool shrinks, stopping the next group frees the bot that a free shard needs.
+        guard let lease = leases[shard] else {
+            return counts.current > counts.former ?? 0 && hasMovedOn(shard % counts.groups, leases)
+        }
+        return !counts.isFormer(lease.session) && !(lease.phase == .held && lease.health.hasStarted(at: now))
+    }
+
+    /// Whether no bot of the former count is left in a group.
+    private func hasMovedOn(_ group: Int, _ leases: LeaseTable) -> Bool {
+        !counts.places(of: group).contains { leases[$0].map { counts.isFormer($0.session) } ?? false }
     }
 
     /// - Returns: how many shards of a group are held under the current count, and those of the former one that

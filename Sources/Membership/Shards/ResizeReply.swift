@@ -37,6 +37,10 @@ public struct ResizeReply: Hashable, Sendable {
         case underWay
         /// A live resize can only go to a multiple.
         case onlyGrows
+        /// The fullest shard would have `from` guilds, which Discord refuses.
+        case tooManyGuilds
+        /// Discord accepts only multiples of `from` for this bot.
+        case notAssignedMultiple
     }
     public var verdict: Verdict
     public var from: Int

@@ -10,6 +10,8 @@ public struct SessionReport: Hashable, Sendable {
     public static let extraBytesMax = 512
     /// nil unless the bot can change to another number of shards while it runs.
     public var switching: Switching?
+    /// nil unless the bot reports it. It travels in the tail of a beat or a row.
+    public var gateway: GatewayState?
 
     public init() {}
 }

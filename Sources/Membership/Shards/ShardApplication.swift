@@ -9,17 +9,22 @@ public struct ShardApplication: Hashable, Sendable {
     public var buckets: Int?
     /// `--grow-to`: the pool may grow by itself to so many shards; nil if an operator decides.
     public var growsTo: Int?
+    /// `--identifies-per-day`; nil for the limit that Discord documents.
+    public var identifies: Int?
+    /// The reserve must leave some for the bots.
+    public static let identifiesRange = 30...1_000_000
     /// Whether this node can ask Discord about it.
     public var hasToken: Bool
 
     public init(
         name: String = defaultName, shards: Int? = nil, buckets: Int? = nil, growsTo: Int? = nil,
-        hasToken: Bool = false
+        hasToken: Bool = false, identifies: Int? = nil
     ) {
         self.name = name
         self.shards = shards
         self.buckets = buckets
         self.growsTo = growsTo
+        self.identifies = identifies
         self.hasToken = hasToken
     }
 

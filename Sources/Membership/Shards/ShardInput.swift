@@ -6,8 +6,13 @@ package enum ShardInput: Sendable {
     case voters([NodeID], isVoter: Bool)
     /// Whether this node gives out no shards, because another mesh does (docs/voting.md, Quarrels).
     case yields(Bool)
-    /// Whether pools may grow by themselves at this time of the day.
-    case mayGrow(Bool)
+    case conditions(PoolConditions)
+    /// The voters that lack `Feature.shardStates`.
+    case oldVoters(Set<NodeID>)
+    /// The shards in the Argus snapshot of a cluster, which is named by its hash.
+    case snapshot(cluster: UInt64, [DiscordShard])
+    /// Discord refused this node's bot token.
+    case tokenRefused(ApplicationID)
     /// The state of a member, by the failure detector. It only affects which voter takes over first.
     case member(NodeID, isDead: Bool)
     /// The settings of all nodes for a pool.

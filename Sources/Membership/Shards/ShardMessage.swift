@@ -14,6 +14,17 @@ package enum ShardMessage: Hashable, Sendable {
     /// From the coordinator to a node that has a bot token: ask Discord about the application.
     case askDiscord(ApplicationID)
     case discord(ApplicationID, GatewayInfo)
+    /// Discord refused the sender's bot token.
+    case tokenRefused(ApplicationID)
+
+    /// This message without the tail that a node of feature level 1 would drop it for.
+    var atFirstLevel: ShardMessage {
+        guard case .question(let number, let application, .beat(let session, var report)) = self else {
+            return self
+        }
+        report.gateway = nil
+        return .question(number, application, .beat(session, report))
+    }
 }
 
 package enum ShardQuestion: Hashable, Sendable {
@@ -93,6 +104,9 @@ extension ShardMessage {
             writer.byte(70)
             writer.word64(application.number)
             info.write(to: &writer)
+        case .tokenRefused(let application):
+            writer.byte(71)
+            writer.word64(application.number)
         }
         return writer.bytes
     }
@@ -131,6 +145,7 @@ extension ShardMessage {
                 return nil
             }
             return .discord(application, info)
+        case 71: return reader.application().map { .tokenRefused($0) }
         default: return nil
         }
     }
@@ -149,6 +164,7 @@ extension ShardQuestion {
             writer.byte(2)
             writer.session(session)
             report.write(to: &writer)
+            report.gateway?.write(to: &writer)
         case .end(let session, let handover):
             writer.byte(3)
             writer.session(session)
@@ -187,7 +203,8 @@ extension ShardQuestion {
             self = .connect(
                 session, instance: instance, cluster: cluster, can: BotAbilities(rawValue: abilities))
         case 2:
-            guard let report = SessionReport(from: &reader) else { return nil }
+            guard var report = SessionReport(from: &reader) else { return nil }
+            report.gateway = GatewayState(from: &reader)
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }

@@ -17,6 +17,13 @@ package enum ShardRegisters {
         RegisterKey(space: slots, name: application.bytes, index: UInt32(block))
     }
 
+    /// The size of a pool in a state directory of schema 2: `format 1 | size`.
+    static func inheritedSize(of application: ApplicationID, at node: borrowing Node) -> PoolSize? {
+        var reader = PayloadReader(
+            node.copy(of: RegisterKey(space: 18, name: application.bytes, index: 0)) ?? [])
+        return reader.byte() == 1 ? PoolSize(from: &reader) : nil
+    }
+
     /// The registers as they have to be after `recover-voters`. They tell the next coordinator that grants may be
     /// lost, and give it a term above all that a surviving voter accepted.
     package static func recovered(_ registers: [RegisterKey: [UInt8]]) -> [RegisterKey: [UInt8]] {

@@ -25,6 +25,7 @@ struct PoolSummary: Hashable, Sendable {
     var resize: ResizeProgress?
     /// Since when no bot has held a shard; nil while one does, and if none ever did.
     var idleSince: WallTime?
+    var health = PoolHealth()
 }
 
 /// A session on its shard. Times are by this node's own clock.
@@ -45,6 +46,10 @@ struct ShardHolding: Hashable, Sendable {
     /// When it is the bot's turn to identify; zero if that is long ago.
     var turnAt: WallTime
     var report: SessionReport
+    /// Whether `report.gateway` is from an Argus snapshot.
+    var isFromSnapshot = false
+    /// Since when the bot has not been connected; zero if it is, or does not report.
+    var darkSince = WallTime(milliseconds: 0)
 
     /// - Parameter moment: ties the two clocks together.
     init(_ lease: Lease, at moment: Moment) {
@@ -59,17 +64,21 @@ struct ShardHolding: Hashable, Sendable {
         heardAt = lease.heardAt.map(wall) ?? WallTime(milliseconds: 0)
         endsAt = wall(lease.promisedUntil)
         freeAt = wall(lease.deadline)
-        turnAt = lease.turnAt.map(wall) ?? WallTime(milliseconds: 0)
+        let turn = lease.health.waitsUntil > .zero ? lease.health.waitsUntil : lease.turnAt
+        turnAt = turn.map(wall) ?? WallTime(milliseconds: 0)
         report = lease.report
+        report.gateway = lease.health.shown(at: moment.now)
+        isFromSnapshot = lease.health.isFromSnapshot
+        if let since = lease.health.darkSince { darkSince = wall(since) }
     }
 }
 
 /// ```
 /// 1 pool   size and Discord's answer, each: 1 if there, then it | term varint
 ///          resize likewise: former, moved, missing, unable varint
-///          idle since likewise: varint ms | clock varint ms
+///          idle since likewise: varint ms | clock varint ms | health
 /// 2 held   session 16 | flags 1 (1 over, 2 node) | node 16 | cluster 8 | heard, end, free: varint ms | report
-///          clock, turn: varint ms
+///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
 /// 3 free   shard varint
 /// ```
 /// The sender's clock lets the receiver translate the other times to its own clock.
@@ -91,6 +100,7 @@ extension ShardRow {
             }
             writer.optional(summary.idleSince) { $0.varint($1.milliseconds) }
             writer.varint(clock.milliseconds)
+            summary.health.write(to: &writer)
         case .held(let holding):
             writer.byte(2)
             writer.session(holding.session)
@@ -101,6 +111,10 @@ extension ShardRow {
             holding.report.write(to: &writer)
             writer.varint(clock.milliseconds)
             writer.varint(holding.turnAt.milliseconds)
+            guard let gateway = holding.report.gateway else { break }
+            gateway.write(to: &writer)
+            writer.byte(holding.isFromSnapshot ? 1 : 0)
+            writer.varint(holding.darkSince.milliseconds)
         case .free(let shard):
             writer.byte(3)
             writer.varint(UInt64(shard))
@@ -128,13 +142,17 @@ extension ShardRow {
             self = .pool(
                 PoolSummary(
                     size: size.value, term: term, discord: discord.value, resize: resize?.value,
-                    idleSince: idleSince?.value.map { translated($0, sentAt: sentAt) }))
+                    idleSince: idleSince?.value.map { translated($0, sentAt: sentAt) },
+                    health: PoolHealth(from: &reader)))
         case 2:
             guard var holding = ShardHolding(from: &reader) else { return nil }
             // The former version ends here.
             let sentAt = reader.varint()
             holding.turnAt = WallTime(milliseconds: reader.varint() ?? 0)
-            for time in [\ShardHolding.heardAt, \.endsAt, \.freeAt, \.turnAt] {
+            holding.report.gateway = GatewayState(from: &reader)
+            holding.isFromSnapshot = reader.flag() == true
+            holding.darkSince = WallTime(milliseconds: reader.varint() ?? 0)
+            for time in [\ShardHolding.heardAt, \.darkSince, \.endsAt, \.freeAt, \.turnAt] {
                 holding[keyPath: time] = translated(holding[keyPath: time], sentAt: sentAt)
             }
             self = .held(holding)

@@ -15,7 +15,8 @@ package struct Shards: Sendable {
     private var dead: Set<NodeID> = []
     private(set) var isDraining = false
     private var isYielding = false
-    private var mayGrow = true
+    private var conditions = PoolConditions()
+    private(set) var oldVoters: Set<NodeID> = []
     /// The coordinators that had this node ask Discord.
     private var discordAskers: [ApplicationID: NodeID] = [:]
     /// Messages to send. Those to this node itself are handled before `handle` returns.
@@ -67,6 +68,8 @@ package struct Shards: Sendable {
         pools[application]?.isCoordinator(at: now) ?? false
     }
 
+    func coordinatesAny(at now: Instant) -> Bool { pools.values.contains { $0.isCoordinator(at: now) } }
+
     /// Whether this node coordinates a pool now, and knows all of its shards.
     func isServing(_ application: ApplicationID, at now: Instant) -> Bool {
         pools[application]?.isServing(at: now) ?? false
@@ -91,7 +94,12 @@ package struct Shards: Sendable {
             self.isVoter = isVoter
             requests.know(voters: voters)
         case .yields(let isYielding): self.isYielding = isYielding
-        case .mayGrow(let mayGrow): self.mayGrow = mayGrow
+        case .conditions(let conditions): self.conditions = conditions
+        case .oldVoters(let voters): oldVoters = voters
+        case .snapshot(let cluster, let shards):
+            for application in applications { pools[application]?.onSnapshot(shards, of: cluster, at: now) }
+        case .tokenRefused(let application):
+            if let asker = discordAskers[application] { messages.append((asker, .tokenRefused(application))) }
         case .member(let node, let isDead):
             if isDead { dead.insert(node) } else { dead.remove(node) }
         case .pool(let application, let wish):
@@ -174,7 +182,8 @@ extension Shards {
             if target == own {
                 receive(message, from: own, at: now, into: &outbox)
             } else {
-                outbox.messages.append((target, message.encoded))
+                outbox.messages.append(
+                    (target, (oldVoters.contains(target) ? message.atFirstLevel : message).encoded))
             }
         }
     }
@@ -197,7 +206,9 @@ extension Shards {
             guard let coordinator = pools[application]?.coordinator(at: now), coordinator != own,
                 coordinator != sender
             else { return }
-            messages.append((coordinator, .relayed(sender, encoded ?? message.encoded)))
+            let bytes =
+                oldVoters.contains(coordinator) ? message.atFirstLevel.encoded : encoded ?? message.encoded
+            messages.append((coordinator, .relayed(sender, bytes)))
             messages.append((sender, .coordinator(application, coordinator)))
         case .relayed(let node, let bytes):
             // Only a voter may pass on a question or an answer of another node.
@@ -223,6 +234,7 @@ extension Shards {
             discordAskers[application] = sender
             outbox.discordIsDue.append(application)
         case .discord(let application, let info): pools[application]?.take(info, from: sender, at: now)
+        case .tokenRefused(let application): pools[application]?.onTokenRefused(at: sender)
         }
     }
 }
@@ -281,7 +293,7 @@ extension Shards {
     ) -> Result {
         var wants = Pool.Outbox()
         pools[application]?.isYielding = isYielding
-        pools[application]?.mayGrow = mayGrow
+        pools[application]?.conditions = conditions
         let result = act(&pools[application], &wants)
         outbox.proposals += wants.proposals
         for (asker, answer) in wants.replies {

@@ -15,10 +15,11 @@ public struct FeatureLevel: Hashable, Comparable, Sendable {
 /// Something that nodes below a level cannot take part in. Operators see the raw value.
 public enum Feature: String, CaseIterable, Sendable {
     case extensibleFormats = "extensible formats"
+    case shardStates = "shard states"
 
     public var level: FeatureLevel {
         switch self {
-        case .extensibleFormats: FeatureLevel(2)
+        case .extensibleFormats, .shardStates: FeatureLevel(2)
         }
     }
 }

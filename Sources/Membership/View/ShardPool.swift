@@ -18,6 +18,7 @@ public struct ShardPool: Sendable {
     public var configuredShards: Int?
     /// `--grow-to` of this node.
     var growsTo: Int?
+    var health = PoolHealth()
     /// Since when no bot has held a shard; nil while one does, and if none ever did.
     public var idleSince: WallTime?
     /// Ordered by shard; each shard at most once. A shard below `size` that is not here is free.
@@ -65,6 +66,12 @@ public struct ShardPool: Sendable {
         /// When it is the bot's turn to identify at Discord. Before, it does not run.
         public var turnAt: WallTime
         public var report: SessionReport
+        /// Whether the shard answers its guilds. `state` is about the lease.
+        public var shardState: ShardState
+        /// Since when its bot has reported no connection.
+        var darkSince: WallTime?
+        public var closeCode: CloseCode? { report.gateway?.closeCode }
+        var isHung: Bool { if case .hung = report.gateway { true } else { false } }
 
         public init(
             shard: Int, state: State, home: NodeID, homeName: String? = nil, cluster: Cluster? = nil,
@@ -73,6 +80,7 @@ public struct ShardPool: Sendable {
         ) {
             self.shard = shard
             self.state = state
+            shardState = state == .held ? .held : state == .lost ? .silent : .free
             self.home = home
             self.homeName = homeName
             self.cluster = cluster

@@ -32,11 +32,12 @@ extension JSONWriter {
         key("largest_guild_count")
         number(tally.largestGuildCount)
         key("identify")
-        if let discord = pool.discord {
+        if let budget = pool.budget {
             object { json in
-                json.field("total", discord.identifiesTotal)
-                json.field("left", discord.identifiesLeft)
-                json.field("reset_at", discord.resetAt)
+                json.field("total", budget.total)
+                json.field("left", budget.left)
+                json.field("reset_at", budget.resetAt)
+                if pool.discord == nil { json.field("assumed", true) }
             }
         } else {
             null()
@@ -44,6 +45,13 @@ extension JSONWriter {
         key("counts")
         object { json in
             for (state, count) in tally.byState { json.field(state, count) }
+        }
+        key("states")
+        object { json in
+            for (state, count) in pool.states {
+                json.key(text: state.rawValue)
+                json.number(count)
+            }
         }
     }
 

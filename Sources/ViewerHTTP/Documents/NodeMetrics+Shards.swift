@@ -12,11 +12,19 @@ extension NodeMetrics {
                     [("application", pool.name), ("state", state.description), mesh], count)
             }
         }
+        text.family("rollcall_shard_states", .gauge, "Shards by the state of their connection to Discord.")
+        for pool in pools where pool.size != nil {
+            for (state, count) in pool.states {
+                text.sample(
+                    "rollcall_shard_states", [("application", pool.name), ("state", state.rawValue), mesh],
+                    count)
+            }
+        }
         gauge("rollcall_identifies", "Discord's limit of identifies per day.", pools, &text) {
-            $0.discord?.identifiesTotal
+            $0.budget?.total
         }
         gauge("rollcall_identifies_left", "Identifies left today.", pools, &text) {
-            $0.discord?.identifiesLeft
+            $0.budget?.left
         }
         gauge("rollcall_wished_replicas", "Bots that should run, if each runs one shard.", pools, &text) {
             $0.wishedReplicas

@@ -27,6 +27,7 @@ enum ShardsDocument {
                         if let term = pool.term { json.number(term) } else { json.null() }
                         json.key("problems")
                         json.problems(picture.judgement.problems(of: pool))
+                        states(pool, ages, since: known, &json)
                         rows(pool, ages, picture.generatedAt, since: known, &json)
                     }
                 }
@@ -62,6 +63,24 @@ enum ShardsDocument {
                         json.time(ages.stateSince[row])
                         json.null()
                     }
+                }
+            }
+        }
+    }
+
+    /// An element for each row. They are no columns, because readers may unpack rows by position.
+    private static func states(_ pool: ShardPool, _ ages: PoolAges, since: UInt64?, _ json: inout JSONWriter)
+    {
+        let rows = PoolRows(pool)
+        json.key("shard_states")
+        json.array { json in
+            for row in 0..<rows.count where since.map({ ages.changedIn[row] > $0 }) ?? true {
+                let holder = rows.holder(row)
+                json.object { json in
+                    json.field("shard_id", rows.shard(row))
+                    json.field("state", (holder?.shardState ?? .free).rawValue)
+                    json.key("close_code")
+                    if let code = holder?.closeCode { json.number(code.number) } else { json.null() }
                 }
             }
         }

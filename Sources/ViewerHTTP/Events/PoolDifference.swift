@@ -114,7 +114,8 @@ struct PoolDifference {
         return isSame(old.endsAt, new.endsAt) && isSame(old.freeAt, new.freeAt) && old.state == new.state
             && old.since == new.since && old.home == new.home && old.report.guilds == new.report.guilds
             && old.report.latency == new.report.latency && old.homeName == new.homeName
-            && old.cluster == new.cluster
+            && old.cluster == new.cluster && old.shardState == new.shardState
+            && old.closeCode == new.closeCode
     }
 }
 

@@ -162,6 +162,15 @@ extension Responder {
                 guilds would stop together; --restart-all allows that
                 """,
                 path: path)
+        case .tooManyGuilds:
+            return .failure(
+                .conflict,
+                "with \(reply.to) shards one would have about \(reply.from) guilds, and Discord allows 2500",
+                path: path)
+        case .notAssignedMultiple:
+            return .failure(
+                .conflict, "Discord accepts only a multiple of \(reply.from) shards for this large bot",
+                path: path)
         case .onlyGrows:
             return .failure(
                 .conflict, "with --live, \(reply.from) shards can only become a multiple of that", path: path)

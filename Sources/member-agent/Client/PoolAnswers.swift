@@ -23,7 +23,7 @@ struct PoolAnswer: Decodable {
 
     private enum CodingKeys: CodingKey {
         case name, totalShards, hasMajority, source, resize, recommendedShards, wishedShards, shouldGrow,
-            largestGuildCount, identify, columns, rows
+            largestGuildCount, identify, columns, rows, shardStates
     }
 
     init(from decoder: any Decoder) throws {
@@ -43,6 +43,11 @@ struct PoolAnswer: Decodable {
         shards = rows.compactMap { row in
             PoolShardAnswer(Dictionary(zip(columns, row)) { first, _ in first })
         }.sorted { $0.shard < $1.shard }
+        let states = try values.decodeIfPresent([ShardStateAnswer].self, forKey: .shardStates) ?? []
+        let byShard = Dictionary(states.map { ($0.shardId, $0) }) { first, _ in first }
+        for place in shards.indices where shards[place].state == .held {
+            shards[place].connection = byShard[shards[place].shard]
+        }
     }
 }
 
@@ -63,6 +68,12 @@ struct IdentifyAnswer: Decodable {
     var resetAt: String
 }
 
+struct ShardStateAnswer: Decodable, Equatable {
+    var shardId: Int
+    var state: String
+    var closeCode: Int?
+}
+
 /// A shard in `GET /v1/shards`.
 struct PoolShardAnswer: Equatable {
     /// The state as the API names it; the worst comes first.
@@ -72,6 +83,8 @@ struct PoolShardAnswer: Equatable {
 
     var shard: Int
     var state: State
+    /// For a held shard; nil at a node of an older release.
+    var connection: ShardStateAnswer?
     /// The node of its session.
     var holder: String?
     /// The cluster that runs it.

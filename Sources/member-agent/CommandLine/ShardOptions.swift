@@ -84,6 +84,22 @@ struct ShardOptions: ParsableArguments {
             valueName: "hours"))
     var growHours: String?
 
+    @Option(
+        help: .init(
+            """
+            Move a shard to a spare when its bot has been disconnected or hung for this long. 0 for never. \
+            [ROLLCALL_MOVE_AFTER; default: 30]
+            """, valueName: "seconds"))
+    var moveAfter: String?
+
+    @Option(
+        help: .init(
+            """
+            Discord's daily limit of identifies, if no node has the bot token; NAME=N for another application. \
+            [ROLLCALL_IDENTIFIES_PER_DAY; default: 1000, more for large pools]
+            """, valueName: "n"))
+    var identifiesPerDay: [String] = []
+
     @Flag(help: "Require a shard secret for /status too. [ROLLCALL_PROTECT_STATUS]")
     var protectStatus = false
 
@@ -116,6 +132,8 @@ struct ShardOptions: ParsableArguments {
         if !maxConcurrency.isEmpty { values[.maxConcurrency] = maxConcurrency.joined(separator: ",") }
         if !growTo.isEmpty { values[.growTo] = growTo.joined(separator: ",") }
         values[.growHours] = growHours
+        values[.moveAfter] = moveAfter
+        if !identifiesPerDay.isEmpty { values[.identifiesPerDay] = identifiesPerDay.joined(separator: ",") }
         if protectStatus { values[.protectStatus] = "true" }
         values[.botTokenFile] = botTokenFile
         values[.discordURL] = discordURL

@@ -91,18 +91,25 @@ struct ShardsScreen {
         guard let total = pool.totalShards else {
             return TerminalText("Pool size unknown: set --max-shards or BOT_TOKEN.", .bad)
         }
+        func count(_ state: String) -> (Int, String) {
+            (pool.shards.count { $0.connection?.state == state }, state)
+        }
         let wrong: [(count: Int, word: String)] = [
-            (pool.shards.count { $0.state == .lost }, "lost"), (free(in: pool).count, "free"),
+            (pool.shards.count { $0.state == .lost }, "lost"), count("disconnected"), count("silent"),
+            (free(in: pool).count, "free"),
             (pool.shards.count { $0.state == .grace }, "in grace"),
         ].filter { $0.0 > 0 }
         let all = Figures.plural(total, "shard", "shards")
-        var line = TerminalText(total == 1 ? "The only shard is held." : "All \(all) are held.", .good)
+        let state = count("connected").0 == total ? "connected" : "held"
+        var line = TerminalText(
+            total == 1 ? "The only shard is \(state)." : "All \(all) are \(state).", .good)
         if !wrong.isEmpty {
             let parts = wrong.enumerated().map { index, it in
                 "\(it.count) \(index == 0 ? "of \(all) " : "")\(it.count == 1 ? "is" : "are") \(it.word)"
             }
             line = TerminalText(
-                parts.joined(separator: ", ") + ".", wrong[0].word == "lost" ? .bad : .warning)
+                parts.joined(separator: ", ") + ".",
+                ["lost", "disconnected"].contains(wrong[0].word) ? .bad : .warning)
         }
         let noMajority = TerminalText(" No majority of the voters: bots get no shards.", .bad)
         return pool.hasMajority == false ? line + noMajority : line
@@ -151,10 +158,18 @@ struct ShardsScreen {
         return table.lines
     }
 
+    private static func cell(_ connection: ShardStateAnswer) -> (String, TerminalText.Tone) {
+        let tones: [String: TerminalText.Tone] = ["connected": .good, "held": .good, "disconnected": .bad]
+        return (
+            connection.state + (connection.closeCode.map { " (\($0))" } ?? ""),
+            tones[connection.state] ?? .warning
+        )
+    }
+
     private static func cells(_ it: PoolShardAnswer) -> [TerminalText] {
         let (word, tone): (String, TerminalText.Tone) =
             switch it.state {
-            case .held: ("held", .good)
+            case .held: it.connection.map(cell) ?? ("held", .good)
             case .grace: ("in grace", .warning)
             case .lost: ("lost", .bad)
             case .free: ("free", .warning)

@@ -70,7 +70,9 @@ struct BotShards {
     }
 
     private func beat(_ session: Session, _ report: Report) -> HTTPRequest {
-        let body = Beat(sessionId: session.id, guildCount: Int(report.guilds), latency: report.latency)
+        let body = Beat(
+            sessionId: session.id, guildCount: Int(report.guilds), latency: report.latency,
+            gatewayState: session.identifyAt <= Clocks.monotonic() ? "connected" : "starting")
         return HTTPRequest(
             method: .POST, path: "/beat", headers: ["Authorization": Demo.shardSecret],
             body: SampleBot.encode(body))
@@ -80,5 +82,6 @@ struct BotShards {
         var sessionId: String
         var guildCount: Int
         var latency: Double
+        var gatewayState: String
     }
 }

@@ -16,6 +16,7 @@ final class DiscordAsker: Sendable {
 
     private struct State {
         var isAsking = false
+        var isRefused = false
         /// Discord must not be asked before this instant.
         var notBefore = Instant.zero
         var last: GatewayInfo?
@@ -59,7 +60,7 @@ final class DiscordAsker: Sendable {
         }
         switch step {
         case .nothing: break
-        case .wait: mailbox.post(.discord(id, nil))
+        case .wait: post(nil, about: id)
         case .ask:
             Task {
                 let reply = await reply(to: token.secret)
@@ -97,6 +98,7 @@ final class DiscordAsker: Sendable {
             var state = states[id] ?? State()
             let former = state.last
             state.isAsking = false
+            state.isRefused = reply == .refused
             state.notBefore = now + pause
             state.last = info ?? former
             let isLogged = state.throttle.allows("\(reply)", at: now)
@@ -104,7 +106,11 @@ final class DiscordAsker: Sendable {
             return (former, isLogged)
         }
         logReply(reply, about: application.name, origin, former: news.former, isLogged: news.isLogged)
-        mailbox.post(.discord(id, info))
+        post(info, about: id)
+    }
+
+    private func post(_ info: GatewayInfo?, about id: ApplicationID) {
+        mailbox.post(states.withLock { $0[id]?.isRefused } == true ? .tokenRefused(id) : .discord(id, info))
     }
 
     private func logReply(

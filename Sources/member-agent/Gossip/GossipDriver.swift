@@ -150,6 +150,8 @@ final class GossipDriver {
             handle(.look(requests.open(for: .look(reply)), subject))
         case .discord(let application, let info):
             handle(.discord(application, info))
+        case .tokenRefused(let application):
+            handle(.tokenRefused(application))
         case .refusals(let refusals):
             reporter.report(refusals)
             handle(.refusals(refusals))

@@ -18,6 +18,7 @@ final class Mailbox: Sendable {
         /// Somebody reads metrics. Without a reply, nobody waits for them.
         case look(at: HistorySubject?, Reply<Answer.Look>?)
         case discord(ApplicationID, GatewayInfo?)
+        case tokenRefused(ApplicationID)
         case refusals([Findings.Refusal])
         case weakSecrets([Findings.WeakSecret])
         case diskError(String?)

@@ -119,6 +119,7 @@ extension RunSettings {
         settings.applications = shards.applications.map(\.plan)
         settings.shardTerms = shards.terms
         settings.growHours = shards.growHours
+        settings.moveAfter = .seconds(shards.moveAfter)
         settings.founder = founder?.description
         settings.notifies = !notices.isEmpty
         settings.version = AgentVersion(MemberAgent.version)

@@ -45,6 +45,8 @@ enum Setting: String, CaseIterable, Sendable {
     case maxConcurrency = "max-concurrency"
     case growTo = "grow-to"
     case growHours = "grow-hours"
+    case moveAfter = "move-after"
+    case identifiesPerDay = "identifies-per-day"
     case protectStatus = "protect-status"
     case botToken = "bot-token"
     case botTokenFile = "bot-token-file"

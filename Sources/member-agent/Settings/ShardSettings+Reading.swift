@@ -21,12 +21,16 @@ extension ShardSettings {
             }
             growHours = hours
         }
+        moveAfter = try reader.integer(.moveAfter, default: 30, in: 0...86_400)
         protectsStatus = try reader.bool(.protectStatus)
         discord = try reader.webAddress(.discordURL, mayHaveQuery: false) ?? .discord
         let shards = try Self.numbers(.maxShards, of: applications, in: 1...PoolSize.shardsMax, reader)
         let buckets = try Self.numbers(.maxConcurrency, of: applications, in: 1...PoolSize.bucketsMax, reader)
         let growsTo = try Self.numbers(.growTo, of: applications, in: 1...PoolSize.shardsMax, reader)
+        let identifies = try Self.numbers(
+            .identifiesPerDay, of: applications, in: ShardApplication.identifiesRange, reader)
         for index in applications.indices {
+            applications[index].identifies = identifies[applications[index].name]
             applications[index].growsTo = growsTo[applications[index].name]
             applications[index].shards = shards[applications[index].name]
             applications[index].buckets = buckets[applications[index].name]

@@ -10,6 +10,8 @@ struct ShardSettings: Sendable {
     var leaseGrace = 10.0
     var withoutMajority = WithoutMajority.stop
     var growHours: HoursOfDay?
+    /// Seconds; 0 for never.
+    var moveAfter = 30
     /// Whether `/status` requires a secret.
     var protectsStatus = false
     var discord = WebAddress.discord
@@ -23,13 +25,15 @@ struct ShardSettings: Sendable {
         var shards: Int?
         var buckets: Int?
         var growsTo: Int?
+        var identifies: Int?
         /// For `GET /gateway/bot`.
         var botToken: BotToken?
 
         /// The part for the roster, without secrets.
         var plan: ShardApplication {
             ShardApplication(
-                name: name, shards: shards, buckets: buckets, growsTo: growsTo, hasToken: botToken != nil)
+                name: name, shards: shards, buckets: buckets, growsTo: growsTo, hasToken: botToken != nil,
+                identifies: identifies)
         }
     }
 

@@ -30,7 +30,7 @@ struct ClusterCodecTests {
             let bytes = entry.encoded()
             #expect(bytes.count <= Limits.entryPayloadBytesMax)
             #expect(RegistrationEntry(decoding: bytes) == entry)
-            #expect(RegistrationEntry(decoding: bytes + [9, 9]) == entry)
+            #expect(RegistrationEntry(decoding: bytes + [9, 9])?.encoded() == bytes + [9, 9])
             #expect(RegistrationEntry(decoding: [2] + bytes.dropFirst()) == nil)
         }
     }

@@ -42,7 +42,7 @@ struct JudgementTests {
         let end = world.now + span
         while world.now < end {
             for (host, session) in sessions.enumerated() {
-                world.ask(host, .beat(Self.application.id, session, SessionReport()))
+                world.ask(host, .beat(Self.application.id, session, SessionReport(.connected)))
             }
             world.run(for: .seconds(2))
         }
@@ -152,7 +152,7 @@ struct JudgementTests {
         let others = (0..<3).filter { $0 != coordinator }
         for _ in 0..<10 {
             for (index, session) in sessions.enumerated() {
-                world.ask(others[index], .beat(Self.application.id, session, SessionReport()))
+                world.ask(others[index], .beat(Self.application.id, session, SessionReport(.connected)))
             }
             world.run(for: .seconds(1))
             for host in others {
@@ -170,8 +170,8 @@ struct JudgementTests {
         world.register(2, "asia-1")
         let sessions = [try connect(&world, 0), try connect(&world, 2)]
         beat(&world, sessions, for: .seconds(4))
-        world.ask(0, .beat(Self.application.id, sessions[0], SessionReport()))
-        world.ask(2, .beat(Self.application.id, sessions[1], SessionReport()))
+        world.ask(0, .beat(Self.application.id, sessions[0], SessionReport(.connected)))
+        world.ask(2, .beat(Self.application.id, sessions[1], SessionReport(.connected)))
         world.run(for: .seconds(1))
         world.crash(2)
         world.run(for: .seconds(5))

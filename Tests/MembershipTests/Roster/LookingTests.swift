@@ -10,7 +10,7 @@ struct LookingTests {
     private func world() throws -> (World, voter: Int, others: [Int]) {
         var world = World(8)
         let voter = try #require(world.hosts.first { $0.voting.isVoter }).index
-        let others = world.hosts.indices.filter { !world.hosts[$0].voting.isVoter }
+        let others = world.hosts.filter { !$0.voting.voters.contains($0.id) }.map(\.index)
         world.register(voter, "10")
         world.register(others[0], "20")
         world.run(for: .seconds(1))

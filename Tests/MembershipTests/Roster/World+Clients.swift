@@ -101,3 +101,10 @@ extension World {
         }
     }
 }
+
+extension SessionReport {
+    init(_ gateway: GatewayState?, guilds: UInt64? = nil) {
+        self.init()
+        (self.gateway, self.guilds) = (gateway, guilds)
+    }
+}

@@ -43,6 +43,9 @@ struct PoolResizeTests {
         var pool = TestPool(shards: 20)
         for bot in 1...20 as ClosedRange<UInt64> { pool.connect(bot, from: bot) }
         pool.advance()
+        pool.renew()
+        // A group stops only when its next turns are near.
+        pool.now = pool.now + .seconds(10)
         #expect(pool.coordinator.resize(to: 40, .stepwise) == nil)
         pool.renew()
         pool.connect(21, from: 21)
@@ -56,6 +59,26 @@ struct PoolResizeTests {
         pool.advance()
         #expect(pool.session(on: 0) != former)
         #expect(pool.session(on: 20) != nil)
+    }
+
+    @Test("An instance that changed its shard in a resize gets the new one back after a crash")
+    func movedInstance() throws {
+        var pool = TestPool(shards: 2)
+        for bot in 1...2 as ClosedRange<UInt64> {
+            pool.connect(bot, from: bot, can: .askForTurn, instance: bot)
+        }
+        pool.advance()
+        #expect(pool.coordinator.resize(to: 1, .stepwise) == nil)
+        pool.renew()
+        for session in (0..<2).compactMap(pool.session(on:)) {
+            _ = pool.coordinator.end(session, at: pool.now)
+        }
+        pool.advance()
+        for request in 3...4 as ClosedRange<UInt64> {
+            pool.connect(request, from: 2, can: .askForTurn, instance: 2)
+            pool.renew()
+            #expect(pool.session(on: 0)?.request == TestPool.request(request))
+        }
     }
 
     @Test("A new coordinator lets no standby begin before it knows whether the former bot runs")
@@ -106,10 +129,12 @@ private struct TestPool {
     static func request(_ number: UInt64) -> SessionID { SessionID(high: 0, low: number << 32).request }
 
     /// The bot of a node asks for a shard.
-    mutating func connect(_ number: UInt64, from node: UInt64, can abilities: BotAbilities = []) {
+    mutating func connect(
+        _ number: UInt64, from node: UInt64, can abilities: BotAbilities = [], instance: UInt64 = 0
+    ) {
         let asker = Asker(node: NodeID(high: 0, low: node), relay: nil, number: number)
         _ = coordinator.connect(
-            Self.request(number), instance: 0, cluster: 0, can: abilities, for: asker, at: now)
+            Self.request(number), instance: instance, cluster: 0, can: abilities, for: asker, at: now)
     }
 
     /// - Returns: the order for the bot; nil without a 204.

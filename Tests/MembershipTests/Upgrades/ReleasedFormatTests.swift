@@ -52,7 +52,7 @@ struct ReleasedFormatTests {
             }
         }
         #expect(
-            types.isSuperset(of: [.ping, .ack, .member, .entry, .ranges, .voting, .candidacy, .sealedMessage])
+            types.isSuperset(of: [.ping, .ack, .member, .entry, .items, .voting, .candidacy, .sealedMessage])
         )
         #expect(messageKinds.isSuperset(of: [32, 64, 65]))
     }
@@ -88,6 +88,9 @@ struct ReleasedFormatTests {
         let block = try #require(SlotBlock(encoded: slots))
         #expect(block.encoded == slots && block.slots.count { $0.session != nil } == 3)
         let numbers = registers.filter { $0.key.space == Ledger.space }.compactMap { Roll.run($0.value) }
-        #expect(numbers.flatMap(\.items).count == 3)
+        // The first number was decided without this voter.
+        #expect(
+            numbers.sorted { $0.first < $1.first }.flatMap(\.items)
+                == ["node-1", "node-2"].map { Array($0.utf8) })
     }
 }

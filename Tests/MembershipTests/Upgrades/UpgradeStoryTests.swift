@@ -111,8 +111,8 @@ struct UpgradeStoryTests {
         let other = (former + 1) % 3
         world.crash(former)
         let (pool, slots) = (ShardRegisters.pool(application.id), ShardRegisters.slots(0, of: application.id))
-        for (key, tail) in [(pool, [0, 4 | 64, 7, 8, 9]), (slots, [7, 8, 9])] as [(RegisterKey, [UInt8])] {
-            let change = RegisterChange { $0.map { $0 + tail } }
+        for key in [pool, slots] {
+            let change = RegisterChange { $0.map { $0 + [7, 8, 9] } }
             world.input(.gossip(.command(.decide(key, change, within: .seconds(1)))), to: other)
         }
         world.run(for: .seconds(20))
@@ -120,8 +120,10 @@ struct UpgradeStoryTests {
             Issue.record("no shard was granted")
             return
         }
-        #expect(world.hosts[other].node?.copy(of: pool)?.suffix(4) == [4 | 64, 7, 8, 9])
-        #expect(world.hosts[other].node?.copy(of: slots)?.suffix(3) == [7, 8, 9])
+        for key in [pool, slots] {
+            let value = try #require(world.hosts[other].node?.copy(of: key))
+            #expect(Array(value.suffix(3)) == [7, 8, 9])
+        }
     }
 
     @Test("A registration keeps unknown fields when its cluster registers again and goes down")

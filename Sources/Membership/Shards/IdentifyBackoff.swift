@@ -1,0 +1,80 @@
+import GossipCore
+
+/// Tells bots apart as far as a coordinator can: by their node, and by the hash of their instance if they have one.
+struct BotPlace: Hashable, Sendable {
+    var node: NodeID
+    var instance: UInt64
+}
+
+/// Slows down a shard that identifies again and again, so that it cannot spend the budget of the others
+/// (docs/identifies.md, Crash loops).
+struct IdentifyBackoff: Sendable {
+    /// The identifies of a shard since it last ran stably.
+    private struct Streak: Sendable {
+        var count = 0
+        var last: (bot: BotPlace, at: Instant)
+        /// How often the shard went back to a bot that had tried before.
+        var returns = 0
+        var pause = Instant.Span.zero
+        var bots: Set<BotPlace> = []
+    }
+
+    private var streaks: [Int: Streak] = [:]
+    /// Whether the rest of the budget is kept for the shards that do not loop.
+    private var isRationed = false
+
+    // A day of one loop takes 5 free identifies, 29 while the pause grows, 42 at the longest pause, and 15 by other bots:
+    // 91 of 1,000.
+    private static let freeTries = 5
+    private static let pauseMin = Instant.Span.seconds(10)
+    private static let pauseMax = Instant.Span.seconds(1_800)
+    private static let botsMax = 8
+    private static let stableSpan = Instant.Span.seconds(300)
+
+    /// Whether the shard has tried so often that others go first.
+    func isRetrying(_ shard: Int) -> Bool { streaks[shard]?.count ?? 0 >= 3 }
+
+    /// How long this bot must wait before it identifies the shard. Another bot than the last may be healthy, so a few go at once.
+    func delay(of shard: Int, for bot: BotPlace, at now: Instant) -> Instant.Span? {
+        guard let streak = streaks[shard], streak.pause > .zero,
+            streak.last.bot == bot
+                || (streak.bots.contains(bot) ? streak.returns : streak.bots.count) >= Self.botsMax
+        else { return nil }
+        let end = streak.last.at + (isRationed ? Self.pauseMax * 4 : streak.pause)
+        return now < end ? end - now : nil
+    }
+
+    /// The shards that are slowed down, in order.
+    var loops: [PoolHealth.Loop] {
+        streaks.filter { $0.value.count > Self.freeTries }.sorted { $0.key < $1.key }
+            .map { PoolHealth.Loop(shard: $0, node: $1.last.bot.node) }
+    }
+
+    mutating func onIdentify(of shard: Int, by bot: BotPlace, at now: Instant) {
+        var streak = streaks[shard] ?? Streak(last: (bot, now))
+        streak.count += 1
+        if streak.last.bot != bot, streak.bots.contains(bot) { streak.returns += 1 }
+        streak.last = (bot, now)
+        if streak.bots.count < Self.botsMax { streak.bots.insert(bot) }
+        if streak.count >= Self.freeTries {
+            streak.pause = min(max(streak.pause * 6 / 5, Self.pauseMin), Self.pauseMax)
+        }
+        streaks[shard] = streak
+    }
+
+    /// Ends the streaks of shards that run stably, and decides on rationing.
+    /// - Parameter budget: the identifies of a day, and how many of them can still be given out.
+    mutating func review(
+        _ leases: LeaseTable, shards: Int, budget: (total: UInt64, available: UInt64)?, at now: Instant
+    ) {
+        streaks = streaks.filter { shard, streak in
+            guard let lease = leases[shard], let heardAt = lease.heardAt else {
+                return now - streak.last.at < Self.pauseMax * 8
+            }
+            return heardAt - max(streak.last.at, lease.health.waitsUntil) < Self.stableSpan
+                || lease.health.isDark
+        }
+        let share = UInt64(max(shards - loops.count, 0) * Self.freeTries)
+        isRationed = budget.map { $0.available <= min($0.total / 4, max(share, $0.total / 10)) } ?? false
+    }
+}

@@ -1,0 +1,15 @@
+package import GossipCore
+
+/// The facts from outside the pools that their coordinators go by.
+package struct PoolConditions: Sendable {
+    /// By most clocks of the mesh.
+    package var time = WallTime(milliseconds: 0)
+    /// `--move-after`; zero for never.
+    package var moveAfter = Instant.Span.seconds(30)
+    /// Whether pools may grow by themselves at this time of the day.
+    var mayGrow = true
+    /// Whether the mesh and all voters have `Feature.extensibleFormats`.
+    var mayExtendRegisters = true
+
+    package init() {}
+}

@@ -1,0 +1,43 @@
+import GossipCore
+
+/// The part of a coordinator that looks after liveness: it moves shards that are not connected, slows crash loops down, and
+/// finds what operators must be told. Its state is in memory only.
+struct PoolSupervisor: Sendable {
+    var backoff = IdentifyBackoff()
+    var failover = Failover()
+    private(set) var health = PoolHealth()
+    private var resizeWatch = ResizeWatch()
+    private var reviewedAt = Instant.zero
+
+    /// A review looks at all leases.
+    private static let period = Instant.Span.milliseconds(500)
+
+    func isDue(at now: Instant) -> Bool { now - reviewedAt >= Self.period }
+
+    /// - Returns: the keys of the rows that changed.
+    mutating func review(
+        _ leases: inout LeaseTable, _ resize: Resize, _ pacer: IdentifyPacer, _ budget: DailyBudget,
+        _ discord: DiscordSchedule,
+        terms: ShardTerms, moveAfter: Instant.Span, at now: Instant
+    ) -> [Int] {
+        // Time in which this node could not act does not count against a bot.
+        let span = min(now - reviewedAt, Self.period * 2)
+        reviewedAt = now
+        for shard in leases.held { leases.update(shard) { $0.health.pass(span, at: now) } }
+        backoff.review(
+            leases, shards: resize.counts.current, budget: budget.total.map { ($0, pacer.available ?? $0) },
+            at: now)
+        let ended = failover.review(
+            &leases, backoff, patience: moveAfter > .zero && !pacer.isSpent ? moveAfter : nil, at: now)
+        resizeWatch.review(
+            resize, leases, identifies: pacer.available, patience: terms.promise + terms.grace + .seconds(50),
+            at: now)
+        let former = health
+        health = PoolHealth(
+            assumedBudget: budget.shown(pacer), fatalCode: failover.fatalCode,
+            isMassFailure: failover.isMassFailure,
+            refusedToken: discord.refused.min(), stall: resizeWatch.stall,
+            loops: Array(backoff.loops.prefix(PoolHealth.loopsMax)))
+        return health == former ? ended : ended + [ShardRow.poolKey]
+    }
+}
