@@ -272,7 +272,7 @@ MUTANTS = [
         "--shards --seeds 60",
         "INV-3",
     ),
-    # docs/shards.md, Identifies
+    # docs/identifies.md
     Mutant(
         "trustsTheFormerCover",
         SHARDS + "IdentifyPacer.swift",
@@ -281,7 +281,7 @@ MUTANTS = [
         "--shards --story turnTakenBack",
         "pace",
     ),
-    # docs/shards.md, Resizing. Random faults find these soon.
+    # docs/resizing.md. Random faults find these soon.
     Mutant(
         "grantsBesideFormerShards",
         SHARDS + "Resize.swift",
@@ -293,8 +293,8 @@ MUTANTS = [
     Mutant(
         "endsResizeUnread",
         SHARDS + "Resize.swift",
-        "record.formerShards != nil, leases.isRead, isEnding",
-        "record.formerShards != nil, isEnding",
+        "isCurrent(record), leases.isRead,",
+        "isCurrent(record),",
         "--shards --seeds 60",
         "INV-3",
     ),
@@ -305,5 +305,38 @@ MUTANTS = [
         "leases.isWritten(group)\n        else { return .now }",
         "--shards --story liveResize",
         "INV-3",
+    ),
+    # docs/invariants.md, Liveness
+    Mutant(
+        "movesNoShard",
+        SHARDS + "Failover.swift",
+        "health.darkFor >= patience * factor",
+        "health.darkFor >= patience * factor * 100",
+        "--shards --story liveness --seeds 10",
+        "INV-16",
+    ),
+    Mutant(
+        "movesInAnOutage",
+        SHARDS + "Failover.swift",
+        "!isMassFailure, let patience",
+        "let patience",
+        "--shards --story liveness --seeds 30",
+        "INV-16",
+    ),
+    Mutant(
+        "stopsGroupsEarly",
+        SHARDS + "Resize.swift",
+        "busy.isDisjoint(with: needed), needed.allSatisfy({ pacer.isNear($0, at: now) })",
+        "!needed.isEmpty",
+        "--shards --story liveness --seeds 10",
+        "INV-16",
+    ),
+    Mutant(
+        "neverBacksOff",
+        SHARDS + "IdentifyBackoff.swift",
+        "freeTries = 5",
+        "freeTries = 5_000",
+        "--shards --story liveness --seed 1000",
+        "budget",
     ),
 ]

@@ -7,7 +7,9 @@ public enum ShardSwarm {
     static let twiceEvery: UInt64 = 16
 
     /// The stories that can run instead of random faults.
-    public static var stories: [String] { ShardStory.allCases.map(\.rawValue) }
+    public static var stories: [String] { ShardStory.allCases.map(\.rawValue) + [liveness] }
+    /// Random faults of the bots and of Discord (`LivenessRun`).
+    private static let liveness = "liveness"
 
     /// - Parameters:
     ///   - story: one of `stories`, or nil for random faults.
@@ -15,9 +17,11 @@ public enum ShardSwarm {
     public static func run(
         seed: UInt64, story: String? = nil, sink: ((String) -> Void)? = nil
     ) -> ShardOutcome {
+        let isLiveness = story == liveness
         let story = story.flatMap(ShardStory.init(rawValue:))
         func perform() -> ShardOutcome {
-            story?.perform(seed: seed, sink: sink) ?? ShardRun(seed: seed).perform(sink: sink)
+            if isLiveness { return LivenessRun.run(seed: seed, sink: sink) }
+            return story?.perform(seed: seed, sink: sink) ?? ShardRun(seed: seed).perform(sink: sink)
         }
         var outcome = perform()
         guard sink == nil, seed % twiceEvery == 0, outcome.violation == nil else { return outcome }

@@ -1,0 +1,78 @@
+import Membership
+
+/// A bot that reports its connection, and keeps the rules of docs/bots.md. Times are seconds.
+struct GatewayBot {
+    enum Fault: CaseIterable {
+        /// The gateway closes its connection after each identify.
+        case refused
+        /// It handles no events, and its watchdog notices after 10 s.
+        case hangs
+        /// It crashes a second after each READY, and is restarted under its instance name.
+        case crashLoops
+        /// It is restarted, and never gets as far as an identify.
+        case neverStarts
+        case killed
+    }
+
+    enum Call: Hashable { case connect, beat, identify }
+
+    /// A lease, and what the bot does with it.
+    struct Run {
+        var session: SessionID
+        var shard: ShardChecker.Shard
+        var endsAt: Double
+        var gateway = GatewayState.starting
+        var switching: Switching
+        var preparesFor: UInt64 = 0
+        var connectedAt = 0.0
+        /// When the process will have closed its connection, after it was told to stop.
+        var stopsAt: Double?
+    }
+
+    let host: Int
+    let instance: String
+    var fault: (kind: Fault, since: Double)?
+    var run: Run?
+    /// When each call is due. While its answer is awaited, this is its timeout.
+    var due: [Call: Double] = [:]
+    /// Rises with each lease, so that answers about a former one are ignored.
+    var life = 0
+
+    /// The shard whose events it handles.
+    var serves: ShardChecker.Shard? {
+        guard let run, run.gateway == .connected, run.switching.shards > 0 else { return nil }
+        return run.shard
+    }
+
+    func report(at now: Double) -> SessionReport {
+        var report = SessionReport()
+        (report.gateway, report.switching) = (run?.gateway, run?.switching)
+        if let fault, fault.kind == .hangs, now - fault.since >= 10 {
+            report.gateway = .hung(seconds: UInt16(clamping: Int(now - fault.since)))
+        }
+        return report
+    }
+
+    mutating func set(_ gateway: GatewayState) {
+        run?.gateway = gateway
+        due[.beat] = 0
+    }
+
+    mutating func restart(at time: Double) {
+        (run, due) = (nil, [.connect: time])
+        life += 1
+    }
+
+    /// Follows an order of a live resize. `ShardWorld` checks the timing of the switch; here it takes no time.
+    mutating func follow(_ order: Switching.Order, at now: Double) {
+        guard var run else { return }
+        if case .prepare(let shards) = order {
+            if run.switching.readyFor != shards { run.preparesFor = shards }
+        } else if run.switching.readyFor > 0 {
+            run.shard.count = Int(run.switching.readyFor)
+            run.switching = Switching(shards: run.switching.readyFor)
+            run.switching.since = UInt64(now * 1_000)
+        }
+        self.run = run
+    }
+}
