@@ -100,7 +100,7 @@ struct NoticeCourierTests {
     func failure() async throws {
         let lines = LogLines()
         let refusal = FakeService.Reply(
-            status: .notFound, body: #"{"message":"Unknown Webhook hunter2","code":10015}"#)
+            status: .notFound, body: #"{"message":"Webhook hunter2 is unknown","code":10015}"#)
         try await FakeService.run([refusal, FakeService.Reply()]) { service in
             let courier = bringer(.discord(content: nil), service, lines)
             courier.look([notice(1)], at: Clocks.monotonic())
@@ -108,7 +108,7 @@ struct NoticeCourierTests {
             while courier.failure == nil { try await Task.sleep(for: .milliseconds(2)) }
             #expect(
                 courier.failure?.reason
-                    == "The webhook answered with status 404: Unknown Webhook ... (code 10015)")
+                    == "The webhook answered with status 404: Webhook ... is unknown (code 10015)")
             courier.look([], at: Clocks.monotonic() + NoticeQueue.refusedPause)
             while !courier.isIdle { try await Task.sleep(for: .milliseconds(2)) }
             #expect(courier.failure == nil)

@@ -26,7 +26,7 @@ struct ShardsDocumentTests {
                 #""counts":{"held":2,"grace":1,"lost":0,"free":1},"#,
                 #""states":{"free":2,"starting":0,"connected":0,"disconnected":0,"silent":0,"held":2},"has_majority":true,"#,
                 #""shard_states":[{"shard_id":0,"state":"held","close_code":null},"#,
-                #""coordinator":null,"term":null,"problems":[],"columns":["shard_id","#,
+                #""coordinator":null,"term":null,"problems":[],"#, #""columns":["shard_id","#,
                 #""rows":[[0,"held","node-a","asia-one","asia",1,60,1200,0.0421,\#(at),\#(at)],"#,
                 #"[1,"grace","node-a",null,null,null,70,null,null,\#(at),\#(at)],"#,
                 #"[3,"free",null,null,null,null,null,null,null,\#(at),null]]}"#,

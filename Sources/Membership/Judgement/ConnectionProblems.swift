@@ -6,10 +6,11 @@ enum ConnectionProblems {
     private static let startSeconds = 60.0
 
     static func find(_ pool: ShardPool, _ evidence: Evidence) -> [Problem] {
-        [
-            refused(pool) ?? disconnected(pool, evidence), starting(pool, evidence), loops(pool, evidence),
-            token(pool, evidence),
-        ].compactMap(\.self)
+        let shards: [Problem?] =
+            refused(pool).map { [$0] } ?? [
+                disconnected(pool, evidence), starting(pool, evidence), loops(pool, evidence),
+            ]
+        return (shards + [token(pool, evidence)]).compactMap(\.self)
     }
 
     /// This node cannot tell whether the bots run. Without a majority, that is a problem of its own.
@@ -57,7 +58,8 @@ enum ConnectionProblems {
         return Problem(
             .shardDisconnected, pool.name, .down, since: pool.holders.compactMap(\.darkSince).min(),
             "Discord refuses the bot\(PoolProblems.suffix(pool)) with close code \(Int(code.number)): \(cause)",
-            why: "A spare would be refused too, so no shard is moved.", remedy: remedy)
+            why: "A spare would be refused too, so no shard is moved, and retries are slowed down.",
+            remedy: remedy)
     }
 
     private static func disconnected(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {

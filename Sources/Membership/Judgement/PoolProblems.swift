@@ -6,7 +6,9 @@ enum PoolProblems {
     static func find(_ pool: ShardPool, lastHomes: [Int: NodeID], _ evidence: Evidence) -> [Problem] {
         let connections = ConnectionProblems.find(pool, evidence)
         guard let size = pool.size else { return connections + unknownSize(pool, evidence) }
-        return connections + bots(pool, size, lastHomes, evidence) + limits(pool, size)
+        // Refused bots exit, so their shards are free. That is no further problem.
+        let missing = pool.health.fatalCode == nil ? bots(pool, size, lastHomes, evidence) : []
+        return connections + missing + limits(pool, size)
     }
 
     /// Names the application, if there are several.

@@ -15,6 +15,8 @@ struct IdentifyBackoff: Sendable {
         var last: (bot: BotPlace, at: Instant)
         /// How often the shard went back to a bot that had tried before.
         var returns = 0
+        /// Whether Discord gave a fatal close code, so that another bot would do no better.
+        var isRefused = false
         var pause = Instant.Span.zero
         var bots: Set<BotPlace> = []
     }
@@ -27,9 +29,12 @@ struct IdentifyBackoff: Sendable {
     // 91 of 1,000.
     private static let freeTries = 5
     private static let pauseMin = Instant.Span.seconds(10)
+    private static let refusedPauseMin = Instant.Span.seconds(20)
     private static let pauseMax = Instant.Span.seconds(1_800)
     private static let botsMax = 8
     private static let stableSpan = Instant.Span.seconds(300)
+
+    func hasRestarted(_ shard: Int) -> Bool { streaks[shard]?.count ?? 0 >= 2 }
 
     /// Whether the shard has tried so often that others go first.
     func isRetrying(_ shard: Int) -> Bool { streaks[shard]?.count ?? 0 >= 3 }
@@ -37,7 +42,7 @@ struct IdentifyBackoff: Sendable {
     /// How long this bot must wait before it identifies the shard. Another bot than the last may be healthy, so a few go at once.
     func delay(of shard: Int, for bot: BotPlace, at now: Instant) -> Instant.Span? {
         guard let streak = streaks[shard], streak.pause > .zero,
-            streak.last.bot == bot
+            streak.isRefused || streak.last.bot == bot
                 || (streak.bots.contains(bot) ? streak.returns : streak.bots.count) >= Self.botsMax
         else { return nil }
         let end = streak.last.at + (isRationed ? Self.pauseMax * 4 : streak.pause)
@@ -56,10 +61,21 @@ struct IdentifyBackoff: Sendable {
         if streak.last.bot != bot, streak.bots.contains(bot) { streak.returns += 1 }
         streak.last = (bot, now)
         if streak.bots.count < Self.botsMax { streak.bots.insert(bot) }
-        if streak.count >= Self.freeTries {
+        if streak.count >= Self.freeTries || streak.isRefused {
             streak.pause = min(max(streak.pause * 6 / 5, Self.pauseMin), Self.pauseMax)
         }
         streaks[shard] = streak
+    }
+
+    mutating func onBeat(_ state: GatewayState?, of shard: Int) {
+        guard var streak = streaks[shard] else { return }
+        if state?.closeCode?.isFatal == true {
+            (streak.isRefused, streak.pause) = (true, max(streak.pause, Self.refusedPauseMin))
+            streaks[shard] = streak
+        } else if state == .connected, streak.isRefused {
+            // The cause is repaired, for the other shards too.
+            streaks = streaks.filter { !$0.value.isRefused }
+        }
     }
 
     /// Ends the streaks of shards that run stably, and decides on rationing.

@@ -282,6 +282,12 @@ struct IdentifyPacer: Sendable {
         record.assumed?.spend(taken)
     }
 
+    /// Drops the permits that Discord's count does not cover.
+    mutating func limit(toLeft left: UInt64, askedAt: Instant) {
+        let covered = Int(clamping: left) - uncounted(at: askedAt) - Int(Self.reserve)
+        permits = permits.map { min($0, max(covered, 0)) }
+    }
+
     /// The record of the last `update` was decided.
     /// - Parameter taken: how many identifies it took from the day.
     mutating func adopt(_ record: PoolRecord, askedAt: Instant, taken: UInt64) {

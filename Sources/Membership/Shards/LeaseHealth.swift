@@ -6,6 +6,8 @@ struct LeaseHealth: Sendable {
     /// The shard's state in the last Argus snapshot of the bot's cluster.
     private var snapshot: (isUp: Bool, at: Instant)?
     private var firstBeatAt: Instant?
+    /// Whether the last beat was the first to say `connected`.
+    private(set) var hasJustConnected = false
     /// When the bot's turn to identify is expected.
     private(set) var waitsUntil = Instant.zero
     /// Whether it waits because of `IdentifyBackoff`.
@@ -51,6 +53,7 @@ struct LeaseHealth: Sendable {
     mutating func onBeat(_ state: GatewayState?, at now: Instant) {
         firstBeatAt = firstBeatAt ?? now
         if case .hung(let seconds) = state, !isDark { darkFor = .seconds(Int(seconds)) }
+        hasJustConnected = state == .connected && reported != .connected
         reported = state
         settle(at: now)
     }

@@ -48,7 +48,7 @@ struct Pool: Sendable {
     }
 
     /// The shards that changed since the last call, if this voter coordinates the pool.
-    mutating func takeChanges() -> [Int] { coordinator?.takeChanges() ?? [] }
+    mutating func takeChanges(all: Bool) -> [Int] { coordinator?.takeChanges(all: all) ?? [] }
 
     func row(_ key: Int, at moment: Moment) -> ShardRow? {
         coordinator?.row(key, election.record, at: moment)

@@ -48,7 +48,7 @@ extension PoolBoard {
                 if feeds.removeValue(forKey: application) != nil { hasNews = true }
                 continue
             }
-            let changes = shards.takeChanges(of: application)
+            let changes = shards.takeChanges(of: application, all: feeds[application] == nil)
             // They are taken out of their dictionaries, because a change would copy them there.
             let known = feeds.removeValue(forKey: application)
             let isNew = known == nil

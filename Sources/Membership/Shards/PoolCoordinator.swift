@@ -84,7 +84,9 @@ struct PoolCoordinator: Sendable {
     // MARK: The view
 
     /// The keys of the rows that changed since the last call, ascending.
-    mutating func takeChanges() -> [Int] {
+    /// - Parameter all: whether to include every row, for a reader that begins anew within a term.
+    mutating func takeChanges(all: Bool) -> [Int] {
+        if all { changed.formUnion([ShardRow.poolKey] + (0..<leases.reach).filter { leases[$0] != nil }) }
         defer { changed.removeAll(keepingCapacity: true) }
         return changed.sorted()
     }
@@ -107,7 +109,12 @@ struct PoolCoordinator: Sendable {
         guard key < leases.reach, let lease = leases[key], lease.phase != .granting else {
             return .free(shard: key)
         }
-        return .held(ShardHolding(lease, at: moment))
+        var holding = ShardHolding(lease, at: moment)
+        // A bot that crashes right after READY would look connected until it is silent, again and again.
+        if lease.health.hasJustConnected, supervisor.backoff.hasRestarted(key) {
+            holding.report.gateway = .starting
+        }
+        return .held(holding)
     }
 
     private func idleMilliseconds(at now: Instant) -> UInt64? {
@@ -156,6 +163,7 @@ struct PoolCoordinator: Sendable {
             }
         }
         supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
+        supervisor.backoff.onBeat(report.gateway, of: session.shard)
         switch resize.step(on: session.shard, leases, at: now) {
         case .goOn(let order): return .renewed(promise: promiseMilliseconds, order)
         case .hasMoved:
@@ -539,6 +547,7 @@ struct PoolCoordinator: Sendable {
         if now >= formerHoldEnd { record.hold = terms.holdMilliseconds }
         if now >= grantsFrom { record.mayHaveLostGrants = false }
         if let answer = discord.answer {
+            pacer.limit(toLeft: answer.info.identifiesLeft, askedAt: answer.askedAt)
             let unused = UInt64(pacer.permits ?? 0) + UInt64(pacer.uncounted(at: answer.askedAt))
             record.discord = answer.info
             record.discord?.identifiesLeft -= min(unused, answer.info.identifiesLeft)

@@ -76,8 +76,8 @@ package struct Shards: Sendable {
     }
 
     /// The shards of a pool that changed since the last call, if this node coordinates it.
-    mutating func takeChanges(of application: ApplicationID) -> [Int] {
-        pools[application]?.takeChanges() ?? []
+    mutating func takeChanges(of application: ApplicationID, all: Bool) -> [Int] {
+        pools[application]?.takeChanges(all: all) ?? []
     }
 
     func row(_ key: Int, of application: ApplicationID, at moment: Moment) -> ShardRow? {

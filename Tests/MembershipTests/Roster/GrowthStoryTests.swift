@@ -71,11 +71,13 @@ struct GrowthStoryTests {
         #expect(fullest < Double(PoolSize.guildsPerShardMax))
     }
 
-    @Test("A pool does not grow beyond its limit")
-    func limit() {
+    @Test(
+        "A pool grows neither beyond its limit, nor to a size that Discord refuses",
+        arguments: [(70_000.0, 32), (200_000.0, 4)])
+    func limit(guilds: Double, shards: Int) {
         var world = self.world()
-        run(&world, hours: 1) { _ in 200_000 }
-        #expect(world.picture(0)?.pools.first?.size?.shards == 32)
+        run(&world, hours: 1) { _ in guilds }
+        #expect(world.picture(0)?.pools.first?.size?.shards == shards)
     }
 
     @Test("A pool grows until no bot's event loop is late")

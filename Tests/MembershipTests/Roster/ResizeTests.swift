@@ -174,6 +174,8 @@ struct ResizeTests {
         var world = world(seed: 6)
         var bots = ["a", "b"].map { Bot(name: $0) }
         #expect(live(&world, &bots, atMost: 20) { Self.places($0) == ["0 of 2", "1 of 2"] })
+        // A group stops only when its next turn is near.
+        _ = live(&world, &bots, atMost: 6) { _ in false }
         let promiseEnd = world.now + .seconds(10)
         let first = try #require(bots.first { $0.shard == 0 })
         #expect(resize(&world, to: 4)?.verdict == .accepted)

@@ -166,6 +166,32 @@ struct ShardStateStoryTests {
         #expect(stage.problem(.identifies).contains("20 of 30 identifies are left"))
     }
 
+    @Test("After a fatal close code, the next bot on the shard waits too")
+    func fatalBackoff() throws {
+        var stage = try Stage()
+        _ = stage.world.answer(0, .identify(stage.id, stage.sessions[1]))
+        stage.beat([.connected, .disconnected(CloseCode(4_011))], seconds: 1)
+        _ = stage.world.answer(0, .disconnect(stage.id, stage.sessions[1]))
+        let next = stage.connect(1)
+        let identify = ShardRequest.identify(stage.id, try #require(next))
+        #expect(stage.world.answer(1, identify, atMost: .seconds(15)) == nil)
+        #expect(stage.world.answer(1, identify, atMost: .seconds(15)) == .permit(seconds: 0.5))
+    }
+
+    @Test("A coordinator that was without a majority sends the whole pool to restarted nodes")
+    func wholeTable() throws {
+        var stage = try Stage()
+        stage.beat([.connected, .connected], seconds: 5)
+        let coordinator = try #require(stage.world.coordinator(of: stage.id))
+        let others = (0..<3).filter { $0 != coordinator }
+        for host in others { stage.world.crash(host) }
+        stage.world.run(for: .seconds(8))
+        for host in others { stage.world.start(host) }
+        stage.beat([.connected, .connected], seconds: 15)
+        stage.world.look(others[0])
+        #expect(stage.world.picture(others[0])?.judgement.bots == .up)
+    }
+
     @Test("A crash loop is named with its node")
     func crashLoop() throws {
         var stage = try Stage()
