@@ -111,7 +111,8 @@ def test_a_204_that_is_read_after_the_promise_does_not_bring_the_shard_back(worl
     bot = world.add_bot(program=changed(
         tmp_path, ("import math\nimport os\n", "import math\nimport os\nimport time\n"),
         ("        if answer.status == 204:\n", f"""\
-        if math.isfinite(latency or math.inf) and not os.environ.get("WAS_BLOCKED"):  # It has identified.
+        is_regular = seconds_left < {MAX_SECONDS * 0.7}  # Not the early beat that reports the connection
+        if is_regular and math.isfinite(latency or math.inf) and not os.environ.get("WAS_BLOCKED"):  # It has identified.
             os.environ["WAS_BLOCKED"] = "once"
             print("is blocked", flush=True)
             time.sleep({MAX_SECONDS * 0.8})
