@@ -147,4 +147,21 @@ struct ProblemWatchTests {
             #expect(watch.look(at: picture, now: now, wall: WallTime(milliseconds: 0)).isEmpty)
         }
     }
+
+    @Test(
+        "A node that reaches no peer reports all the same, and tells the length of an outage that becomes a warning"
+    )
+    func alone() {
+        var watch = ProblemWatch()
+        var notices: [Notice] = []
+        for second in 0...130 {
+            var picture = picture(
+                [problem("dead", second < 100 ? .down : .warning, since: 20)], isSynchronised: false)
+            picture.generatedAt = WallTime(milliseconds: Self.start + UInt64(second) * 1_000)
+            picture.judgement.bots = second < 100 ? .down : .up
+            notices += watch.look(at: picture, now: .zero + .seconds(second), wall: picture.generatedAt)
+        }
+        #expect(
+            notices.map { $0.problem.consequences.map(\.plain) } == [[], ["The outage was over after 80 s"]])
+    }
 }

@@ -19,7 +19,7 @@ struct SettingsTests {
         "A comment in a file of secrets is no secret",
         arguments: [
             "# Ansible managed\nX\n", "\u{FEFF}# one, two\r\nX\r\n", "  #old\nX # since May, by CI\n",
-            "; managed\n// managed\nX",
+            ";managed\n// managed\n//todo remove\nX",
         ])
     func comments(form: String) throws {
         let directory = try TemporaryDirectory()

@@ -48,7 +48,8 @@ def cell(view, shard: int):
 def test_each_shard_links_to_the_cluster_or_node_of_its_session(pooled, open_view):
     view = open_view(pooled.other, "#/shards")
     expect(view.heading).to_have_text("1 of 6 shards is free.")
-    expect(cell(view, 3)).to_have_text("3H")
+    expect(cell(view, 3)).to_have_text("3C")  # Its cluster's snapshot says so.
+    expect(cell(view, 4)).to_have_text("4H")
     expect(cell(view, 4)).to_have_attribute("href", f"#/network?node={pooled.other.name}")
     view.sees("set by --max-shards, 6 identify buckets")
     guilds = f"{pooled.sessions[4].guilds:,}"
@@ -96,6 +97,7 @@ def test_the_terminal_shows_the_shards(pooled):
     guilds = str(pooled.sessions[4].guilds)
     eventually("the reports of both nodes have arrived",
                lambda: all(word in piped(node, "shards").stdout for word in ("asia #1", guilds, "1 of 6 shards is free")))
+    eventually("the turns to identify are over", lambda: "starting" not in piped(node, "shards").stdout)
     printed = piped(node, "shards")
     assert printed.returncode == 0, printed.stderr
     lines = printed.stdout.splitlines()
@@ -103,8 +105,9 @@ def test_the_terminal_shows_the_shards(pooled):
     assert "Free: 5." in lines
     row = next(line for line in lines if re.match(r" +4 ", line))
     assert re.search(rf"held +- +{pooled.other.name} +\d+ s +{pooled.sessions[4].guilds} ", row), row
-    assert piped(node, "shards", "--lost").stdout.splitlines() == ["1 of 6 shards is free."]
-    assert len(piped(node, "shards", "--free").stdout.splitlines()) == 4
+    assert piped(node, "shards", "--lost").stdout.splitlines() == lines[:2]
+    assert lines[1].startswith("995 of 1000 identifies left")
+    assert len(piped(node, "shards", "--free").stdout.splitlines()) == 5
     document = json.loads(piped(node, "shards", "--json").stdout)
     assert document["applications"][0]["counts"] == {"held": 5, "grace": 0, "lost": 0, "free": 1}
     assert "no application called music" in piped(node, "shards", "--application", "music").stdout

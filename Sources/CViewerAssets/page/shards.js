@@ -132,7 +132,7 @@ function details(it, pool) {
     isLeased ? " without another beat" : it.state === "lost" ? " unless its bot beats again" : ""];
   const isOutside = pool.total_shards !== null && it.shard >= pool.total_shards;
   return [sign(state), h("b", {}, `Shard ${it.shard}`), ` ${word}`, isOutside ? ", beyond the end of the pool" : "",
-    it.state === "free" ? ": the next bot that connects gets the lowest free one" : it.holder === null && it.identity === null ? "" : ` by ${holderName(it)}`,
+    it.state === "free" ? ": the next bot that connects gets the lowest free one" : it.holder === null && it.identity === null ? "" : `${isLeased && it.state !== "held" ? ", held" : ""} by ${holderName(it)}`,
     it.identity === null || it.holder === null ? "" : ` at ${it.holder}`, Number.isFinite(it.since) ? [" for ", since(it.since, { bare: true })] : null, time,
     it.guilds === null ? "" : `, ${plural(it.guilds, "guild", "guilds")}`, it.latency === null ? "" : `, ${latency(it.latency)}`];
 }

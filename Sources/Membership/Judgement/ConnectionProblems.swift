@@ -114,7 +114,7 @@ enum ConnectionProblems {
             why:
                 "The bot at \(nodes(loops.map(\.node), evidence)) crashes or is disconnected after each start. Its identifies are slowed down, to keep enough for the others.",
             remedy:
-                "Read the bot's log. Once it is repaired, restart node \(node: pool.coordinator ?? "") to end the wait at once."
+                "Read the bot's log. Once it is repaired, restart node \(node: pool.coordinator ?? "") to end the wait. Restart \(command: "member-agent exec") too, if you use it."
         )
     }
 

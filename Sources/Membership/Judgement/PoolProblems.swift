@@ -127,7 +127,7 @@ enum PoolProblems {
         if let resize = pool.resize {
             let what: Phrase =
                 "\(shards: "The pool", of: pool) goes from \(resize.formerShards) to \(size.shards) shards, \(resize.movedShards) moved"
-            if resize.missingBots > 0 {
+            if resize.missingBots > 0, resize.unableBots == 0 {
                 return problem(
                     .warning, what,
                     "The next ones wait for \(.count(resize.missingBots, "more bot", "more bots")).",

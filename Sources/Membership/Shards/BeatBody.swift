@@ -135,18 +135,24 @@ extension JSONScanner {
         }
     }
 
-    /// A close code that is none counts as unknown: libraries report -1, and that must not cost the lease.
+    /// A number that is no close code counts as unknown: libraries report -1, and that must not cost the lease.
     fileprivate func gateway(_ state: JSONScalar, _ code: JSONScalar, _ seconds: JSONScalar)
         throws(BeatProblem) -> GatewayState?
     {
-        switch state {
+        func number(_ value: JSONScalar, _ field: String) throws(BeatProblem) -> UInt64? {
+            do throws(BeatProblem) { return try guilds(value) } catch .negative { return nil } catch {
+                throw .notNumber(field)
+            }
+        }
+        let (code, seconds) = (try number(code, "close_code"), try number(seconds, "hung_seconds"))
+        return switch state {
         case .null: nil
         case .text(let name) where text(name, is: "starting"): .starting
         case .text(let name) where text(name, is: "connected"): .connected
         case .text(let name) where text(name, is: "disconnected"):
-            .disconnected((try? guilds(code)).flatMap(CloseCode.init))
+            .disconnected(code.flatMap(CloseCode.init))
         case .text(let name) where text(name, is: "hung"):
-            .hung(seconds: UInt16(clamping: (try? guilds(seconds)) ?? 0))
+            .hung(seconds: UInt16(clamping: seconds ?? 0))
         default: throw .unknownState
         }
     }

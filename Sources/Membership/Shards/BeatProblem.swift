@@ -8,7 +8,7 @@ public enum BeatProblem: Error, Hashable, Sendable {
     case missing, null, notText
     /// Of `guild_count`.
     case notInteger, negative
-    /// Of the field `latency` or `loop_delay`.
+    /// Of the named field.
     case notNumber(String)
     /// A field for a live resize is no whole number.
     case notWhole(Switching.Field)

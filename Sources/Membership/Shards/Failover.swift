@@ -105,7 +105,7 @@ struct Failover: Sendable {
         }
         // A bot's set-up can be slow, and a snapshot can be two heartbeats old. Doubling ends futile moves.
         let factor =
-            (health.gateway == .starting ? 4 : health.isFromSnapshot ? 2 : 1) << min(moves[shard] ?? 0, 6)
+            (health.isStarting ? 4 : health.isFromSnapshot ? 2 : 1) << min(moves[shard] ?? 0, 6)
         guard health.darkFor >= patience * factor else { return false }
         // A restart helps a hung bot even without a spare.
         if case .hung = health.gateway { return true }

@@ -6,6 +6,8 @@ struct LeaseHealth: Sendable {
     /// The shard's state in the last Argus snapshot of the bot's cluster.
     private var snapshot: (isUp: Bool, at: Instant)?
     private var firstBeatAt: Instant?
+    /// Whether the bot is still starting. A set-up that blocks its event loop looks like a hang.
+    private(set) var isStarting = false
     /// Whether the last beat was the first to say `connected`.
     private(set) var hasJustConnected = false
     /// When the bot's turn to identify is expected.
@@ -52,8 +54,12 @@ struct LeaseHealth: Sendable {
 
     mutating func onBeat(_ state: GatewayState?, at now: Instant) {
         firstBeatAt = firstBeatAt ?? now
-        if case .hung(let seconds) = state, !isDark { darkFor = .seconds(Int(seconds)) }
+        if case .hung(let seconds) = state, !isDark {
+            darkFor = .seconds(Int(seconds))
+            darkSince = now + (.zero - darkFor)
+        }
         hasJustConnected = state == .connected && reported != .connected
+        if case .hung = state {} else { isStarting = state == .starting }
         reported = state
         settle(at: now)
     }

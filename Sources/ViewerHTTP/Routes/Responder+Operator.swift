@@ -165,7 +165,7 @@ extension Responder {
         case .tooManyGuilds:
             return .failure(
                 .conflict,
-                "with \(reply.to) shards one would have about \(reply.from) guilds, and Discord allows 2500",
+                "in a pool of \(reply.to), a shard would have about \(reply.from) guilds, and Discord allows 2500",
                 path: path)
         case .notAssignedMultiple:
             return .failure(

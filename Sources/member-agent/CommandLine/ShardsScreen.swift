@@ -57,7 +57,7 @@ struct ShardsScreen {
                     "Resizing from \(resize.formerShards) to \(total) shards: \(resize.movedShards) of \(total) moved."
                 )
                     + TerminalText(
-                        resize.missingBots > 0
+                        resize.missingBots > 0 && resize.unableBots == 0
                             ? " Start \(Figures.plural(resize.missingBots, "more bot", "more bots"))."
                             : resize.unableBots > 0
                                 ? " \(Figures.plural(resize.unableBots, "bot", "bots")) cannot change while running: repeat `resize` without --live."

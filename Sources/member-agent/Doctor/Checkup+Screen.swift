@@ -13,7 +13,7 @@ extension Checkup {
             isHealthy
                 ? TerminalText(
                     bots == .unknown
-                        ? "No problems found so far. Ask again in a minute." : "No problems found.")
+                        ? "No problems found so far." : "No problems found.")
                 : TerminalText("\(Figures.plural(problems.count, "problem", "problems")) found.", .bad))
         for (index, problem) in problems.enumerated() {
             let number = "\(index + 1). "

@@ -39,7 +39,7 @@ struct DeprecatedChanges {
     private var nextLook = Instant.zero
 
     mutating func look(at picture: FleetPicture, now: Instant, wall: WallTime) -> [Item] {
-        guard now >= nextLook, picture.status.isSynchronised || steadyAt != nil else { return [] }
+        guard now >= nextLook, picture.isReadyToReport || steadyAt != nil else { return [] }
         nextLook = now + NoticeQueue.gather
         let steadyAt = steadyAt ?? now + ProblemWatch.warmUp
         self.steadyAt = steadyAt

@@ -1,3 +1,4 @@
+import GossipCore
 import Membership
 
 extension FleetPicture {
@@ -12,4 +13,7 @@ extension FleetPicture {
                 return pool.resize == nil && running.count == pool.size?.shards
             }
     }
+
+/// A node first catches up with its peers. One that reaches none, as after `recover-voters`, must still report.
+var isReadyToReport: Bool { status.isSynchronised || generatedAt.milliseconds >= status.startedAt.milliseconds + 30_000 }
 }

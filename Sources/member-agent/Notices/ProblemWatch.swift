@@ -37,7 +37,9 @@ struct ProblemWatch {
     private var outages = OutageStarts()
     /// The last notice, unless its headline said that the bots are up.
     private var lastBadNews: Notice?
-    private var upSince: Instant?
+    /// Whether that headline said that all shards are held. Only "up" is better news.
+private var hasToldHeld = false
+private var upSince: Instant?
 
     /// How long bots must be down, or a problem over, before it is told.
     static let patience = Instant.Span.seconds(10)
@@ -58,7 +60,7 @@ struct ProblemWatch {
     }
 
     mutating func look(at picture: FleetPicture, now: Instant, wall: WallTime) -> [Notice] {
-        guard picture.status.isSynchronised || steadyAt != nil else { return [] }
+        guard picture.isReadyToReport || steadyAt != nil else { return [] }
         let steadyAt = steadyAt ?? now + Self.warmUp
         self.steadyAt = steadyAt
         let problems = picture.judgement.problems.filter { $0.severity > .notice }
@@ -78,10 +80,13 @@ struct ProblemWatch {
         let isUp = picture.areBotsRunning
         upSince = isUp ? upSince ?? now : nil
         var notices = notices(picture.judgement, now, wall)
-        if notices.isEmpty, let notice = correction(picture.judgement.headline, now, wall) {
+        if notices.isEmpty, !hasToldHeld || picture.judgement.bots == .up, let notice = correction(picture.judgement.headline, now, wall) {
             notices = [notice]
         }
-        if let last = notices.last { lastBadNews = isUp || picture.judgement.bots == .none ? nil : last }
+        if let last = notices.last {
+lastBadNews = [.up, .none].contains(picture.judgement.bots) ? nil : last
+hasToldHeld = isUp
+}
         return notices
     }
 
@@ -140,18 +145,21 @@ struct ProblemWatch {
                     entry.wasDown ? Self.patience : Self.warningPatience
                 }
             guard entry.changedAt + patience <= now else { continue }
-            if entry.isOver {
-                known[key] = nil
-                guard entry.told != nil else { continue }
-                let age = Double(wall.milliseconds) - Double(entry.begun.milliseconds)
-                let lasted = max(0, age / 1_000 - (now - entry.changedAt).seconds)
+            let age = Double(wall.milliseconds) - Double(entry.begun.milliseconds)
+let lasted = max(0, age / 1_000 - (now - entry.changedAt).seconds)
+if entry.isOver {
+known[key] = nil
+guard entry.told != nil else { continue }
                 notices.append(
                     Notice(
                         at: wall, headline: headline, problem: entry.problem, secondsLasted: lasted,
                         isEndKnown: !entry.isRestored))
             } else if entry.told != Statement(entry.problem) {
                 known[key]?.told = Statement(entry.problem)
-                notices.append(Notice(at: wall, headline: headline, problem: entry.problem))
+                var problem = entry.problem
+// A dead node stays a problem after spares have taken its shards.
+if case .down = entry.told, problem.severity < .down, upSince != nil { problem.consequences.append("The outage was over after \(Int(lasted)) s") }
+notices.append(Notice(at: wall, headline: headline, problem: problem))
             }
         }
         return notices

@@ -18,8 +18,8 @@ enum SecretText {
             .filter { !$0.isEmpty }.joined(separator: "\n")
     }
 
-    /// `;` and `//` count only as whole words, because base64 can begin with `//`.
+    /// A secret in base64 can begin with `//`, so a long word of that kind is no comment.
     private static func beginsComment(_ word: Substring) -> Bool {
-        word.hasPrefix("#") || word.allSatisfy { $0 == ";" } || word == "//"
+        word.hasPrefix("#") || word.hasPrefix(";") || word.hasPrefix("//") && word.count < 20
     }
 }

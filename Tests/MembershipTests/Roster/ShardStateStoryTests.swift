@@ -105,6 +105,14 @@ struct ShardStateStoryTests {
         #expect(stage.beat([.connected, .hung(seconds: 10)], seconds: 25) == [1])
     }
 
+    @Test("A set-up that blocks the event loop gets the time of a start")
+    func slowSetUp() throws {
+        var stage = try Stage()
+        stage.beat([.connected, .starting], seconds: 2)
+        #expect(stage.beat([.connected, .hung(seconds: 5)], seconds: 100, spares: [1]) == [])
+        #expect(stage.beat([.connected, .hung(seconds: 105)], seconds: 30, spares: [1]) == [1])
+    }
+
     @Test("A fatal close code moves nothing, and is named also after its bot has exited")
     func fatal() throws {
         var stage = try Stage()
