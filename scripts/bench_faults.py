@@ -152,9 +152,7 @@ def host_crash(drill: Drill) -> str:
         drill.wait("the webhook gets the all-clear", hook.outage_seconds, 60)
         drill.run_for(10)
         notes.append(f"{hook.outage_seconds()} s for {seconds:.0f} s")
-        # From a minute on, the message is rounded down to whole minutes.
-        assert min(seconds - 10, seconds // 60 * 60 or seconds) <= hook.outage_seconds() <= seconds + 15, (
-            f"the webhook says {notes[-1]}")
+        assert seconds - 10 <= hook.outage_seconds() <= seconds + 15, f"the webhook says {notes[-1]}"
         node.start()
         bot.start()
     return "the webhook says " + ", ".join(notes)

@@ -134,7 +134,7 @@ class Drill:
         metrics = self.node.get("/metrics").text
         if re.findall(r'^rollcall_shard_states\{.*state="(\w+)".*\} [1-9]', metrics, re.MULTILINE) == ["connected"]:
             up.add("metrics")
-        if "bot is up" in shards.operate(self.node, "doctor").stdout:
+        if "The bot is up" in shards.operate(self.node, "doctor").stdout:
             up.add("doctor")
         return up
 

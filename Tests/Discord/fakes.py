@@ -35,7 +35,11 @@ class Fake:
             self.process = subprocess.Popen(
                 [sys.executable, str(HERE / "fake_discord.py"), "--host", host, "--port", str(self.port),
                  "--log", str(self.log), "--token", TOKEN, *flags], stdout=errors, stderr=errors)
-        eventually("the fake answers", lambda: requests.get(f"{self.url}/gateway", timeout=2).ok)
+        try:
+            eventually("the fake answers", lambda: requests.get(f"{self.url}/gateway", timeout=2).ok)
+        except BaseException:
+            self.close()
+            raise
 
     @property
     def url(self) -> str:
