@@ -83,7 +83,8 @@ class DiscordWebhook:
 
     def outage_seconds(self) -> int:
         """The longest duration in an all-clear about a shard."""
-        ages = re.findall(r"Over after ([^:]*): .*[Ss]hard", "\n".join(self.messages))
+        text = "\n".join(self.messages)
+        ages = re.findall(r"Over after ([^:]*): .*[Ss]hard", text) + re.findall(r"The outage was over after (.*)", text)
         return max((sum(int(count) * (60 if unit == "m" else 1) for count, unit in re.findall(r"(\d+) ([ms])", age))
                     for age in ages), default=0)
 

@@ -70,8 +70,8 @@ struct DiscordMessage: Encodable, Equatable {
         if let seconds = notice.secondsLasted {
             guard notice.isEndKnown else { return "\u{1F7E2} Over: \(text(problem.what))." }
             // Whole minutes would understate a short outage by up to half.
-let span = seconds < 180 ? "\(Int(seconds)) s" : Figures.age(seconds)
-return "\u{1F7E2} Over after \(span): \(text(problem.what))."
+            let span = seconds < 180 ? "\(Int(seconds)) s" : Figures.age(seconds)
+            return "\u{1F7E2} Over after \(span): \(text(problem.what))."
         }
         let sign = problem.severity == .down ? "\u{1F534}" : "\u{1F7E1}"
         let since = (problem.since ?? notice.at).milliseconds / 1_000

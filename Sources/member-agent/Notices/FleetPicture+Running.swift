@@ -14,6 +14,8 @@ extension FleetPicture {
             }
     }
 
-/// A node first catches up with its peers. One that reaches none, as after `recover-voters`, must still report.
-var isReadyToReport: Bool { status.isSynchronised || generatedAt.milliseconds >= status.startedAt.milliseconds + 30_000 }
+    /// A node first catches up with its peers. One that reaches none, as after `recover-voters`, must still report.
+    var isReadyToReport: Bool {
+        status.isSynchronised || generatedAt.milliseconds >= status.startedAt.milliseconds + 30_000
+    }
 }

@@ -38,8 +38,8 @@ struct ProblemWatch {
     /// The last notice, unless its headline said that the bots are up.
     private var lastBadNews: Notice?
     /// Whether that headline said that all shards are held. Only "up" is better news.
-private var hasToldHeld = false
-private var upSince: Instant?
+    private var hasToldHeld = false
+    private var upSince: Instant?
 
     /// How long bots must be down, or a problem over, before it is told.
     static let patience = Instant.Span.seconds(10)
@@ -80,13 +80,15 @@ private var upSince: Instant?
         let isUp = picture.areBotsRunning
         upSince = isUp ? upSince ?? now : nil
         var notices = notices(picture.judgement, now, wall)
-        if notices.isEmpty, !hasToldHeld || picture.judgement.bots == .up, let notice = correction(picture.judgement.headline, now, wall) {
+        if notices.isEmpty, !hasToldHeld || picture.judgement.bots == .up,
+            let notice = correction(picture.judgement.headline, now, wall)
+        {
             notices = [notice]
         }
         if let last = notices.last {
-lastBadNews = [.up, .none].contains(picture.judgement.bots) ? nil : last
-hasToldHeld = isUp
-}
+            lastBadNews = [.up, .none].contains(picture.judgement.bots) ? nil : last
+            hasToldHeld = isUp
+        }
         return notices
     }
 
@@ -146,10 +148,10 @@ hasToldHeld = isUp
                 }
             guard entry.changedAt + patience <= now else { continue }
             let age = Double(wall.milliseconds) - Double(entry.begun.milliseconds)
-let lasted = max(0, age / 1_000 - (now - entry.changedAt).seconds)
-if entry.isOver {
-known[key] = nil
-guard entry.told != nil else { continue }
+            let lasted = max(0, age / 1_000 - (now - entry.changedAt).seconds)
+            if entry.isOver {
+                known[key] = nil
+                guard entry.told != nil else { continue }
                 notices.append(
                     Notice(
                         at: wall, headline: headline, problem: entry.problem, secondsLasted: lasted,
@@ -157,9 +159,11 @@ guard entry.told != nil else { continue }
             } else if entry.told != Statement(entry.problem) {
                 known[key]?.told = Statement(entry.problem)
                 var problem = entry.problem
-// A dead node stays a problem after spares have taken its shards.
-if case .down = entry.told, problem.severity < .down, upSince != nil { problem.consequences.append("The outage was over after \(Int(lasted)) s") }
-notices.append(Notice(at: wall, headline: headline, problem: problem))
+                // A dead node stays a problem after spares have taken its shards.
+                if case .down = entry.told, problem.severity < .down, upSince != nil {
+                    problem.consequences.append("The outage was over after \(Int(lasted)) s")
+                }
+                notices.append(Notice(at: wall, headline: headline, problem: problem))
             }
         }
         return notices

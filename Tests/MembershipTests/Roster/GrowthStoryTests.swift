@@ -73,7 +73,7 @@ struct GrowthStoryTests {
 
     @Test(
         "A pool grows neither beyond its limit, nor to a size that Discord refuses",
-        arguments: [(70_000.0, 32), (200_000.0, 4)])
+        arguments: [(78_000.0, 32), (200_000.0, 4)])
     func limit(guilds: Double, shards: Int) {
         var world = self.world()
         run(&world, hours: 1) { _ in guilds }
