@@ -31,6 +31,8 @@ struct IdentifyPacer: Sendable {
         /// How long the process needs after its permit; nil before it has one. A turn that came with a shard waits
         /// for the bot to ask.
         var permitted: Instant.Span?
+        /// The request that got the permit, until its node confirms the delivery.
+        var request: (node: NodeID, key: UInt64)?
     }
 
     /// The order of the queues: dark shards, then connections for a live resize, then repeated tries. Within these it is
@@ -64,6 +66,7 @@ struct IdentifyPacer: Sendable {
         /// When its node last repeated the question.
         var askedAt: Instant
         var rank = Rank()
+        var request: (node: NodeID, key: UInt64) { (asker.node, BotRequests.key(of: asker.number)) }
         /// The sessions of its other shards.
         var others: [SessionID] = []
     }
@@ -184,6 +187,7 @@ struct IdentifyPacer: Sendable {
             turns[bucket]?[place].permitted = waiting.span
             return .permit
         }
+        if repeatPermit(for: waiting, at: now) { return .permit }
         if let available, available < waiting.shards { return .wait(.seconds(60)) }
         var wait = Instant.Span.zero
         for bucket in waiting.buckets {
@@ -207,6 +211,22 @@ struct IdentifyPacer: Sendable {
         return .wait(wait)
     }
 
+    /// Extends a turn whose permit was lost, so that the loss costs neither another turn nor an identify. A node gives its bot
+    /// one permit for a request, however many arrive.
+    private mutating func repeatPermit(for waiting: Waiting, at now: Instant) -> Bool {
+        let end = now + Self.delivery + waiting.span
+        let isOpen = waiting.buckets.allSatisfy { bucket in
+            guard let turn = turns[bucket]?.last, let request = turn.request else { return false }
+            return turn.session == waiting.session && request == waiting.request && now < turn.end
+                && now - turn.begin < Self.window
+        }
+        guard isOpen, isCovered(end) else { return false }
+        for bucket in waiting.buckets {
+            if let last = turns[bucket]?.indices.last { turns[bucket]?[last].end = end }
+        }
+        return true
+    }
+
     /// Gives a permit to each process whose turn has come. It is the first in all of its buckets, so one with many
     /// shards is not overtaken for ever.
     mutating func due(at now: Instant) -> [Waiting] {
@@ -224,7 +244,8 @@ struct IdentifyPacer: Sendable {
                 opening(for: first, at: now) <= now, !first.rank.isLaterRound(than: lowest),
                 first.buckets.allSatisfy({ queues[$0]?.first?.session == first.session })
             else { continue }
-            let turn = Turn(session: first.session, begin: now, end: end, permitted: first.span)
+            let turn = Turn(
+                session: first.session, begin: now, end: end, permitted: first.span, request: first.request)
             for bucket in first.buckets {
                 queues[bucket]?.removeFirst()
                 add(turn, to: bucket, at: now)
@@ -243,6 +264,7 @@ struct IdentifyPacer: Sendable {
                 let turn = turns[bucket]?[place], let span = turn.permitted
             else { continue }
             turns[bucket]?[place].end = min(turn.end, now + span)
+            turns[bucket]?[place].request = nil
         }
     }
 

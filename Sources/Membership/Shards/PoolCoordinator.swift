@@ -514,7 +514,7 @@ struct PoolCoordinator: Sendable {
         }
         for waiting in pacer.due(at: now) {
             replies.append((waiting.asker, .permit))
-            let request = BotRequests.key(of: waiting.asker.number)
+            let request = waiting.request.key
             for session in [waiting.session] + waiting.others
             where leases[session.shard]?.permitted != request {
                 leases.update(session.shard) { $0.permitted = request }

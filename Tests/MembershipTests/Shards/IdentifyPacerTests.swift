@@ -56,6 +56,24 @@ struct IdentifyPacerTests {
         #expect(pacer.isCovered(turn.end))
     }
 
+    @Test("A lost permit is sent again at once, and the next turn waits for it")
+    func lostPermit() {
+        var (pacer, _) = pacer(with: 0)
+        let asker = Asker(node: NodeID(high: 1, low: 1), relay: nil, number: 16)
+        let waiting = IdentifyPacer.Waiting(
+            session: session(0), buckets: [0], asker: asker, since: start, askedAt: start)
+        func isPermitted(at now: Instant) -> Bool {
+            if case .permit = pacer.ask(waiting, at: now) { true } else { false }
+        }
+        #expect(!isPermitted(at: start))
+        #expect(pacer.due(at: start).count == 1)
+        let (later, next) = (start + .milliseconds(500), pacer.opening(of: 0, at: start))
+        #expect(isPermitted(at: later))
+        #expect(pacer.opening(of: 0, at: later) == next + .milliseconds(500))
+        pacer.delivered(session(0), at: later)
+        #expect(!isPermitted(at: later))
+    }
+
     /// Half an hour of bots that start at random, some with several shards.
     @Test("Processes identify at least 5 s apart in each bucket, and each gets its turn", arguments: 0..<20)
     func manyShards(seed: UInt64) throws {
