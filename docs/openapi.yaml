@@ -236,6 +236,10 @@ paths:
           description: >-
             With any value, the bot can wait with its events. It may get a shard whose guilds another bot still serves (`standby`).
           schema: {type: string}
+        - name: Rollcall-Failed
+          in: header
+          description: With any value, the bot lost its last shard while it was not connected. Other spares go first.
+          schema: {type: string}
         - name: Rollcall-Identify
           in: header
           description: >-

@@ -202,7 +202,11 @@ def token_reset(drill: Drill) -> None:
 
 
 def refuse_one(drill: Drill, kind: str) -> None:
-    drill.start(kind=kind)
+    # Both spares wait at one node. So at the second fault, the bot that is still refused is the only one on another host.
+    drill.start(kind=kind, spares=0)
+    first = drill.bots.index(drill.holder(1))
+    drill.add_bots(2, at=first + 1, named=kind == "package")
+    drill.run_for(5)
     for _ in twice(drill):
         drill.refuse(drill.holder(1))
         wait_moved(drill, 1)

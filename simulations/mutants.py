@@ -316,6 +316,14 @@ MUTANTS = [
         "INV-16",
     ),
     Mutant(
+        "prefersBrokenSpares",
+        SHARDS + "Failover.swift",
+        "bot.abilities.contains(.lastResort) ? 1 : 0",
+        "0",
+        "--shards --story liveness --seeds 100",
+        "INV-16",
+    ),
+    Mutant(
         "movesInAnOutage",
         SHARDS + "Failover.swift",
         "!isMassFailure, let patience",

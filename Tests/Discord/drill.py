@@ -64,12 +64,14 @@ class Drill:
         """Sends each guild a message a second, up to 32 in all, which keeps the replies under the REST limit."""
         self.fake.control("talk", rate=min(self.guilds, 32))
 
-    def add_bots(self, count: int) -> None:
+    def add_bots(self, count: int, *, at: int | None = None, named: bool = True) -> None:
         for i in range(len(self.bots), len(self.bots) + count):
-            name, node = f"bot-{i}", self.mesh.nodes[i % len(self.mesh.nodes)]
+            name, node = f"bot-{i}", self.mesh.nodes[(i if at is None else at) % len(self.mesh.nodes)]
             environment = {
                 "KIND": self.kind, "FAULT": str(self.directory / f"{name}.fault"), "SECRET_KEY": shards.SECRET,
-                "ROLLCALL_URL": node.url, "ROLLCALL_HTTP": f"{node.host}:{node.port}", "ROLLCALL_INSTANCE": name}
+                "ROLLCALL_URL": node.url, "ROLLCALL_HTTP": f"{node.host}:{node.port}"}
+            if named:
+                environment["ROLLCALL_INSTANCE"] = name
             if self.kind == "argus":
                 environment |= {"CLUSTER_ID": name, "ARGUS_PORT": str(planes.free_port()), "ARGUS_FLEET_URL": node.url,
                                 "ARGUS_FLEET_TOKEN": planes.TOKEN, "ARGUS_FLEET_STATE_DIR": str(self.directory / name)}

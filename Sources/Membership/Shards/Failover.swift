@@ -3,12 +3,17 @@ import GossipCore
 /// Decides when a shard is taken from a bot that is not connected, and which spare gets it (docs/shard-states.md, INV-16).
 /// It only ends leases. The shard is free when its bot says so or the lease expires, so INV-3 does not depend on it.
 struct Failover: Sendable {
+    struct Spare: Hashable, Sendable {
+        var place: BotPlace
+        var abilities: BotAbilities
+    }
+
     /// Whether most shards fail together. Then the cause is not one bot.
     private(set) var isMassFailure = false
     /// They outlive the lease, because a refused bot usually exits.
     private var fatalCodes: [Int: (code: CloseCode, at: Instant)] = [:]
     /// When each bot last asked for a shard in vain.
-    private var spares: [BotPlace: Instant] = [:]
+    private var spares: [Spare: Instant] = [:]
     /// When a shard was last taken from each bot.
     private var failures: [BotPlace: Instant] = [:]
     /// How often each shard was moved since it was last connected.
@@ -35,24 +40,35 @@ struct Failover: Sendable {
         }
     }
 
-    mutating func onSpare(_ bot: BotPlace, at now: Instant) {
+    mutating func onSpare(_ bot: Spare, at now: Instant) {
         if spares.count < PoolSize.shardsMax { spares[bot] = now }
     }
 
-    mutating func onGrant(of shard: Int, to bot: BotPlace) {
+    mutating func onGrant(of shard: Int, to bot: Spare) {
         spares[bot] = nil
         vacated[shard] = nil
     }
 
-    /// Whether a vacated shard is free, and a spare at a node with a better record is about to ask for it.
-    func prefersAnother(to bot: BotPlace, _ leases: LeaseTable, at now: Instant) -> Bool {
-        guard vacated.keys.contains(where: leases.isFree) else { return false }
-        let own = lastFailures(of: bot)
-        return spares.contains { now - $1 < Self.eagerSpareLife && lastFailures(of: $0) < own }
+    /// Whether a spare with a better record, and with the `needed` abilities, is about to ask for a shard.
+    func prefersAnother(to bot: Spare, needing needed: BotAbilities, _ leases: LeaseTable, at now: Instant)
+        -> Bool
+    {
+        guard bot.abilities.contains(.lastResort) || vacated.keys.contains(where: leases.isFree) else {
+            return false
+        }
+        let own = record(of: bot)
+        return spares.contains {
+            now - $1 < Self.eagerSpareLife && $0.abilities.contains(needed) && record(of: $0) < own
+        }
     }
 
-    private func lastFailures(of bot: BotPlace) -> (atNode: Instant, own: Instant) {
-        (failures.lazy.filter { $0.key.node == bot.node }.map(\.value).max() ?? .zero, failures[bot] ?? .zero)
+    /// Lower is better. Only the bot's own word tells unnamed bots at one node apart, and outlives a coordinator.
+    private func record(of bot: Spare) -> (admitted: Int, own: Instant, atNode: Instant) {
+        (
+            bot.abilities.contains(.lastResort) ? 1 : 0,
+            bot.place.instance == 0 ? .zero : failures[bot.place] ?? .zero,
+            failures.lazy.filter { $0.key.node == bot.place.node }.map(\.value).max() ?? .zero
+        )
     }
 
     /// Ends the leases of bots that have failed for too long.
@@ -98,7 +114,8 @@ struct Failover: Sendable {
         let hasSpare = spares.count > vacated.count
         if hasSpare, health.isSlowed,
             spares.keys.contains(where: {
-                $0 != lease.bot && backoff.delay(of: shard, for: $0, at: now) == nil
+                $0.place != lease.bot && !$0.abilities.contains(.lastResort)
+                    && backoff.delay(of: shard, for: $0.place, at: now) == nil
             })
         {
             return true

@@ -16,6 +16,8 @@ struct LeaseHealth: Sendable {
     private(set) var isSlowed = false
     /// The bot's first turn since it was last connected. A reserved one may lie ahead.
     private var firstTurn: Instant?
+    /// Whether its last try fell into an outage of Discord, so that waiting for the next one is no failure.
+    private var isOwedTurn = false
     /// When the bot was first seen without a connection.
     private(set) var darkSince: Instant?
     /// The part of that time that counts towards a move.
@@ -73,15 +75,17 @@ struct LeaseHealth: Sendable {
         (waitsUntil, self.isSlowed) = (turn, isSlowed)
     }
 
-    mutating func onTurn(at turn: Instant) { (waitsUntil, firstTurn) = (turn, firstTurn ?? turn) }
+    mutating func onTurn(at turn: Instant) {
+        (waitsUntil, firstTurn, isOwedTurn) = (turn, firstTurn ?? turn, false)
+    }
 
     mutating func pass(_ span: Instant.Span, at now: Instant) {
         if let snapshot, now - snapshot.at > Self.snapshotLife { self.snapshot = nil }
         settle(at: now)
-        if isDark, !isExcused(at: now) { darkFor = darkFor + span }
+        if isDark, !isExcused(at: now), !(isOwedTurn && isWaiting(at: now)) { darkFor = darkFor + span }
     }
 
-    mutating func restartClock() { darkFor = .zero }
+    mutating func restartClock() { (darkFor, isOwedTurn) = (.zero, true) }
 
     private mutating func settle(at now: Instant) {
         if isDark { darkSince = darkSince ?? now } else { (darkSince, darkFor) = (nil, .zero) }

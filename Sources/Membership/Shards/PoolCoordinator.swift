@@ -26,6 +26,7 @@ struct PoolCoordinator: Sendable {
         var isGivenUp = false
 
         var bot: BotPlace { BotPlace(node: asker.node, instance: instance) }
+        var spare: Failover.Spare { Failover.Spare(place: bot, abilities: abilities) }
     }
 
     var conditions = PoolConditions()
@@ -292,10 +293,10 @@ struct PoolCoordinator: Sendable {
         switch choose(for: connect, size, at: now) {
         case .place(let place): (shard, generation) = place
         case .none:
-            supervisor.failover.onSpare(connect.bot, at: now)
+            supervisor.failover.onSpare(connect.spare, at: now)
             return .noShards
         case .later:
-            supervisor.failover.onSpare(connect.bot, at: now)
+            supervisor.failover.onSpare(connect.spare, at: now)
             return nil
         }
         let session = request.granted(shard, generation, in: term)
@@ -313,7 +314,7 @@ struct PoolCoordinator: Sendable {
         lease.promise(terms, at: now)
         lease.node = connect.asker.node
         leases.grant(lease)
-        supervisor.failover.onGrant(of: shard, to: connect.bot)
+        supervisor.failover.onGrant(of: shard, to: connect.spare)
         return nil
     }
 
@@ -326,11 +327,15 @@ struct PoolCoordinator: Sendable {
 
     /// Chooses a shard for a bot: that of its instance, else the lowest free one.
     private mutating func choose(for connect: Connect, _ size: PoolSize, at now: Instant) -> Resize.Choice {
-        if supervisor.failover.prefersAnother(to: connect.bot, leases, at: now) { return .none }
+        let yields = supervisor.failover.prefersAnother(
+            to: connect.spare, needing: resize.isLive ? .standBy : [], leases, at: now)
         if resize.isUnderWay {
+            // It still counts as a bot that waits, since a group may need all spares.
+            if yields { return .later }
             let canStandBy = connect.abilities.contains(.standBy)
             return resize.choose(for: connect.instance, canStandBy: canStandBy, leases, at: now)
         }
+        if yields { return .none }
         let own = leases.shard(ofInstance: connect.instance).flatMap { $0 < size.shards ? $0 : nil }
         guard var shard = own ?? leases.lowestFree(below: size.shards) else { return .none }
         if own == nil, supervisor.backoff.delay(of: shard, for: connect.bot, at: now) != nil {

@@ -26,6 +26,8 @@ public struct BotAbilities: OptionSet, Hashable, Sendable {
     public static let standBy = BotAbilities(rawValue: 2)
     /// `Rollcall-Identify`: it asks for its turn to identify when it is ready, so none is reserved.
     public static let askForTurn = BotAbilities(rawValue: 4)
+    /// `Rollcall-Failed`: it lost its last shard while it was not connected, so other spares go first.
+    public static let lastResort = BotAbilities(rawValue: 8)
 }
 
 /// The turn to identify that a process needs.

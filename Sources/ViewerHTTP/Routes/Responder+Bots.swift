@@ -41,6 +41,7 @@ extension Responder {
         if call.head.headers.contains(name: "rollcall-handover") { abilities.insert(.resume) }
         if call.head.headers.contains(name: "rollcall-standby") { abilities.insert(.standBy) }
         if call.head.headers.contains(name: "rollcall-identify") { abilities.insert(.askForTurn) }
+        if call.head.headers.contains(name: "rollcall-failed") { abilities.insert(.lastResort) }
         let request = ShardRequest.connect(
             call.bots, instance: instance.isEmpty ? nil : instance, cluster: cluster.isEmpty ? nil : cluster,
             can: abilities)

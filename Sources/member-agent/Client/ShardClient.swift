@@ -31,8 +31,9 @@ struct ShardClient: Sendable {
     var instance: String?
 
     /// - Parameter place: which one of its shards the program asks for, from 0.
-    func connect(_ place: Int) async throws(Refusal) -> Lease {
+    func connect(_ place: Int, hasFailed: Bool = false) async throws(Refusal) -> Lease {
         var headers: HTTPHeaders = ["Rollcall-Identify": "ask"]
+        if hasFailed { headers.add(name: "Rollcall-Failed", value: "1") }
         if let instance {
             headers.add(name: "Rollcall-Instance", value: "\(instance)/\(place)")
         }

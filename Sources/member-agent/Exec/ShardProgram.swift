@@ -40,21 +40,29 @@ struct ShardProgram {
     func run() async -> Int32 {
         let troubles = Troubles(log: log)
         manager.tell("Waiting for a shard")
-        var (code, failures) = (Int32(0), 0)
+        var (code, failures, hasFailed) = (Int32(0), 0, false)
         while !signals.isEnding {
             let shards = ProgramShards(countMax: shardsMax)
             let outcome = await withTaskGroup { group in
-                for place in 0..<shardsMax { group.addTask { await hold(place, of: shards, troubles) } }
+                for place in 0..<shardsMax {
+                    group.addTask { [hasFailed] in
+                        await hold(place, of: shards, hasFailed: hasFailed, troubles)
+                    }
+                }
                 let outcome = await run(on: shards)
                 shards.close()
                 for shard in shards.held { group.addTask { await giveBack(shard) } }
                 return outcome
             }
+            hasFailed =
+                switch outcome {
+                case .lostOffline: true
+                case .ended(_, let span): span <= Self.minute
+                case .lost, .grows: false
+                }
             guard case .ended(let new, let span) = outcome else {
                 code = 0
-                let span: Instant.Span =
-                    if case .lostOffline = outcome { Self.spareHeadStart } else { .seconds(1) }
-                await pause(span)
+                await pause(hasFailed ? Self.spareHeadStart : .seconds(1))
                 continue
             }
             code = new
@@ -74,11 +82,12 @@ struct ShardProgram {
     }
 
     /// Gets one of the shards, and keeps it. All are asked for at once, so that a resize counts each as a bot that waits.
-    private func hold(_ place: Int, of shards: ProgramShards, _ troubles: Troubles) async {
+    private func hold(_ place: Int, of shards: ProgramShards, hasFailed: Bool, _ troubles: Troubles) async {
         while !shards.isClosed, !signals.isEnding {
             var span = Self.furtherShardPeriod
             do throws(ShardClient.Refusal) {
-                let shard = HeldShard(try await client.connect(place))
+                let shard = HeldShard(
+                    try await client.connect(place, hasFailed: hasFailed && shards.held.isEmpty))
                 if shards.add(shard) {
                     troubles.end()
                     await shard.keep(client, troubles)

@@ -113,6 +113,8 @@ class Sidecar:
         """
         await asyncio.sleep(max(0, self._yields_until - now()))
         headers = {"Rollcall-Identify": "ask"} | ({"Rollcall-Standby": "1"} if can_stand_by else {})
+        if self._yields_until:
+            headers["Rollcall-Failed"] = "1"
         answer = await self._request("GET", "/connect", timeout=10, headers=headers)
         while answer.status != 200:
             await asyncio.sleep(answer.retry_seconds)
@@ -200,8 +202,7 @@ class Sidecar:
     async def _before_release(self, lease: Lease) -> None:
         if lease.close_code is not None:  # The bot may have ended before `keep` could send the cause.
             await self.beat(lease)
-        if lease.is_over() and lease._is_offline():
-            self._yields_until = now() + YIELD_SECONDS
+        self._yields_until = now() + YIELD_SECONDS if lease.is_over() and lease._is_offline() else 0.0
 
     async def _request(self, method: str, path: str, *, timeout: float, **options: Any) -> Answer:
         if self._http is None:

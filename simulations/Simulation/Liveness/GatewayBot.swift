@@ -30,7 +30,9 @@ struct GatewayBot {
     }
 
     let host: Int
-    let instance: String
+    let instance: String?
+    /// Whether it lost its last shard while it was not connected.
+    var hasFailed = false
     var fault: (kind: Fault, since: Double)?
     var run: Run?
     /// When each call is due. While its answer is awaited, this is its timeout.

@@ -41,7 +41,9 @@ extension LivenessWorld {
         let holders = bots.indices.filter { bots[$0].serves != nil }
         guard !holders.isEmpty else { return }
         let bot = holders[random.below(holders.count)]
-        let fault = GatewayBot.Fault.allCases[random.below(GatewayBot.Fault.allCases.count)]
+        // A restarted bot without a name does not get its shard back, which is the same as being killed.
+        let faults = bots[bot].instance == nil ? [.refused, .hangs, .killed] : GatewayBot.Fault.allCases
+        let fault = faults[random.below(faults.count)]
         note("bot \(fault)")
         bots[bot].fault = (fault, now)
         if fault == .killed || fault == .neverStarts { bots[bot].restart(at: now) }
@@ -59,7 +61,12 @@ extension LivenessWorld {
         if bots[bot].run != nil, bots[bot].fault != nil {
             checker.fail("INV-16: the faulty bot keeps its shard", now)
         }
-        bots[bot].fault = nil
+        if fault == .refused || fault == .neverStarts, random.below(2) == 0 {
+            note("broken spares")
+            addBots(upTo: (record?.size?.shards ?? 0) + 1)
+        } else {
+            (bots[bot].fault, bots[bot].hasFailed) = (nil, false)
+        }
     }
 
     fileprivate mutating func resize() {

@@ -19,6 +19,7 @@ struct LivenessWorld {
     private var lastCall: UInt64 = 0
     private let wish: PoolWish
     private let lossPerMille: Int
+    private let hasNames: Bool
     private let application = ApplicationID(name: "simulated")
     private static let ids = (1...4).map { NodeID(high: 0, low: $0) }
 
@@ -26,6 +27,7 @@ struct LivenessWorld {
     init(seed: UInt64, shards: Int, buckets: Int, hasToken: Bool = false) {
         random = SeededGenerator(seed: seed)
         lossPerMille = seed % 3 == 0 ? 10 : 0
+        hasNames = seed % 8 < 6
         wish = PoolWish(shards: shards, buckets: buckets, nodesWithToken: hasToken ? Self.ids : [])
         hosts = Self.ids.map { Shards(own: $0, boot: 0, terms: ShardTerms()) }
         for host in hosts.indices { restart(host) }
@@ -44,8 +46,9 @@ struct LivenessWorld {
     }
 
     mutating func addBots(upTo count: Int) {
-        while bots.count < count {
-            bots.append(GatewayBot(host: random.below(hosts.count), instance: "bot-\(bots.count)"))
+        while bots.count(where: { $0.fault == nil }) < count {
+            let instance = hasNames ? "bot-\(bots.count)" : nil
+            bots.append(GatewayBot(host: random.below(hosts.count), instance: instance))
         }
     }
 
@@ -116,12 +119,12 @@ struct LivenessWorld {
         let fault = bots[bot].fault?.kind
         guard fault != .killed else { return }
         guard let run = bots[bot].run else {
-            return ask(
-                bot, .connect,
-                .connect(application, instance: bots[bot].instance, can: [.askForTurn, .standBy]))
+            let abilities: BotAbilities = [.askForTurn, .standBy, bots[bot].hasFailed ? .lastResort : []]
+            return ask(bot, .connect, .connect(application, instance: bots[bot].instance, can: abilities))
         }
         if now >= min(run.stopsAt ?? .infinity, run.endsAt) {
             bots[bot].restart(at: now + (bots[bot].report(at: now).gateway == .connected ? 0 : 5))
+            bots[bot].hasFailed = run.gateway != .connected
             if fault == .hangs { bots[bot].fault = nil }
             return send(.disconnect(application, run.session), to: bots[bot].host)
         }
