@@ -5,6 +5,8 @@ struct Probe: Hashable, Sendable {
         case period
         /// This node checks a suspicion that it heard.
         case confirmation
+        /// One of many, after a sign that several members are gone.
+        case survey
         /// The last question before the member is declared dead.
         case lastChance
         /// On behalf of another node, which sent this challenge.

@@ -4,6 +4,8 @@ struct Prober: Sendable {
     private(set) var health: LocalHealth
     private var probes = ProbeTable()
     private let timing: Timing
+    /// When the last probe that succeeded began.
+    private var heardAt = Instant.zero
 
     /// How often a member is pinged before it becomes a suspect. With 30 % loss, one probe of a healthy member
     /// in 180 fails.
@@ -30,6 +32,11 @@ struct Prober: Sendable {
 
     /// The protocol period. It is longer while this node is slow itself.
     var period: Instant.Span { health.scaled(timing.probePeriod) }
+
+    var isSurveying: Bool { probes.probes.contains { $0.purpose == .survey } }
+
+    /// Whether another member has answered meanwhile. Otherwise this node may be the one that is cut off.
+    func hasHeardOthers(during probe: Probe) -> Bool { heardAt >= probe.startedAt }
 
     func isProbing(_ target: NodeID, for purpose: Probe.Purpose) -> Bool {
         probes.index(target: target, purpose: purpose) != nil
@@ -114,7 +121,10 @@ struct Prober: Sendable {
 
     // MARK: Local health
 
-    mutating func succeeded(_ probe: Probe) { if probe.purpose == .period { health.probeSucceeded() } }
+    mutating func succeeded(_ probe: Probe) {
+        heardAt = max(heardAt, probe.startedAt)
+        if probe.purpose == .period || probe.purpose == .survey { health.probeSucceeded() }
+    }
 
     mutating func failed(_ probe: Probe) {
         if probe.purpose == .period {

@@ -38,8 +38,7 @@ extension Node {
 
     mutating func gossip(into outbox: inout Outbox) {
         gossipedAt = now
-        ring.pick(configuration.timing.gossipFanout, using: &random)
-        for peer in ring.picked {
+        for peer in gossipPeers() {
             guard !updates.isEmpty, let position = table.find(peer) else { break }
             var datagram = datagramWithLineage(to: table[position].record.gossip, in: &outbox)
             addSuspicion(of: position, in: &datagram, &outbox)

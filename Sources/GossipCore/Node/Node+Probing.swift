@@ -67,7 +67,12 @@ extension Node {
     private mutating func failed(_ probe: Probe, into outbox: inout Outbox) {
         prober.failed(probe)
         switch probe.purpose {
-        case .period, .confirmation: suspect(probe.target, by: own.id, into: &outbox)
+        case .period:
+            suspect(probe.target, by: own.id, into: &outbox)
+            survey(after: probe, into: &outbox)
+        case .confirmation: suspect(probe.target, by: own.id, into: &outbox)
+        case .survey:
+            if prober.hasHeardOthers(during: probe) { suspect(probe.target, by: own.id, into: &outbox) }
         case .lastChance: lastChanceFailed(probe.target, into: &outbox)
         case .relay(let asker, let challenge):
             send(.nack(Nack(challenge: challenge)), to: asker, into: &outbox)
@@ -80,7 +85,7 @@ extension Node {
     mutating func acknowledged(_ ack: Ack, by sender: NodeID, into outbox: inout Outbox) -> Bool {
         guard let probe = prober.answered(ack.challenge, by: sender) else { return false }
         switch probe.purpose {
-        case .period, .confirmation, .lastChance:
+        case .period, .confirmation, .survey, .lastChance:
             // After a second ping the time means nothing, because either ping may have been answered (Karn
             // and Partridge 1987).
             if probe.pings == 1 { measured(now - probe.startedAt, to: sender) }

@@ -21,7 +21,7 @@ enum ClusterProblems {
                 why: "\(unheard) for \(seconds) s.",
                 remedy: """
                     Look at the bot's log, and restart it. With its next heartbeat it is up, with the same number. If it is gone \
-                    for good: \(command: "member-agent forget-cluster IDENTITY")
+                    for good: \(command: Phrase.command("forget-cluster", clusters.map(\.identity)))
                     """
             )
         }

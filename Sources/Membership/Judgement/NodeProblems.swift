@@ -8,7 +8,10 @@ enum NodeProblems {
     private static let suspicionSeconds = 5.0
 
     static func find(_ evidence: Evidence) -> [Problem] {
-        evidence.picture.members.compactMap { problem($0, evidence) } + removed(evidence) + alone(evidence)
+        let found = evidence.picture.members.compactMap { member in
+            problem(member, evidence).map { (member.record, $0) }
+        }
+        return MassFailure.grouping(found) + removed(evidence) + alone(evidence)
     }
 
     private static func problem(_ member: Member, _ evidence: Evidence) -> Problem? {
@@ -44,7 +47,7 @@ enum NodeProblems {
                 "Node \(node: name) is dead",
                 why: "It does not answer at \(member.record.gossip.description): it is down, or cut off.",
                 remedy: losses.isEmpty
-                    ? "Start it again, or let UDP through. If it is gone for good: \(command: "member-agent forget \(name)")"
+                    ? "Start it again, or let UDP through. If it is gone for good: \(command: Phrase.command("forget", [name]))"
                     : """
                     Look at its host. If that is up, check its network and the node. Else start it, and its bots. If there \
                     are spare bots, they get its shards within \(evidence.takeoverSeconds) s.
@@ -74,7 +77,7 @@ enum NodeProblems {
                 Evidence.areUnheard(clusters), why: "The nodes that had their heartbeats were removed.",
                 remedy: """
                     Point their bots at another node. If a cluster is gone for good: \
-                    \(command: "member-agent forget-cluster IDENTITY")
+                    \(command: Phrase.command("forget-cluster", clusters.map(\.identity)))
                     """)
         }
     }
@@ -83,7 +86,9 @@ enum NodeProblems {
     private static func alone(_ evidence: Evidence) -> [Problem] {
         let status = evidence.picture.status
         let startedAgo = evidence.age(of: status.startedAt)
-        guard evidence.findings.hasSeeds, startedAgo >= 10,
+        // The others have handed over their votes and left.
+        let isLast = status.voting.voters == [status.own.id] && status.voting.epoch?.number ?? 0 > 1
+        guard evidence.findings.hasSeeds, startedAgo >= 10, !isLast,
             !evidence.picture.members.contains(where: {
                 $0.record.id != status.own.id && $0.record.state < .dead
             })

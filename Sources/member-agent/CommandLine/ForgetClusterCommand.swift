@@ -9,13 +9,17 @@ struct ForgetClusterCommand: AsyncParsableCommand {
             registers again under this identity, it gets that number back.
             """)
 
-    @Argument(help: "Identity of the cluster, as `view` shows it.")
-    var identity: String
+    @Argument(help: .init("Identities of the clusters, as `view` shows them.", valueName: "identity"))
+    var identities: [String]
 
     @OptionGroup var client: ClientOptions
 
     func run() async throws {
         let client = try client.client()
+        for identity in identities { try await forget(identity, client) }
+    }
+
+    private func forget(_ identity: String, _ client: NodeClient) async throws {
         let path = "/v1/clusters/\(PercentEncoding.segment(identity))/forget"
         let response = try await client.post(path, allowing: [400, 404, 409])
         switch response.status {

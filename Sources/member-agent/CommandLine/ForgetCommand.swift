@@ -9,13 +9,17 @@ struct ForgetCommand: AsyncParsableCommand {
             The numbers of its clusters stay reserved.
             """)
 
-    @Argument(help: "Name of the node, as `members` shows it.")
-    var name: String
+    @Argument(help: .init("Names of the nodes, as `members` shows them.", valueName: "name"))
+    var names: [String]
 
     @OptionGroup var client: ClientOptions
 
     func run() async throws {
         let client = try client.client()
+        for name in names { try await forget(name, client) }
+    }
+
+    private func forget(_ name: String, _ client: NodeClient) async throws {
         let path = "/v1/members/\(PercentEncoding.segment(name))/forget"
         let response = try await client.post(path, allowing: [400, 404, 409])
         switch response.status {

@@ -92,16 +92,22 @@ struct ProblemWatch {
         return notices
     }
 
-    /// Whether a problem may be missing only because this node has no majority, and so cannot judge it.
+    /// Whether a problem may be missing only because it is part of another, or this node has no majority to judge it.
     private func isHidden(_ entry: Known, in picture: FleetPicture) -> Bool {
+        let isStillDead =
+            entry.problem.kind == .nodeDead
+            && picture.members.contains {
+                [$0.record.name, ""].contains(entry.problem.subject) && $0.record.state == .dead
+            }
+        if isStillDead, entry.told != nil,
+            picture.judgement.problems.contains(where: { $0.kind == .nodeDead && $0.subject.isEmpty })
+        {
+            return true
+        }
         guard !picture.status.hasMajority, !entry.problem.kind.isLocal, entry.told != nil else {
             return false
         }
-        return entry.isRestored
-            || entry.problem.kind == .nodeDead
-                && picture.members.contains {
-                    $0.record.name == entry.problem.subject && $0.record.state == .dead
-                }
+        return entry.isRestored || isStillDead
     }
 
     /// Repeats the last notice once the bots are up, so that the last message describes the present.
