@@ -717,12 +717,15 @@ paths:
     post:
       tags: [operating]
       operationId: leave
-      summary: Say goodbye to the other nodes, and stop this one.
+      summary: Hand over this node's vote, say goodbye to the other nodes, and stop.
       security: &operator
         - viewerToken: []
         - queryToken: []
       responses:
         "204": {description: The node leaves and then ends.}
+        "409":
+          description: The majority needs this node, and no other can take its vote. It keeps running.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/OtherSite"}
   /v1/drain:
@@ -730,7 +733,9 @@ paths:
       tags: [operating]
       operationId: drain
       summary: Give out no more shards at this node.
-      description: Its bots run on. If it coordinates a pool, another voter takes over. This lasts until the node restarts.
+      description: >-
+        Its bots run on. If it coordinates a pool, another voter takes over. If the majority needs its vote, it hands that over
+        before it answers; a failure is a problem in `/v1/overview`. This lasts until the node restarts.
       security: *operator
       responses:
         "204": {description: "`/connect` gets 503 here from now on."}
@@ -1429,6 +1434,7 @@ components:
         lineage: {type: [string, "null"], description: Names the mesh since its founding.}
         is_voter: {type: boolean}
         is_closed: {type: boolean, description: Whether only admitted nodes can become voters.}
+        hosts_that_may_fail: {type: integer, description: How many hosts may fail at once before the majority is lost.}
         is_resigned: {type: boolean, description: Whether this node gave up voting.}
         is_founding: {type: boolean, description: "Whether there are no voters, and this node may choose the first ones."}
         founder: {$ref: "#/components/schemas/Founder"}

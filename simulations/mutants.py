@@ -64,17 +64,12 @@ MUTANTS = [
     Mutant(
         "majorityOfTheLiving",
         VOTING + "Proposer.swift",
+        "if proposal.sends < timing.sendsMax || proposal.no.isEmpty {",
         """\
-                } else {
-                    backOff(&proposal, at: now)
-""",
-        """\
-                } else if let set, !proposal.yes.isEmpty {
+if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
                     advance(key, &proposal, set, at: now)
                     proposal.dueAt = now + timing.answerTimeout
-                } else {
-                    backOff(&proposal, at: now)
-""",
+                } else if proposal.sends < timing.sendsMax {""",
         "--voting --story allAlone",
         "INV-15",
     ),
@@ -321,6 +316,22 @@ MUTANTS = [
         "bot.abilities.contains(.lastResort) ? 1 : 0",
         "0",
         "--shards --story liveness --seeds 100",
+        "INV-16",
+    ),
+    Mutant(
+        "ignoresSlowDisks",
+        SHARDS + "Election.swift",
+        "conditions.decisionTime * 4",
+        "conditions.decisionTime * 0",
+        "--shards --story hosts --seeds 8",
+        "INV-16",
+    ),
+    Mutant(
+        "leavesWithItsVote",
+        "Sources/Membership/Nodes/PlannedStop.swift",
+        "let standing = node.dispensability",
+        "let standing = [Dispensability.free][0]",
+        "--shards --story hosts --seeds 8",
         "INV-16",
     ),
     Mutant(

@@ -98,6 +98,7 @@ extension Roster {
             subscription.look(
                 id, at: subject, isFirstHand: hearsHomes, voters, at: now, into: &effects)
         case .drain: withShards(.drain, at: now)
+        case .prepareStop(let id, let isForGood): prepareStop(id, isForGood: isForGood, at: now)
         case .refusals(let refusals): findings.refusals = refusals
         case .weakSecrets(let secrets): findings.weakSecrets = secrets
         case .diskError(let error): findings.diskError = error
@@ -128,6 +129,7 @@ extension Roster {
         clusters.wake(at: moment, into: &effects)
         clusters.sweepIfDue(at: moment.now, node.commonTime, into: &effects)
         registrations.wake(at: now, into: &effects)
+        reviewStop(at: now)
         route(at: moment, into: &outbox)
         if let due = numbers.nextDeadline, due <= now {
             withNumbers { $0.wake(at: now, $1, into: &$2) }
@@ -418,6 +420,7 @@ extension Roster {
         var conditions = PoolConditions()
         conditions.time = node.commonTime
         conditions.moveAfter = settings.moveAfter
+        conditions.decisionTime = node.decisionTime
         conditions.mayGrow = settings.growHours?.contains(conditions.time) ?? true
         conditions.mayExtendRegisters =
             meshLevel.level >= Feature.extensibleFormats.level && shards.oldVoters.isEmpty

@@ -17,6 +17,7 @@ public struct Roster: Sendable {
     var noticeBoard: NoticeBoard
     var groupKeys: GroupKeys
     var meshLevel: MeshLevel
+    var plannedStop: PlannedStop?
     var painter: FleetPainter
     private var judge = Judge()
 
@@ -84,6 +85,7 @@ public struct Roster: Sendable {
         earliest = Instant.earlier(earliest, poolBoard.nextDeadline)
         earliest = Instant.earlier(earliest, groupKeys.nextDeadline)
         earliest = Instant.earlier(earliest, meshLevel.nextDeadline)
+        earliest = Instant.earlier(earliest, plannedStop?.dueAt)
         return earliest
     }
 
@@ -131,6 +133,8 @@ public struct Roster: Sendable {
         findings.wasSynchronised = node.wasSynchronised
         findings.nextKey = groupKeys.next
         findings.pools = poolBoard.knowledge(shards, at: now)
+        findings.isVoteNeeded = node.dispensability == .needed && plannedStop == nil && !node.isAlone
+        findings.voterNames = node.voting.voters.reduce(into: [:]) { $0[$1] = node.name(of: $1) }
         findings.hasSeeds = node.configuration.hasSeeds
         return findings
     }

@@ -45,6 +45,8 @@ public enum Answer: Sendable, Equatable {
         case notFound
         /// This node was to be shut out.
         case isOwn
+        /// More nodes would be shut out than a rotation can name.
+        case tooManyExcluded
     }
     /// To `POST /v1/admit`.
     public enum Admission: Sendable, Equatable {
@@ -65,4 +67,6 @@ public enum Answer: Sendable, Equatable {
     case look(Look)
     case rotation(Rotation)
     case admission(Admission)
+    /// To `RosterInput.prepareStop`: false if stopping this node would cost the others their majority.
+    case mayStop(Bool)
 }

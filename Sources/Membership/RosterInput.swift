@@ -11,6 +11,8 @@ public enum RosterInput {
     case forget(RequestID, name: String)
     case forgetCluster(RequestID, identity: String)
     case leave
+    /// Hands over this node's vote before a planned stop, as far as that is needed.
+    case prepareStop(RequestID, isForGood: Bool)
     /// `fresh` is new for each request, as `secret` is; only a connect uses it.
     case shard(RequestID, ShardRequest, fresh: SessionID)
     /// Discord's answer after `Change.discordIsDue`; nil if there was none.

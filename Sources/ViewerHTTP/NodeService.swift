@@ -12,6 +12,9 @@ public protocol NodeService: Sendable {
     func heartbeat(_ beat: HeartbeatBody) async -> Answer.Heartbeat?
     func forget(name: String) async -> Answer.Forget?
     func forget(cluster identity: String) async -> Answer.Forget?
+    /// Hands over the node's vote: always if it stops for good, otherwise if the majority needs it.
+    /// - Returns: false if stopping the node would cost the others their majority.
+    func prepareStop(isForGood: Bool) async -> Bool?
     /// Lets the node leave the mesh. The agent stops afterwards.
     func leave() async
     /// Answers a request of a bot. An identify may take 45 s.
@@ -35,4 +38,9 @@ public protocol NodeService: Sendable {
     func takeRefusals(_ refusals: [Findings.Refusal])
     /// The newest picture, without waiting for the gossip loop.
     var picture: FleetPicture { get }
+}
+
+extension NodeService {
+    /// A service without voters may stop at any time.
+    public func prepareStop(isForGood: Bool) async -> Bool? { true }
 }

@@ -58,7 +58,8 @@ function voters(status, members) {
   }
   const here = members.filter((it) => it.voter && it.state === "alive").length;
   const alive = `${count(here)} of ${plural(status.voters.length, "voter", "voters")} alive`;
-  return status.has_majority ? alive : `${alive}: new clusters get no number`;
+  const spare = status.hosts_that_may_fail ? plural(status.hosts_that_may_fail, "host", "hosts") : "no voter's host";
+  return status.has_majority ? `${alive}, ${spare} may fail` : `${alive}: new clusters get no number`;
 }
 
 function facts(status, members) {

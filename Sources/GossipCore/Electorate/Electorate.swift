@@ -31,6 +31,9 @@ struct Electorate: Sendable {
     /// Whether something changed that the status, the candidacies or the founding depend on.
     private(set) var isStale = false
     private(set) var foreigners = Foreigners()
+    var departure: Departure? {
+        didSet { isStale = true }
+    }
 
     private let settings: VotingSettings?
     private let startedAt: Instant
@@ -84,6 +87,7 @@ struct Electorate: Sendable {
     }
 
     var nextDeadline: Instant? { core?.nextDeadline }
+    func decisionTime(at now: Instant) -> Instant.Span { core?.decisionTime(at: now) ?? .zero }
     /// The lineage of the newest voter set that this node knows.
     var lineage: Lineage? { core?.set?.lineage }
 
@@ -271,14 +275,25 @@ struct Electorate: Sendable {
         guard status.isVoter else { return }
         // A young mesh needs its voters soon, and no node in it is old.
         timing.candidateAge = min(timing.candidateAge, (mesh.now - startedAt) / 4)
+        // A new voter needs several writes before it says that it votes.
+        timing.replaceAfter = timing.replaceAfter + decisionTime(at: mesh.now) * 2
         let voting = set.voters.map(\.id).filter { candidacies.votes($0, in: set, mesh) }
         choice.update(set, voting: voting, mesh)
-        guard core?.isChanging == false, choice.leader(among: voting) == mesh.own.id,
+        // A voter that leaves proposes its own replacement, and has no time to wait for a candidate to age.
+        let isLeaving = departure == .handsOver
+        if isLeaving { timing.candidateAge = .zero }
+        choice.leaving = isLeaving ? mesh.own.id : nil
+        choice.drained = Set(voting.filter { candidacies[$0]?.mayVote == false })
+        guard core?.isChanging == false, isLeaving || choice.leader(among: voting) == mesh.own.id,
             let next = choice.successor(
                 of: set, voting: voting, timing, foreigners, admission.admitted, mesh, using: &random,
                 into: &requests)
         else { return }
         step(mesh) { core, wants in _ = core.replace(with: next, at: mesh.now, into: &wants) }
+    }
+
+    func dispensability(_ mesh: MeshView) -> Dispensability {
+        core?.set.map { candidacies.dispensability(in: $0, after: core?.previous, mesh) } ?? .free
     }
 
     /// Answers a node that asks whether this one can vote, and to which mesh it belongs.
@@ -305,7 +320,7 @@ struct Electorate: Sendable {
     private func ownCandidacy(_ own: MemberRecord) -> Candidacy? {
         guard let settings, let core, own.state == .alive else { return nil }
         var candidacy = Candidacy(
-            key: settings.key.publicKey, mayVote: settings.mayVote,
+            key: settings.key.publicKey, mayVote: settings.mayVote && departure == nil,
             expects: UInt64(max(0, settings.bootstrapExpect)))
         candidacy.founder = founding?.founder
         candidacy.lineage = core.set?.lineage

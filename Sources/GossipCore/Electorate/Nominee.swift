@@ -7,12 +7,14 @@ struct Nominee: Hashable, Sendable {
     private var calls = 0
     /// The time of the last call; nil before the first.
     private var calledAt: Instant?
-    /// Nil until the member answers. The answer is valid until the member restarts.
+    /// Nil until the member answers.
     var answer: Candidacy?
 
     private static let callsMax = 3
     /// A member that did not answer is called again after this time.
     private static let silence = Instant.Span.seconds(60)
+
+    private static let consent = Instant.Span.seconds(10)
 
     init(bootTag: UInt32, challenge: UInt64) {
         self.bootTag = bootTag
@@ -39,5 +41,11 @@ struct Nominee: Hashable, Sendable {
     }
 
     /// Whether to forget the calls, so that the member is called again.
-    func isExpired(at now: Instant) -> Bool { isSilent(at: now, after: Self.silence) }
+    func isExpired(at now: Instant) -> Bool {
+        // A member may be drained after it has agreed, or stay after it has declined.
+        if let answer, let calledAt {
+            return now - calledAt >= (answer.mayVote ? Self.consent : Self.silence)
+        }
+        return isSilent(at: now, after: Self.silence)
+    }
 }

@@ -8,6 +8,12 @@ struct VoterChoice: Sendable {
 
     /// Members that should not vote, because their release is too old for this mesh.
     var avoided: Set<NodeID> = []
+    /// This node, while it hands over its vote.
+    var leaving: NodeID?
+    /// Voters that will stop soon.
+    var drained: Set<NodeID> = []
+    /// The epoch in which the nominees were called.
+    private var epoch: Epoch?
 
     /// The voter that proposes changes. An avoided one would never replace itself.
     func leader(among voting: [NodeID]) -> NodeID? { voting.first { !avoided.contains($0) } ?? voting.first }
@@ -23,6 +29,7 @@ struct VoterChoice: Sendable {
             }
         }
         absences = absences.filter { set.contains($0.key) }
+        if epoch != set.epoch { (nominees, epoch) = ([:], set.epoch) }
         if nominees.isEmpty { return }
         nominees = nominees.filter { id, nominee in
             // A member that restarted may answer otherwise.
@@ -51,7 +58,7 @@ struct VoterChoice: Sendable {
         using random: inout SeededGenerator, into requests: inout [Electorate.Request]
     ) -> [VoterKey]? {
         let gone = set.voters.filter { voter in
-            absences[voter.id].map { mesh.now - $0 >= timing.replaceAfter } ?? false
+            voter.id == leaving || absences[voter.id].map { mesh.now - $0 >= timing.replaceAfter } ?? false
         }
         // A voter that is here but does not vote yet is still taking over registers. The next change waits
         // for it.
@@ -67,13 +74,15 @@ struct VoterChoice: Sendable {
         else { return nil }
         let eligible = eligible(besides: set, timing, foreigners, mesh)
             .filter { !avoided.contains($0) && admitted?.contains($0) ?? true }
-        if let out = gone.first ?? outdated {
+        if let out = gone.first(where: { $0.id != leaving }) ?? gone.first ?? outdated {
             let kept = set.voters.filter { $0 != out }
             switch nominate(1, of: eligible, beside: kept, timing, mesh, using: &random, into: &requests) {
             case .chosen(let next): return kept + next
             case .waiting: return nil
             case .nobody: break
             }
+            let isForGood = gone.contains { $0.id == leaving || mesh.record(of: $0.id)?.state == .forgotten }
+            if isForGood { return shrunk(set, voting: voting) }
             // Two of five are gone, and no candidate can replace them. A set of the other three can lose one
             // more.
             let here = set.voters.filter { !gone.contains($0) }
@@ -100,6 +109,14 @@ struct VoterChoice: Sendable {
                 into: &requests)
         else { return nil }
         return set.voters.filter { $0 != out } + next
+    }
+
+    /// The largest set that the remaining voters can form; nil if none remains.
+    private func shrunk(_ set: VoterSet, voting: [NodeID]) -> [VoterKey]? {
+        let left = set.voters.filter { $0.id != leaving && voting.contains($0.id) }
+        let last = drained.union(avoided)
+        let ordered = left.filter { !last.contains($0.id) } + left.filter { last.contains($0.id) }
+        return Limits.voterCounts.last { $0 <= left.count }.map { Array(ordered.prefix($0)) }
     }
 
     /// The voter to replace, and the members that may replace it, so that the voters are spread better.

@@ -21,7 +21,7 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
     }
 
     /// The IP address alone. Nodes with the same one are on one host.
-    var host: Address { Address(high: high, low: low, port: 0) }
+    package var host: Address { Address(high: high, low: low, port: 0) }
 
     func isAtHost(of other: Address) -> Bool { host == other.host }
 

@@ -34,6 +34,14 @@ extension Node {
     /// These members do not become voters, and are replaced as voters if there are other candidates.
     package mutating func avoidAsVoters(_ members: Set<NodeID>) { electorate.avoid(members) }
 
+    /// Prepares a planned stop; nil takes that back.
+    package mutating func prepare(_ departure: Departure?) {
+        electorate.departure = departure
+        schedule[.choose] = now
+    }
+
+    package var dispensability: Dispensability { electorate.dispensability(view) }
+
     /// Checks whether the voters have to change.
     mutating func chooseVoters(into outbox: inout Outbox) {
         // A copy, because the closure may not change the node while the electorate changes.

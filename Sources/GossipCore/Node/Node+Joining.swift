@@ -99,7 +99,7 @@ extension Node {
         // still counts.
         _ = prober.startPing(
             target, at: address, for: .dial, challenge: challenge,
-            until: now + configuration.timing.probeTimeout * 2,
+            until: now + configuration.timing.probeTimeout * Prober.pings,
             now: now)
         var datagram = datagram(to: address, in: &outbox)
         datagram.append(ping(challenge, low: target.low), in: &outbox)

@@ -18,6 +18,9 @@ extension Node {
         return table[position].member
     }
 
+    /// The name of a member, even of a forgotten one.
+    package func name(of id: NodeID) -> String? { view.record(of: id)?.name }
+
     /// Whether this node has a record of a member, even of a forgotten one.
     public func holds(_ id: NodeID) -> Bool { id == own.id || table.find(id) != nil }
 
@@ -74,6 +77,9 @@ extension Node {
 
     /// The state of the voters, as far as this node knows. `Event.votersChanged` follows each change.
     public var voting: VotingStatus { electorate.status }
+
+    /// How long the voters take for a decision at present, as far as this node has measured it.
+    package var decisionTime: Instant.Span { electorate.decisionTime(at: now) }
 
     /// Attests entries with this node's key; nil before the node knows voters.
     public var attestor: Attestor? { electorate.attestor }

@@ -9,6 +9,10 @@ struct Journal: Sendable {
     private var durable: UInt64
     private var held: Deque<(sequence: UInt64, item: Held)> = []
 
+    /// The write that is being timed, and since when.
+    private var timed: (sequence: UInt64, since: Instant)?
+    private var latency = Latency()
+
     /// Something that waits for the disk.
     enum Held: Sendable {
         case packet(VotingOutbox.Packet)
@@ -32,6 +36,20 @@ struct Journal: Sendable {
         if sequence <= durable { return true }
         if held.count < Limits.heldAnswersMax { held.append((sequence, item)) }
         return false
+    }
+
+    /// Times the writes. Call it at the end of each step.
+    mutating func measure(at now: Instant) {
+        if let timed, timed.sequence <= durable {
+            latency.onDone(since: timed.since, at: now)
+            self.timed = nil
+        }
+        if timed == nil, sequence > durable { timed = (sequence, now) }
+    }
+
+    /// How long a write takes, by the last ones and the one under way.
+    func writeTime(at now: Instant) -> Instant.Span {
+        max(latency.estimate(at: now), timed.map { now - $0.since } ?? .zero)
     }
 
     func answersHeld(upTo sequence: UInt64) -> Int { held.count { $0.sequence <= sequence } }

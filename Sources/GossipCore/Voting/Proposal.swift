@@ -10,9 +10,11 @@ struct Proposal: Sendable {
     }
 
     let change: RegisterChange
+    /// On fast disks and networks. `Proposer.phaseTime` adds to it.
     let giveUpAt: Instant
     var ballot = Ballot.zero
     var phase = Phase.waiting
+    var phaseStart = Instant.zero
     /// The voters that agreed in this phase, and those that refused.
     var yes: Set<NodeID> = []
     var no: Set<NodeID> = []

@@ -17,6 +17,14 @@ struct Proposer: Sendable {
     private(set) var requests: [Request] = []
     private(set) var outcomes: [(key: RegisterKey, outcome: Outcome)] = []
 
+    private var latency = Latency()
+    /// Recent phases that were given up. An answer to one shows that the voters are slow, not gone.
+    private var abandoned: [(ballot: Ballot, start: Instant)] = []
+
+    /// Beyond this, a voter counts as hung.
+    private static let phaseTimeMax = Instant.Span.seconds(6)
+    private static let abandonedMax = 16
+
     /// The part of a request to all voters that concerns one register.
     struct Request: Sendable {
         var ballot: Ballot
@@ -35,6 +43,24 @@ struct Proposer: Sendable {
     var nextDeadline: Instant? { proposals.values.lazy.map { $0.dueAt }.min() }
 
     func isProposing(_ key: RegisterKey) -> Bool { proposals[key] != nil }
+
+    /// How long a majority takes to answer: a round trip and a write.
+    /// - Parameter writeTime: of this node's disk, which is the first to show that shared storage is slow.
+    func phaseTime(at now: Instant, writeTime: Instant.Span) -> Instant.Span {
+        min(max(latency.estimate(at: now), writeTime), Self.phaseTimeMax)
+    }
+
+    /// Another voter answered a ballot.
+    mutating func onAnswer(to ballot: Ballot, at now: Instant) {
+        guard let place = abandoned.firstIndex(where: { $0.ballot == ballot }) else { return }
+        latency.onDone(since: abandoned.remove(at: place).start, at: now)
+    }
+
+    private mutating func abandon(_ proposal: Proposal) {
+        if case .waiting = proposal.phase { return }
+        guard abandoned.last?.ballot != proposal.ballot else { return }
+        abandoned = abandoned.suffix(Self.abandonedMax - 1) + [(proposal.ballot, proposal.phaseStart)]
+    }
 
     /// Starts to decide a register.
     /// - Returns: false if this node is already deciding it, or too many others.
@@ -59,13 +85,15 @@ struct Proposer: Sendable {
     }
 
     /// Acts on every deadline that has come. `set` is nil while this node may not propose.
-    mutating func wake(at now: Instant, _ set: VoterSet?) {
+    mutating func wake(at now: Instant, _ set: VoterSet?, writeTime: Instant.Span) {
+        let phaseTime = phaseTime(at: now, writeTime: writeTime)
         // Proposals that start together share a ballot, and so a datagram.
         let fresh = Ballot(epoch: set?.epoch ?? Epoch(0), round: round + 1, node: own, boot: boot)
         var isFreshUsed = false
         for key in Array(proposals.keys) {
             guard var proposal = proposals[key], proposal.dueAt <= now else { continue }
-            if now >= proposal.giveUpAt || proposal.attempts >= Limits.attemptsMax {
+            if now >= proposal.giveUpAt + phaseTime * 4 || proposal.attempts >= Limits.attemptsMax {
+                abandon(proposal)
                 proposals[key] = nil
                 outcomes.append((key, .unknown))
                 continue
@@ -78,8 +106,9 @@ struct Proposer: Sendable {
                 start(&proposal, .preparing(highest: .zero, value: nil), at: now)
                 send(key, &proposal)
             case .preparing, .accepting:
-                if proposal.sends < timing.sendsMax {
-                    proposal.dueAt = now + timing.answerTimeout
+                // A new ballot costs each voter another write, and helps only against a refusal.
+                if proposal.sends < timing.sendsMax || proposal.no.isEmpty {
+                    proposal.dueAt = now + max(timing.answerTimeout, phaseTime / 2)
                     send(key, &proposal)
                 } else {
                     backOff(&proposal, at: now)
@@ -145,6 +174,7 @@ struct Proposer: Sendable {
     private mutating func advance(
         _ key: RegisterKey, _ proposal: inout Proposal, _ set: VoterSet, at now: Instant
     ) {
+        latency.onDone(since: proposal.phaseStart, at: now)
         switch proposal.phase {
         case .waiting: return
         case .preparing(_, let value):
@@ -186,6 +216,7 @@ struct Proposer: Sendable {
 
     private func start(_ proposal: inout Proposal, _ phase: Proposal.Phase, at now: Instant) {
         proposal.phase = phase
+        proposal.phaseStart = now
         proposal.yes = []
         proposal.no = []
         proposal.sends = 0
@@ -194,7 +225,10 @@ struct Proposer: Sendable {
 
     private mutating func backOff(_ proposal: inout Proposal, at now: Instant) {
         proposal.phase = .waiting
-        let span = timing.backoff.nanoseconds << Int64(min(proposal.attempts, 6) - 1)
+        // The competing proposer needs one more phase.
+        let span =
+            timing.backoff.nanoseconds << Int64(min(proposal.attempts, 6) - 1)
+            + 2 * phaseTime(at: now, writeTime: .zero).nanoseconds
         proposal.dueAt = now + Instant.Span(nanoseconds: Int64(random.below(Int(max(span, 1)))))
     }
 

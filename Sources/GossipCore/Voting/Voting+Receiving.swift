@@ -43,11 +43,13 @@ extension Voting {
         case .prepare, .accept: vote(on: message, of: sender, as: \.voter, into: &outbox)
         case .promises(let ballot, let sequence, let items):
             voter?.witness(sequence, of: sender)
+            proposer.onAnswer(to: ballot, at: now)
             for item in items {
                 proposer.promised(item.key, ballot, item.promise, by: sender, of: set, at: now)
             }
         case .acceptances(let ballot, let sequence, let items):
             voter?.witness(sequence, of: sender)
+            proposer.onAnswer(to: ballot, at: now)
             for item in items {
                 proposer.accepted(item.key, ballot, item.acceptance, by: sender, of: set, at: now)
             }
@@ -99,13 +101,17 @@ extension Voting {
         switch message {
         case .prepare(let ballot, let witnessed, let keys):
             guard isVote(on: ballot, witnessed, of: sender, as: role, into: &outbox) else { return }
+            // A repeated request changes nothing, and costs no further write.
+            let known = Set(keys.filter { self[keyPath: role]?.acceptor.registers[$0]?.promised == ballot })
             var items: [PromiseItem] = []
             for key in keys {
                 guard let promise = self[keyPath: role]?.acceptor.prepare(key, ballot) else { return }
                 items.append(PromiseItem(key: key, promise: promise))
             }
             persist(
-                items.compactMap { if case .promised = $0.promise { $0.key } else { nil } }, as: role,
+                items.compactMap {
+                    if case .promised = $0.promise, !known.contains($0.key) { $0.key } else { nil }
+                }, as: role,
                 into: &outbox)
             guard let set = self[keyPath: role]?.set else { return }
             for run in Self.split(items) {
@@ -114,6 +120,8 @@ extension Voting {
             }
         case .accept(let ballot, let witnessed, let items):
             guard isVote(on: ballot, witnessed, of: sender, as: role, into: &outbox) else { return }
+            let known = Set(
+                items.map(\.key).filter { self[keyPath: role]?.acceptor.registers[$0]?.accepted == ballot })
             var answers: [AcceptanceItem] = []
             for item in items {
                 guard let answer = self[keyPath: role]?.acceptor.accept(item.key, ballot, item.value) else {
@@ -121,7 +129,9 @@ extension Voting {
                 }
                 answers.append(AcceptanceItem(key: item.key, acceptance: answer))
             }
-            persist(answers.filter { $0.acceptance == .accepted }.map(\.key), as: role, into: &outbox)
+            persist(
+                answers.filter { $0.acceptance == .accepted && !known.contains($0.key) }.map(\.key), as: role,
+                into: &outbox)
             guard let set = self[keyPath: role]?.set else { return }
             for run in Self.split(answers) {
                 sendWhenDurable(

@@ -70,6 +70,11 @@ public struct Voting: Sendable {
         Instant.earlier(proposer.nextDeadline, driveAt)
     }
 
+    /// How long a decision takes at present, by measured round trips and writes.
+    func decisionTime(at now: Instant) -> Instant.Span {
+        proposer.phaseTime(at: now, writeTime: journal.writeTime(at: now)) * 2
+    }
+
     /// Whether this node votes now.
     public var isVoting: Bool { voter?.mayVote ?? false }
 
@@ -142,7 +147,7 @@ public struct Voting: Sendable {
     func succession(of epoch: Epoch) -> Succession? { successions[epoch] }
 
     /// Starts to decide a register. `VotingEvent.settled` follows.
-    /// - Parameter span: the time after which the outcome is reported as unknown.
+    /// - Parameter span: the time after which the outcome is reported as unknown. Twice the `decisionTime` is added.
     /// - Returns: false if this node is no voter, is already deciding this register, or is deciding too many.
     public mutating func propose(
         _ key: RegisterKey, _ change: RegisterChange, for span: Instant.Span, at now: Instant,
@@ -191,7 +196,8 @@ public struct Voting: Sendable {
                 if let packet = try? VotingPacket(bytes) { receive(packet, from: own, into: &outbox) }
             }
             let proposers = set.flatMap { $0.contains(own) ? $0 : nil }
-            proposer.wake(at: now, proposers)
+            journal.measure(at: now)
+            proposer.wake(at: now, proposers, writeTime: journal.writeTime(at: now))
             sendRequests(into: &outbox)
             for (key, outcome) in proposer.takeOutcomes() { settled(key, outcome, into: &outbox) }
         } while !loopback.isEmpty

@@ -1,8 +1,8 @@
 /// The timing of votes. Safety depends on none of it.
 public struct VotingTiming: Sendable {
-    /// The time after which a request is sent again. It is longer than a round trip and a commit.
+    /// The least time after which a request is sent again. It grows with the measured round trips and writes.
     public var answerTimeout: Instant.Span
-    /// How often a request is sent before the proposer tries a new ballot.
+    /// How often a request is sent before the proposer tries a new ballot, if a voter has refused it.
     public var sendsMax = 3
     /// The first back-off is a random part of this span. The span doubles with each attempt, up to 32 times
     /// its length.

@@ -72,6 +72,9 @@ struct GroupKeys: Sendable {
 
     var nextDeadline: Instant? { Instant.earlier(request?.dueAt, stepAt) }
 
+    /// The nodes that earlier rotations shut out.
+    var excluded: [NodeID] { rotation?.excluded ?? [] }
+
     /// The key to which the mesh changes, until this node has finished.
     var next: KeyHint? {
         guard let rotation, rotation.digest != keyring.settled, !rotation.excluded.contains(own) else {

@@ -7,6 +7,8 @@ extension Roster {
     mutating func rotateKey(_ id: RequestID, to key: GroupKey, without names: [String], at now: Instant) {
         let found = names.map { node.named($0).map(\.id) }
         let excluded = found.flatMap(\.self)
+        // A forgotten node gets no key anyway, so only those may fall off the end of the list.
+        let listed = excluded + groupKeys.excluded.filter { !excluded.contains($0) && node.member($0) != nil }
         if node.voting.voters.isEmpty {
             effects.append(.answer(id, .rotation(.noDecision)))
         } else if !node.voting.isVoter {
@@ -15,8 +17,10 @@ extension Roster {
             effects.append(.answer(id, .rotation(.notFound)))
         } else if excluded.contains(node.configuration.id) {
             effects.append(.answer(id, .rotation(.isOwn)))
+        } else if listed.count > KeyRotation.excludedMax {
+            effects.append(.answer(id, .rotation(.tooManyExcluded)))
         } else {
-            groupKeys.rotate(id, to: key, excluding: excluded, at: now, into: &effects)
+            groupKeys.rotate(id, to: key, excluding: listed, at: now, into: &effects)
         }
     }
 

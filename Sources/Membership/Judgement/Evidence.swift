@@ -54,7 +54,8 @@ struct Evidence {
 
     /// The name of a node, also of one that left.
     func name(of node: NodeID) -> Phrase {
-        picture.members.first { $0.record.id == node }.map { "\(node: $0.record.name)" } ?? "an unknown node"
+        picture.members.first { $0.record.id == node }.map { "\(node: $0.record.name)" }
+            ?? "\(findings.voterNames[node] ?? String(node.description.prefix(8)))"
     }
 
     /// Whether a host was set up anew: a node with the same name started when this one died, or later.

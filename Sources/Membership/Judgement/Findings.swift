@@ -68,6 +68,10 @@ public struct Findings: Hashable, Sendable {
     /// Identities under which two bots send heartbeats.
     var sharedIdentities: [ClusterIdentity] = []
     var isDrained = false
+    /// Whether the other nodes would lose their majority with this one.
+    var isVoteNeeded = false
+    /// Also of voters that were forgotten.
+    var voterNames: [NodeID: String] = [:]
     /// Tells a node that lost its peers from one that has not heard them yet.
     var wasSynchronised = false
     /// The group key to which the mesh changes now.

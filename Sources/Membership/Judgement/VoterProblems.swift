@@ -7,7 +7,12 @@ enum VoterProblems {
         var problems = quarrel(evidence) + admission(evidence)
         switch status.pendingReason {
         case .noFounder: problems.append(noVoters(evidence))
-        case .noMajority, .quarrel: if !status.hasMajority { problems.append(noMajority(evidence)) }
+        case .noMajority, .quarrel:
+            guard !status.hasMajority else { break }
+            var problem = noMajority(evidence)
+            // Halfway through a recovery, a second `recover-voters` would found a third mesh.
+            if let other = status.voting.quarrel?.lineage { problem.remedy = adoption(of: other) }
+            problems.append(problem)
         case .votersFull:
             problems.append(
                 Problem(
@@ -27,6 +32,16 @@ enum VoterProblems {
                         """))
         case .deciding: break
         }
+        if evidence.findings.isDrained, evidence.findings.isVoteNeeded, status.hasMajority {
+            problems.append(
+                Problem(
+                    .drained, "vote", .warning, "Stopping this node would stop the bots of the other hosts",
+                    why: "It is drained, but the majority needs its vote.",
+                    remedy: """
+                        Another node must run that is admitted, not drained, and without --no-vote. Then repeat \
+                        \(command: "member-agent drain")
+                        """))
+        }
         if status.voting.isResigned {
             problems.append(
                 Problem(
@@ -37,12 +52,21 @@ enum VoterProblems {
         return problems
     }
 
+    private static func adoption(of lineage: Lineage) -> Phrase {
+        """
+        If the other mesh is the recovered one, stop this node, run \(command: "member-agent adopt " + lineage.description), and start \
+        the node. Otherwise start the missing voters.
+        """
+    }
+
     /// Warns if too few admitted nodes are alive to replace lost voters.
     private static func admission(_ evidence: Evidence) -> [Problem] {
         guard let admitted = evidence.picture.status.voting.admitted else { return [] }
         let missing = admitted.subtracting(evidence.living.map(\.id))
         let livingAdmitted = admitted.count - missing.count
-        guard livingAdmitted < min(3, evidence.living.count) else { return [] }
+        // Nodes of another mesh must come over before they can be admitted.
+        guard livingAdmitted < min(3, evidence.living.count), evidence.picture.status.voting.quarrel == nil
+        else { return [] }
         let off = evidence.picture.members.filter {
             missing.contains($0.record.id) && $0.record.state != .forgotten && !evidence.isReplaced($0)
         }
@@ -140,12 +164,17 @@ enum VoterProblems {
         guard let quarrel = voting.quarrel else { return [] }
         let (name, address) = (evidence.name(of: quarrel.member), quarrel.address.description)
         guard let yielding = quarrel.yielding else {
+            let kept = (voting.hasMajority ? voting.lineage : nil) ?? quarrel.lineage
             return [
                 Problem(
                     .quarrel, "", .warning, "Node \(name) belongs to another mesh",
                     why:
                         "It has the same group key, and the address \(address). The two meshes find out which one goes on.",
-                    remedy: "Wait some seconds. If they are not one mesh by then, this says what to do."
+                    remedy: """
+                        Wait some seconds. If they stay apart, as after recover-voters, stop the nodes of the mesh that has no \
+                        majority, run \(command: "member-agent adopt " + kept.description) \
+                        on each, and start them.
+                        """
                 )
             ]
         }

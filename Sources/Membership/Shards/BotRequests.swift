@@ -16,6 +16,10 @@ struct BotRequests: Sendable {
         var repetitions: UInt64 = 0
         /// The nodes to which the question was sent. Only they can answer it.
         var asked: Set<NodeID> = []
+        /// Whether the coordinator said that slow voters are deciding a shard for this connect.
+        var isBeingGranted = false
+        /// Whether its bot was told to ask again, and the request is kept for that.
+        var isParked: Bool { isBeingGranted && id == nil }
     }
 
     private let own: NodeID
@@ -35,6 +39,8 @@ struct BotRequests: Sendable {
     private static let identifyPatience = Instant.Span.seconds(45)
     /// How long a node tries to give back a shard that its bot did not get. A new coordinator may have to be found first.
     private static let returnPatience = Instant.Span.seconds(30)
+    /// How long a parked connect waits for its bot. Bots ask again after a second or two.
+    private static let parkingPatience = Instant.Span.seconds(5)
     /// The low bits of a question's number count its repetitions.
     private static let repetitionBits: UInt64 = 4
 
@@ -73,11 +79,25 @@ struct BotRequests: Sendable {
         _ id: RequestID?, _ application: ApplicationID, _ question: ShardQuestion, at now: Instant
     ) -> Message? {
         if case .end(let session, _) = question { confirmed?.forget(session) }
+        let parked = unpark(question, of: application)
         lastKey += 1
         let key = lastKey
         requests[key] = Request(
-            id: id, application: application, question: question, since: now, askedAt: [now])
+            id: id, application: application, question: parked ?? question, since: now, askedAt: [now],
+            isBeingGranted: parked != nil)
         return message(key, at: now)
+    }
+
+    /// Lets a connect go on where a parked one of an equal bot stands. It gets a new number, so that only later answers count.
+    private mutating func unpark(_ question: ShardQuestion, of application: ApplicationID) -> ShardQuestion? {
+        guard case .connect(_, let instance, let cluster, let abilities) = question else { return nil }
+        let parked = requests.values.firstIndex { request in
+            guard request.isParked, case .connect(_, instance, cluster, abilities) = request.question else {
+                return false
+            }
+            return request.application == application
+        }
+        return parked.map { requests.remove(at: $0).value.question }
     }
 
     private mutating func message(_ key: UInt64, at now: Instant) -> Message? {
@@ -122,7 +142,7 @@ struct BotRequests: Sendable {
         switch answer {
         case .connected(let session, let shards, let promise, let sleep, let handover, let isStandby):
             // The turn to identify may be over. The next repetition gets another one.
-            guard isInTime(number, request, at: now) else { return (nil, nil) }
+            guard !request.isParked, isInTime(number, request, at: now) else { return (nil, nil) }
             verdict = .connected(
                 session, shard: session.shard, shards: Int(clamping: shards),
                 sleepSeconds: Double(sleep) / 1e3,
@@ -134,6 +154,7 @@ struct BotRequests: Sendable {
         case .noShards: verdict = .noShards
         case .later(let milliseconds): verdict = Self.later(milliseconds)
         case .turn(let milliseconds):
+            if case .connect = request.question { requests[key]?.isBeingGranted = true }
             // Let the bot wait, unless its turn is further away than it would wait.
             let patience = Self.identifyPatience.nanoseconds / 1_000_000
             guard milliseconds > UInt64(patience) else { return (nil, nil) }
@@ -204,9 +225,13 @@ struct BotRequests: Sendable {
                 switch request.question {
                 case .identify: Self.identifyPatience
                 case .giveBack: Self.returnPatience
-                default: Self.patience
+                default: request.isParked ? Self.parkingPatience : Self.patience
                 }
-            if now - request.since >= patience {
+            if now - request.since >= patience, request.isBeingGranted, let id = request.id {
+                replies.append((id, .unavailable(retryAfter: 1)))
+                requests[key]?.id = nil
+                requests[key]?.since = now
+            } else if now - request.since >= patience {
                 requests[key] = nil
                 if let id = request.id { replies.append((id, lastAnswer(to: request.question, at: now))) }
                 if let message = giveBack(request, at: now) { messages.append(message) }

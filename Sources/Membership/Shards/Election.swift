@@ -47,10 +47,13 @@ struct Election: Sendable {
     /// Whether shards may be promised although the pool has no register.
     var mayHaveLostGrants = false
     private var isResigning = false
+    /// By how many seconds the right to act must be extended to last from one decision to the next.
+    private var neededSeconds: UInt8 = 0
+    private var mayExtend = true
 
-    /// A coordinator acts for this long after it asked for the last renewal that was decided.
+    /// A coordinator acts for this long after it asked for the last renewal that was decided, plus that record's `extra`.
     private static let right = Instant.Span.seconds(4)
-    /// Another voter takes over when it has seen the register unchanged for this long.
+    /// Another voter takes over when it has seen the register unchanged for this long, plus its `extra`.
     private static let watch = Instant.Span.seconds(5)
     private static let renewalPeriod = Instant.Span.seconds(1)
     /// How much longer each rank waits before it takes over.
@@ -62,6 +65,20 @@ struct Election: Sendable {
         self.boot = boot
     }
 
+    /// Adapts the right to act to the speed of the voters. It counts from one request and must last until the next one is
+    /// decided, so for two decisions, and each takes twice as long when its writes queue behind others. At most a third of a
+    /// promise is used, to leave time for a takeover.
+    mutating func adapt(to conditions: PoolConditions, _ terms: ShardTerms) {
+        let needed = min(conditions.decisionTime * 4, terms.promise / 3) - Self.right
+        neededSeconds = UInt8(clamping: Int(needed.seconds.rounded(.up)))
+        mayExtend = conditions.mayExtendRegisters
+    }
+
+    /// A voter that is slow itself also waits longer, since the record that says so may still be on its way.
+    private func watch(of record: PoolRecord) -> Instant.Span {
+        Self.watch + .seconds(Int(max(record.extraSeconds, neededSeconds))) * 101 / 100
+    }
+
     func mayAct(at now: Instant) -> Bool {
         record != nil && now < rightEnd && !isResigning
     }
@@ -71,7 +88,9 @@ struct Election: Sendable {
 
     /// The coordinator, as far as this voter knows; nil while it seems to be gone.
     func coordinator(at now: Instant) -> NodeID? {
-        guard let seen, seen.record.state == .serving, now - seen.since < Self.watch else { return nil }
+        guard let seen, seen.record.state == .serving, now - seen.since < watch(of: seen.record) else {
+            return nil
+        }
         return seen.record.coordinator
     }
 
@@ -105,6 +124,9 @@ struct Election: Sendable {
         if isResigning { return resignation(of: record, at: now) }
         guard isUrgent || now - askedAt >= Self.renewalPeriod else { return nil }
         var next = record
+        next.extraSeconds = mayExtend ? neededSeconds : 0
+        // The others may see a shorter right without this voter ever hearing that it was decided.
+        rightEnd = min(rightEnd, now + Self.right + next.extra)
         update(&next)
         next.renewal = nextNumber()
         askedAt = now
@@ -143,14 +165,17 @@ struct Election: Sendable {
             var next = PoolRecord(coordinator: own, boot: boot, hold: hold)
             next.renewal = nextNumber()
             next.mayHaveLostGrants = mayHaveLostGrants
+            next.extraSeconds = mayExtend ? neededSeconds : 0
             update(&next)
             let former = Predecessors(answeredUntil: now, hold: hold + 3_000, turnsEnd: now)
             request = Request(record: next, at: now, predecessors: mayHaveLostGrants ? former : nil)
             return .ifEmpty(next.encoded)
         }
         let isAbandoned = seen.record.state == .resigned
-        let pause =
-            isAbandoned ? Self.rankPauseAfterResignation * rank : Self.watch + Self.rankPause * rank
+        // The voter before this one needs a phase until its request shows in the copies.
+        let stagger =
+            (isAbandoned ? Self.rankPauseAfterResignation : Self.rankPause) + .seconds(Int(neededSeconds)) / 3
+        let pause = (isAbandoned ? .zero : watch(of: seen.record)) + stagger * rank
         guard now - seen.since >= pause else { return nil }
         let predecessors = predecessors(seen.record, since: seen.since, at: now)
         var next = seen.record
@@ -158,6 +183,7 @@ struct Election: Sendable {
         next.term += 1
         next.renewal = nextNumber()
         next.hold = max(next.hold, hold)
+        next.extraSeconds = mayExtend ? neededSeconds : 0
         update(&next)
         request = Request(record: next, at: now, predecessors: predecessors)
         return Self.replace(seen.record, by: next)
@@ -173,7 +199,7 @@ struct Election: Sendable {
     private func predecessors(_ record: PoolRecord, since: Instant, at now: Instant) -> Predecessors {
         // The coordinator asked for this value before it was seen here, and acts for at most `right` after
         // that. A coordinator that resigned stopped before it asked.
-        let last = record.state == .resigned ? since : since + Self.right.withClockMargin
+        let last = record.state == .resigned ? since : since + (Self.right + record.extra).withClockMargin
         return Predecessors(
             answeredUntil: min(last, now), hold: record.hold,
             turnsEnd: since + Instant.Span.milliseconds(Int(clamping: record.turns)).withClockMargin)
@@ -194,7 +220,7 @@ struct Election: Sendable {
             return .nothing
         }
         if standing.state == .resigned { return end() }
-        rightEnd = request.at + Self.right
+        rightEnd = request.at + Self.right + standing.extra
         defer { record = standing }
         guard record == nil else { return .renewed(standing, askedAt: request.at) }
         return .elected(standing, askedAt: request.at, after: request.predecessors)

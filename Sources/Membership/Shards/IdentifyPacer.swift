@@ -286,13 +286,14 @@ struct IdentifyPacer: Sendable {
     /// Writes into the record how far ahead turns are promised, and takes more identifies from the day.
     /// - Parameter wanted: how many identifies bots wait for.
     mutating func update(_ record: inout PoolRecord, wanted: Int, at now: Instant) {
-        // The register is renewed once a second.
+        // The register is renewed once a second, unless decisions are slow.
+        let lag = record.extra > .zero ? record.extra + Self.spareCover : .zero
         let next = queues.values.compactMap(\.first).filter {
-            opening(for: $0, at: now) - now <= .seconds(3)
+            opening(for: $0, at: now) - now <= .seconds(3) + lag
         }
         let last = turns.values.compactMap { $0.last?.end }.reduce(opensAt, max)
         let cover =
-            max(last - now, .zero) + next.map(\.span).reduce(IdentifyTurn().span, max) + Self.spareCover
+            max(last - now, .zero) + next.map(\.span).reduce(IdentifyTurn().span, max) + Self.spareCover + lag
         record.turns = UInt64(cover.nanoseconds / 1_000_000)
         // The register may cover less as soon as this is decided.
         coveredUntil = min(coveredUntil, now + .milliseconds(Int(clamping: record.turns)))

@@ -14,7 +14,9 @@ struct Pool: Sendable {
     /// Whether another mesh gives out the shards (docs/voting.md, Quarrels). The coordinator then stays, so that no
     /// voter takes over that does not know it yet, but it does not act.
     var isYielding = false
-    var conditions = PoolConditions()
+    var conditions = PoolConditions() {
+        didSet { election.adapt(to: conditions, terms) }
+    }
 
     /// All that a pool wants done.
     struct Outbox: Sendable {
@@ -144,6 +146,7 @@ struct Pool: Sendable {
                     record, askedAt: askedAt, after: former, terms: terms, at: now)
             case .renewed(let record, let askedAt):
                 coordinator?.adopt(record, askedAt: askedAt)
+                if !couldAct { coordinator?.excuseConnects(at: now) }
                 if !couldAct, terms.runsWithoutMajority { coordinator?.renewAll(at: now) }
             case .ended: coordinator = nil
             case .nothing: break

@@ -6,6 +6,8 @@ package struct PoolConditions: Sendable {
     package var time = WallTime(milliseconds: 0)
     /// `--move-after`; zero for never.
     package var moveAfter = Instant.Span.seconds(30)
+    /// How long the voters take for a decision at present.
+    package var decisionTime = Instant.Span.zero
     /// Whether pools may grow by themselves at this time of the day.
     var mayGrow = true
     /// Whether the mesh and all voters have `Feature.extensibleFormats`.

@@ -265,7 +265,18 @@ struct PoolCoordinator: Sendable {
             asker: asker, instance: instance, cluster: cluster, abilities: abilities, askedAt: now)
         let answer = serve(request, connect, at: now)
         connects[request] = answer == nil ? connect : nil
+        // Tells the node to keep this request for the bot's next one.
+        if answer == nil, conditions.decisionTime > .milliseconds(500), leases.shard(of: request) != nil {
+            return .turn(1)
+        }
         return answer
+    }
+
+    /// This coordinator could not act for a while, so it did not hear the nodes repeat the requests that it is granting.
+    mutating func excuseConnects(at now: Instant) {
+        for request in connects.keys where leases.shard(of: request) != nil {
+            connects[request]?.askedAt = now
+        }
     }
 
     /// The bot of a connect that was given up asks again, and counts once.

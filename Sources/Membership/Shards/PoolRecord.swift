@@ -25,6 +25,9 @@ package struct PoolRecord: Hashable, Sendable {
     package var hold: UInt64
     /// How far ahead turns to identify are promised, in milliseconds from when this record was asked for.
     package var turns = UInt64(IdentifyPacer.spareCover.nanoseconds / 1_000_000)
+    /// By how many seconds this record extends its coordinator's right to act, because decisions are slow.
+    var extraSeconds: UInt8 = 0
+    var extra: Instant.Span { .seconds(Int(extraSeconds)) }
     /// nil until an operator or Discord said how large the pool is.
     package var size: PoolSize?
     /// Only shards below this number can be held. It does not fall when the pool shrinks.
@@ -77,8 +80,8 @@ package struct PoolRecord: Hashable, Sendable {
 /// `format 1 | coordinator 16 | boot 8 | term, renewal varint | state 1, with 128 added if grants may be lost |
 /// hold, turns, reach varint |
 /// size, discord: each a byte 1 and the value, or a byte 0`. Then, only if one of them is set:
-/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | tail`. The flags are 1 generation,
-/// 2 live resize, 4 if something follows without `idle`, and 8 if there is an assumed budget.
+/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | extra 1 | tail`. The flags are 1 generation,
+/// 2 live resize, 4 if something follows without `idle`, 8 if there is an assumed budget, and 16 if there are extra seconds.
 extension PoolRecord {
     private static let format: UInt8 = 1
     private static let lostGrantsFlag: UInt8 = 0x80
@@ -96,16 +99,18 @@ extension PoolRecord {
         for number in [hold, turns, reach] { writer.varint(number) }
         writer.optional(size) { $1.write(to: &$0) }
         writer.optional(discord) { $1.write(to: &$0) }
-        let skipsIdle = idle == nil && (assumed != nil || !tail.isEmpty)
+        let skipsIdle = idle == nil && (assumed != nil || extraSeconds > 0 || !tail.isEmpty)
         var flags = generation | unknownFlags
         if phase.isLive { flags |= 2 }
         if skipsIdle { flags |= 4 }
         if assumed != nil { flags |= 8 }
+        if extraSeconds > 0 { flags |= 16 }
         if formerShards != nil || flags != 0 || idle != nil {
             writer.varint(UInt64(formerShards ?? 0))
             writer.byte(flags)
             if let idle { writer.varint(idle) }
             assumed?.write(to: &writer)
+            if extraSeconds > 0 { writer.byte(extraSeconds) }
         }
         return writer.bytes + tail
     }
@@ -130,7 +135,7 @@ extension PoolRecord {
         else { return nil }
         phase = ResizePhase(from: former == 0 ? nil : Int(former), isLive: generation & 2 != 0)
         self.generation = generation & 1
-        unknownFlags = generation & ~15
+        unknownFlags = generation & ~31
         if generation & 4 == 0, reader.remaining > 0 {
             guard let idle = reader.varint() else { return nil }
             self.idle = idle
@@ -138,6 +143,10 @@ extension PoolRecord {
         if generation & 8 != 0 {
             guard let assumed = AssumedBudget(from: &reader) else { return nil }
             self.assumed = assumed
+        }
+        if generation & 16 != 0 {
+            guard let seconds = reader.byte() else { return nil }
+            extraSeconds = seconds
         }
         tail = reader.tail()
     }

@@ -81,6 +81,7 @@ enum StatusDocument {
         json.field("lineage", voting.lineage?.description)
         json.field("is_voter", voting.isVoter)
         json.field("is_resigned", voting.isResigned)
+        json.field("hosts_that_may_fail", picture.hostsThatMayFail)
         json.field("is_closed", voting.admitted != nil)
         json.founding(voting, configuration)
         json.quarrel(picture)

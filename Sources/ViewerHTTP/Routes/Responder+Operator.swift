@@ -7,6 +7,14 @@ import NIOHTTP1
 extension Responder {
     func leave(_ loop: any EventLoop) -> Answering {
         later(loop) { [service] in
+            guard await service.prepareStop(isForGood: true) != false else {
+                return .failure(
+                    .conflict,
+                    """
+                    the other nodes would lose their majority, and none of them can become a voter. One must run that is \
+                    admitted, not drained, and without --no-vote
+                    """, path: "/v1/leave")
+            }
             await service.leave()
             return .noContent
         }
@@ -15,6 +23,7 @@ extension Responder {
     func drain(_ loop: any EventLoop) -> Answering {
         later(loop) { [service] in
             await service.drain()
+            _ = await service.prepareStop(isForGood: false)
             return .noContent
         }
     }
@@ -58,6 +67,11 @@ extension Responder {
                 document.object { $0.field("group_key", key.description) }
                 return .json(document)
             case .notFound: return .failure(.notFound, "no such member", path: path)
+            case .tooManyExcluded:
+                return .failure(
+                    .conflict,
+                    "at most 32 listed nodes can be shut out: `forget` those that are dead or were shut out before, then repeat this",
+                    path: path)
             case .isOwn:
                 return .failure(.conflict, "a node cannot shut itself out: ask another voter", path: path)
             case .isNoVoter:

@@ -22,6 +22,7 @@ struct StatusAnswer: Decodable {
     var isFounding: Bool? = nil
     var founder: String? = nil
     var isResigned: Bool? = nil
+    var hostsThatMayFail: Int? = nil
     var quarrel: QuarrelAnswer? = nil
     var traffic: TrafficAnswer
     var upgrade: UpgradeAnswer? = nil

@@ -18,6 +18,8 @@ struct NodeClient: Sendable {
     let endpoint: Endpoint
     let token: String?
     var security = Security.none
+    /// How long `get`, `post` and `change` wait for the answer.
+    var patience = TimeAmount.seconds(10)
 
     func get(_ path: String) async throws(Failure) -> HTTPResponse {
         try await checked(HTTPRequest(path: path, token: token))
@@ -115,7 +117,7 @@ struct NodeClient: Sendable {
     private func checked(_ request: HTTPRequest, allowing: Set<Int> = []) async throws(Failure)
         -> HTTPResponse
     {
-        let response = try await send(request)
+        let response = try await send(request, within: patience)
         switch response.status {
         case 200..<300: return response
         case _ where allowing.contains(response.status): return response

@@ -1,16 +1,21 @@
 import ArgumentParser
+import NIOCore
 
 struct LeaveCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "leave",
         abstract: "Let the local node leave the mesh and stop.",
-        discussion: "Its clusters keep their numbers. Start the node with `run` to join again.")
+        discussion: """
+            A voter first hands over its vote. If the other nodes need it and none can take it, nothing changes. \
+            Its clusters keep their numbers. Start the node again to rejoin.
+            """)
 
     @OptionGroup var client: ClientOptions
 
     func run() async throws {
-        let client = try client.client()
-        _ = try await client.post("/v1/leave")
+        var client = try client.client()
+        client.patience = .seconds(90)
+        _ = try await client.change("/v1/leave")
         print("The node at \(client.endpoint) is leaving.")
     }
 }

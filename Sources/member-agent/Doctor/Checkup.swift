@@ -45,6 +45,13 @@ struct Checkup {
         if let voters = status.voters, !voters.isEmpty {
             notes.append("Voters: \(voters.joined(separator: ", ")).")
         }
+        if let count = status.hostsThatMayFail, status.hasMajority == true {
+            notes.append(
+                count == 0
+                    ? "No host with a voter may fail: all bots would stop. With voters on three hosts, one may."
+                    : "\(Figures.plural(count, "host", "hosts")) may fail without stopping the bots of the others."
+            )
+        }
         let versions = RunningVersions(members)
         // Different versions work together.
         if versions.areSeveral { notes.append(versions.advice) }

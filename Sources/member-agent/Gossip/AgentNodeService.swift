@@ -60,6 +60,8 @@ struct AgentNodeService: NodeService {
         await ask { .beAdmitted(proof: proof, $0) }
     }
 
+    func prepareStop(isForGood: Bool) async -> Bool? { await ask { .prepareStop(isForGood: isForGood, $0) } }
+
     func drain() async { gossip.mailbox.post(.drain) }
 
     func leave() async { beginLeave() }

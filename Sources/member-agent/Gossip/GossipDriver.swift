@@ -163,6 +163,8 @@ final class GossipDriver {
             handle(.webhookFailures(failures))
         case .drain:
             handle(.drain)
+        case .prepareStop(let isForGood, let reply):
+            handle(.prepareStop(requests.open(for: .stop(reply)), isForGood: isForGood))
         case .keyring(let keyring):
             handle(.keyring(keyring))
         case .rotateKey(let names, let reply):
@@ -232,6 +234,8 @@ final class GossipDriver {
         case (.rotation(let reply), .rotation(let answer)):
             reply.resume(returning: answer)
         case (.admission(let reply), .admission(let answer)):
+            answersAwaitingPicture.append { reply.resume(returning: answer) }
+        case (.stop(let reply), .mayStop(let answer)):
             answersAwaitingPicture.append { reply.resume(returning: answer) }
         case (.forget(let reply), .forget(let answer)):
             answersAwaitingPicture.append { reply.resume(returning: answer) }

@@ -24,6 +24,7 @@ final class Mailbox: Sendable {
         case diskError(String?)
         case webhookFailures([Findings.WebhookFailure])
         case drain
+        case prepareStop(isForGood: Bool, Reply<Bool>)
         case keyring(Keyring)
         /// Changes the group key of the mesh. `without` has the names of nodes that do not get the new one.
         case rotateKey(without: [String], Reply<Answer.Rotation>)

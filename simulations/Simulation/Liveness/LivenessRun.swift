@@ -29,7 +29,7 @@ public enum LivenessRun {
 
 extension LivenessWorld {
     /// Runs until every guild has a bot again, and a little longer.
-    fileprivate mutating func settle(within bound: Double) {
+    mutating func settle(within bound: Double) {
         checker.bound = bound
         run(seconds: bound + 1) {
             $0.checker.isAllServed && !$0.bots.contains { $0.fault != nil && $0.run != nil }
@@ -116,7 +116,7 @@ extension LivenessWorld {
         }
     }
 
-    private mutating func note(_ event: String) {
+    mutating func note(_ event: String) {
         facts.count(event)
         sink?("\(now) \(event)")
     }

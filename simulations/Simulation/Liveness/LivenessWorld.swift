@@ -11,6 +11,8 @@ struct LivenessWorld {
     /// While set, Discord closes every connection with this code.
     var closeCode: CloseCode?
     var sink: ((String) -> Void)?
+    /// Whole nodes with voters, disks and a network. If set, the bots talk to these instead (`HostsRun`).
+    var mesh: World?
     private(set) var now = 0.0
     private(set) var digest: UInt64 = 0
     private var hosts: [Shards] = []
@@ -20,7 +22,8 @@ struct LivenessWorld {
     private let wish: PoolWish
     private let lossPerMille: Int
     private let hasNames: Bool
-    private let application = ApplicationID(name: "simulated")
+    private let application = ApplicationID(name: Self.applicationName)
+    static let applicationName = "simulated"
     private static let ids = (1...4).map { NodeID(high: 0, low: $0) }
 
     /// - Parameter hasToken: whether Discord tells its limit once. After that the token is stale.
@@ -60,20 +63,40 @@ struct LivenessWorld {
         let end = now + seconds
         while now < end, checker.violation == nil {
             now += 0.5
-            var conditions = PoolConditions()
-            conditions.time = wall
-            let pool = registers[ShardRegisters.pool(application)]
-            for host in hosts.indices {
-                if host < 3 {
-                    handle(.conditions(conditions), at: host)
-                    handle(.copy(application, pool), at: host)
-                }
-                handle(.wake, at: host)
-            }
+            if mesh == nil { wakeHosts() } else { runMesh() }
             for bot in bots.indices { act(bot) }
             checker.observe(bots, at: now)
             if isReached(self) { return }
         }
+    }
+
+    private mutating func wakeHosts() {
+        var conditions = PoolConditions()
+        conditions.time = wall
+        let pool = registers[ShardRegisters.pool(application)]
+        for host in hosts.indices {
+            if host < 3 {
+                handle(.conditions(conditions), at: host)
+                handle(.copy(application, pool), at: host)
+            }
+            handle(.wake, at: host)
+        }
+    }
+
+    private mutating func runMesh() {
+        mesh?.run(for: .milliseconds(500))
+        let answers = (mesh?.shardAnswers ?? [:]).sorted { $0.key.number < $1.key.number }
+        mesh?.shardAnswers = [:]
+        for (request, answer) in answers { deliver(answer, to: request) }
+    }
+
+    private mutating func deliver(_ answer: ShardAnswer, to request: RequestID) {
+        guard let call = calls.removeValue(forKey: request.number), bots[call.bot].life == call.life else {
+            return
+        }
+        digest = (digest ^ request.number ^ now.bitPattern) &* 0x9E37_79B9_7F4A_7C15
+        sink?("\(now) bot \(call.bot) at host \(bots[call.bot].host), \(call.call): \(answer)")
+        onAnswer(answer, to: call.call, sentAt: call.at, call.bot)
     }
 
     private mutating func handle(_ input: ShardInput, at host: Int) {
@@ -86,13 +109,7 @@ struct LivenessWorld {
         for (target, bytes) in outbox.messages where random.below(1_000) >= lossPerMille {
             handle(.message(from: Self.ids[host], bytes), at: Int(target.low) - 1)
         }
-        for (request, answer) in outbox.answers {
-            guard let call = calls.removeValue(forKey: request.number), bots[call.bot].life == call.life
-            else { continue }
-            digest = (digest ^ request.number ^ now.bitPattern) &* 0x9E37_79B9_7F4A_7C15
-            sink?("\(now) bot \(call.bot) at host \(host), \(call.call): \(answer)")
-            onAnswer(answer, to: call.call, sentAt: call.at, call.bot)
-        }
+        for (request, answer) in outbox.answers { deliver(answer, to: request) }
         if !outbox.discordIsDue.isEmpty, now < 60 {
             let info = GatewayInfo(
                 recommendedShards: 1, buckets: 1, identifiesTotal: 1_000, identifiesLeft: 1_000,
@@ -103,9 +120,9 @@ struct LivenessWorld {
 
     private mutating func send(_ request: ShardRequest, to host: Int) {
         lastCall += 1
-        handle(
-            .request(RequestID(lastCall), request, fresh: SessionID(high: random.next(), low: random.next())),
-            at: host)
+        let (id, fresh) = (RequestID(lastCall), SessionID(high: random.next(), low: random.next()))
+        if mesh == nil { handle(.request(id, request, fresh: fresh), at: host) }
+        mesh?.input(.shard(id, request, fresh: fresh), to: host)
     }
 
     private mutating func ask(_ bot: Int, _ call: GatewayBot.Call, _ request: ShardRequest) {

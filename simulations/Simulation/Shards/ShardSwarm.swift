@@ -7,9 +7,11 @@ public enum ShardSwarm {
     static let twiceEvery: UInt64 = 16
 
     /// The stories that can run instead of random faults.
-    public static var stories: [String] { ShardStory.allCases.map(\.rawValue) + [liveness] }
+    public static var stories: [String] { ShardStory.allCases.map(\.rawValue) + [liveness, hosts] }
     /// Random faults of the bots and of Discord (`LivenessRun`).
     private static let liveness = "liveness"
+    /// Slow disks, long round trips and shrinking (`HostsRun`).
+    private static let hosts = "hosts"
 
     /// - Parameters:
     ///   - story: one of `stories`, or nil for random faults.
@@ -17,9 +19,10 @@ public enum ShardSwarm {
     public static func run(
         seed: UInt64, story: String? = nil, sink: ((String) -> Void)? = nil
     ) -> ShardOutcome {
-        let isLiveness = story == liveness
+        let (isLiveness, isHosts) = (story == liveness, story == hosts)
         let story = story.flatMap(ShardStory.init(rawValue:))
         func perform() -> ShardOutcome {
+            if isHosts { return HostsRun.run(seed: seed, sink: sink) }
             if isLiveness { return LivenessRun.run(seed: seed, sink: sink) }
             return story?.perform(seed: seed, sink: sink) ?? ShardRun(seed: seed).perform(sink: sink)
         }

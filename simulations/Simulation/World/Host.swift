@@ -20,6 +20,8 @@ struct Host {
     var seeds: [Int]?
     var clock: VirtualClock
     var disk = VirtualDisk()
+    /// How long a commit takes, if not as `Options` says.
+    var commitMilliseconds: ClosedRange<Int>?
     /// The running process, or nil while it is down.
     var process: Process?
     /// The number of starts.

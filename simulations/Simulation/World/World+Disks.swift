@@ -22,7 +22,8 @@ extension World {
 
     private mutating func beginCommit(_ index: Int) {
         hosts[index].disk.beginCommit()
-        let (least, most) = (options.commitMilliseconds.lowerBound, options.commitMilliseconds.upperBound)
+        let range = hosts[index].commitMilliseconds ?? options.commitMilliseconds
+        let (least, most) = (range.lowerBound, range.upperBound)
         let span = least * 1_000_000 + random.below((most - least) * 1_000_000 + 1)
         queue.schedule(
             .commit(host: Int32(index), boot: hosts[index].boots), at: time + UInt64(span))
