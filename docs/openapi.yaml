@@ -737,8 +737,13 @@ paths:
         Its bots run on. If it coordinates a pool, another voter takes over. If the majority needs its vote, it hands that over
         before it answers; a failure is a problem in `/v1/overview`. This lasts until the node restarts.
       security: *operator
+      parameters:
+        - {name: strict, in: query, description: Answer 409 if the vote could not be handed over., schema: {type: boolean}}
       responses:
         "204": {description: "`/connect` gets 503 here from now on."}
+        "409":
+          description: With `strict`, the node is drained, but the majority still needs it.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/OtherSite"}
   /v1/rotate-key:
@@ -1887,7 +1892,7 @@ components:
         properties:
           kind:
             enum: [bot down, cluster down, cluster pending, cluster disconnected, shared identity, node
-              dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, quarrel, pool
+              dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, limit, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
               name, settings, drained, upgrade, outdated node,
               shard disconnected, shard starting, crash loop, bot token, not known, webhook]

@@ -5,8 +5,10 @@ A failed assertion is a missed goal. A returned text is shown beside the result.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import re
+import subprocess
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -105,6 +107,51 @@ def live_resize(drill: Drill) -> None:
     for count in (4, 8, 16):
         drill.resize(count, "--live")
     drill.wait_pool(16)
+
+
+@row(dark_max=None, is_lossless=True)
+def grow_and_shrink(drill: Drill) -> None:
+    """the nodes go 1, 3, 5, 3, 2, 1; the last but one is also drained and stopped for 75 s"""
+    drill.start(2, spares=0, nodes=1)
+    drill.talk()
+    others = [drill.mesh.add(start=False, settings={"bootstrap_expect": 0}) for _ in range(4)]
+
+    def wait_voters(count: int) -> None:
+        drill.wait(f"there are {count} voters", lambda: len(drill.node.status()["voters"]) == count)
+
+    for _ in twice(drill):
+        for node, voters in zip(others, (1, 3, 3, 5), strict=True):
+            node.start()
+            wait_voters(voters)
+        for node, voters in zip(others, (3, 3, 1, 1), strict=True):
+            shards.drain(node)
+            if node is others[-1]:
+                node.stop()
+                drill.run_for(75)
+                node.start()
+                drill.run_for(5)
+            assert shards.operate(node, "leave").returncode == 0, "leave was refused"
+            drill.run_for(5)
+            assert shards.operate(drill.node, "forget", node.name).returncode == 0, "the node has not left"
+            wait_voters(voters)
+        drill.run_for(75)
+
+
+@row(dark_max=None, is_lossless=True)
+def slow_disks(drill: Drill) -> None:
+    """each fsync of all voters takes 2 s, for 150 s"""
+    drill.start(2, spares=0)
+    for _ in twice(drill):
+        with contextlib.ExitStack() as tracers:
+            for node in drill.mesh.nodes:
+                assert node.process is not None
+                tracer = tracers.enter_context(subprocess.Popen(
+                    ["strace", "-qq", "-f", "-o", "/dev/null", "-p", str(node.process.pid), "-e", "trace=fsync,fdatasync",
+                     "-e", "inject=fsync,fdatasync:delay_enter=2s"]))
+                tracers.callback(tracer.terminate)
+            drill.run_for(150)
+            assert drill.names("disk"), "the disk is not named"
+        drill.run_for(35)
 
 
 @row(dark_max=None)

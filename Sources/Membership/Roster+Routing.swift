@@ -17,6 +17,8 @@ public import GossipCore
 // | `noticeBoard` | what nodes say about themselves |
 // | `groupKeys` | the group keys of this node, and how they change |
 // | `meshLevel` | the feature level of the mesh, and when to raise it |
+// | `retention` | which entries of the map are obsolete |
+// | `plannedStop` | a `leave` or `drain` that waits for the voters |
 // | `painter` | the fleets as the last picture showed them |
 //
 // **Traffic.** An input goes to one part. The part changes its own state, and appends an `Effect` for
@@ -130,6 +132,9 @@ extension Roster {
         clusters.sweepIfDue(at: moment.now, node.commonTime, into: &effects)
         registrations.wake(at: now, into: &effects)
         reviewStop(at: now)
+        if retention.nextDeadline <= now {
+            retention.review(node, clusters, numbers.ledgers, mayWrite: mayPrune, at: now, into: &effects)
+        }
         route(at: moment, into: &outbox)
         if let due = numbers.nextDeadline, due <= now {
             withNumbers { $0.wake(at: now, $1, into: &$2) }
@@ -177,6 +182,10 @@ extension Roster {
                 for event in outbox.gossip.takeEvents() { take(event, at: moment) }
             } else if let effect = effects.popFirst() {
                 carryOut(effect, at: moment, into: &outbox)
+            } else if retention.isStale, mayPrune {
+                retention.isStale = false
+                node.prune(
+                    by: retention.rule(clusters.numbers.retired, groupKeys.current), into: &outbox.gossip)
             } else if areVotersStale {
                 areVotersStale = false
                 meshLevel.onChange(node.voting, at: moment.now)
@@ -271,6 +280,10 @@ extension Roster {
             noticeBoard.take(member, into: &effects)
         case .entry(let entry) where entry.key.space == RegistrationEntry.space:
             clusters.take(registration: entry, at: moment, into: &effects)
+            // Only a slow clock writes below the horizon.
+            if entry.stamp.writer == node.own.id, entry.stamp.ticks <= retention.horizon {
+                retention.isStale = true
+            }
         case .entry(let entry) where entry.key.space == NumberKey.space:
             clusters.take(number: entry, into: &effects)
         case .entry(let entry) where entry.key.space == .notices:
@@ -285,6 +298,16 @@ extension Roster {
             meshLevel.onChange(node.voting, at: moment.now)
         case .entry(let entry) where entry.key.space == KeyRotation.space:
             groupKeys.take(entry, members: node.members, at: moment.now, into: &effects)
+            retention.isStale = true
+        case .entry(let entry) where entry.key.space == RetiredNumbers.space:
+            clusters.take(retired: entry)
+            retention.isStale = true
+        case .entry(let entry) where entry.key.space == Retention.horizonSpace: retention.take(horizon: entry)
+        case .entryRemoved(let key): clusters.remove(key, into: &effects)
+        case .memberDropped(let id):
+            clusters.drop(home: id)
+            noticeBoard.drop(id)
+            withShards(.member(id, isDead: false), at: moment.now)
         case .entry: break  // The node itself reads it, or it is of a later version.
         // Messages about group keys have proofs of their own, because they also go to nodes that are no members yet.
         case .message(let sender, let bytes, let isProven) where isProven || KeyMessage.owns(bytes):
@@ -324,6 +347,7 @@ extension Roster {
             let messages = NumberMessage.unpacked(message).filter { message in
                 guard case .told(let number) = message else { return true }
                 return node.isAttested(number.key.entryKey, number.payload)
+                    && !clusters.numbers.retired.contains(number.key)
             }
             if !messages.isEmpty {
                 withNumbers { $0.receive(messages, from: sender, at: now, $1, into: &$2) }

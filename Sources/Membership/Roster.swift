@@ -18,6 +18,7 @@ public struct Roster: Sendable {
     var groupKeys: GroupKeys
     var meshLevel: MeshLevel
     var plannedStop: PlannedStop?
+    var retention: Retention
     var painter: FleetPainter
     private var judge = Judge()
 
@@ -63,6 +64,7 @@ public struct Roster: Sendable {
         noticeBoard = NoticeBoard(own, NodeNotice(of: node.own, settings, keys: keys))
         groupKeys = GroupKeys(configuration, restored, at: now)
         meshLevel = MeshLevel(rollbackWindow: settings.rollbackWindow, restored)
+        retention = Retention(restored, at: now)
         for index in clusters.all { self.painter.change(index, clusters[index]) }
     }
 
@@ -86,6 +88,7 @@ public struct Roster: Sendable {
         earliest = Instant.earlier(earliest, groupKeys.nextDeadline)
         earliest = Instant.earlier(earliest, meshLevel.nextDeadline)
         earliest = Instant.earlier(earliest, plannedStop?.dueAt)
+        earliest = Instant.earlier(earliest, retention.nextDeadline)
         return earliest
     }
 
@@ -135,6 +138,7 @@ public struct Roster: Sendable {
         findings.pools = poolBoard.knowledge(shards, at: now)
         findings.isVoteNeeded = node.dispensability == .needed && plannedStop == nil && !node.isAlone
         findings.voterNames = node.voting.voters.reduce(into: [:]) { $0[$1] = node.name(of: $1) }
+        findings.nearLimits = NearLimit.all(node, clusters)
         findings.hasSeeds = node.configuration.hasSeeds
         return findings
     }
@@ -160,6 +164,8 @@ extension Roster {
         node.voting.voters.filter { $0 != node.configuration.id && !clusters.homes.isGone($0) }
     }
 
+    var mayPrune: Bool { meshLevel.level >= Feature.pruning.level }
+
     /// Whether all homes send their reports to this node: it votes, or there is no other node.
     var hearsHomes: Bool { node.isAlone || node.voting.voters.contains(node.configuration.id) }
 
@@ -184,6 +190,7 @@ extension Roster {
         }
         return NumberView(
             voting: voting, candidates: candidates, book: clusters.numbers,
-            isSynchronised: node.isSynchronised, attestor: node.attestor)
+            isSynchronised: node.isSynchronised, attestor: node.attestor,
+            hasLaps: mayPrune && shards.oldVoters.isEmpty)
     }
 }

@@ -9,6 +9,8 @@ public struct Settings: Hashable, Sendable {
     public var clustersMax: Int = 5_000
     /// Days after which a cluster that is down is forgotten; 0 keeps it for ever.
     public var retentionDays = 30
+    /// How many identities keep their numbers. Tests lower it.
+    package var identitiesKept = Clusters.identitiesMax
     public var requireLease = false
     /// How long a registration waits for its number before it answers `settled: false`, with a majority of
     /// the voters here and without. Hundreds of bots that start at once take some seconds.

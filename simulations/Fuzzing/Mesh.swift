@@ -227,6 +227,7 @@ struct Disk {
     mutating func write(_ change: PersistRequest.Change) {
         switch change {
         case .entry(let entry): entries[entry.key] = entry
+        case .removeEntry(let key): entries[key] = nil
         case .member(let record): members[record.id] = record
         case .removeMember(let id): members[id] = nil
         case .incarnation: break

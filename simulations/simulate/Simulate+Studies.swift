@@ -27,6 +27,27 @@ extension Simulate {
         }
     }
 
+    /// - Returns: the number of violations.
+    func lifeStudy() -> Int {
+        print(
+            "| weeks | voter sets | other entries | members | registers | disk, KB | peak memory of the simulator, MB |"
+        )
+        var study = LifeStudy(seed: from)
+        let violations = study.perform { sample in
+            guard sample.round % 10 == 0 else { return }
+            var usage = rusage()
+            getrusage(0, &usage)
+            let cells = [
+                sample.round * 2, sample.voterSets, sample.entries, sample.members, sample.registers,
+                sample.diskBytes / 1_000, usage.ru_maxrss / 1_024,
+            ]
+            print("| \(cells.map(String.init).joined(separator: " | ")) |")
+            fflush(nil)
+        }
+        for violation in violations { print(violation) }
+        return violations.count
+    }
+
     /// Measures the traffic and processor time of nodes while bots hold shards.
     func shardStudy() {
         print(ShardStudy.heading)

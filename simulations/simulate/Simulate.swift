@@ -42,6 +42,9 @@ struct Simulate: ParsableCommand {
     )
     var scale = false
 
+    @Flag(help: "Run four years of a mesh, and print how its state grows.")
+    var life = false
+
     @Option(help: "With --scale: run only this study.")
     var study: Measurements.Study?
 
@@ -49,9 +52,10 @@ struct Simulate: ParsableCommand {
     var output: String?
 
     func validate() throws {
-        let modes = [seeds != nil, seed != nil && scenario == nil, scenario != nil, scale].filter(\.self)
+        let modes = [seeds != nil, seed != nil && scenario == nil, scenario != nil, scale, life].filter(
+            \.self)
         guard modes.count == 1 else {
-            throw ValidationError("Give one of --seeds, --seed, --scenario and --scale.")
+            throw ValidationError("Give one of --seeds, --seed, --scenario, --scale and --life.")
         }
         let isStudy = shards && scale
         if voting || shards, voting == shards || !isStudy && seeds == nil && (seed == nil || scenario != nil)
@@ -83,6 +87,8 @@ struct Simulate: ParsableCommand {
             failed = try runScenarios(scenario)
         } else if let seed {
             failed = try runSeed(seed)
+        } else if life {
+            failed = lifeStudy()
         } else {
             if shards { shardStudy() } else { try measure() }
             failed = 0

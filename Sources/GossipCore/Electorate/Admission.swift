@@ -19,6 +19,8 @@ public struct Admission: Sendable {
         return true
     }
 
+    mutating func remove(_ node: NodeID) { nodes.remove(node) }
+
     /// The nodes that can become voters; nil if all can.
     var admitted: Set<NodeID>? { isClosed ? nodes : nil }
 }

@@ -226,7 +226,8 @@ struct Electorate: Sendable {
         switch event {
         case .settled(.successor, _), .voting, .resigned: break
         case .settled(let key, let outcome):
-            if case .unknown = outcome { decisionFailedAt = mesh.now } else { decisionFailedAt = nil }
+            // The proposals of a former voter end without saying anything about the majority.
+            decisionFailedAt = outcome == .unknown && core?.isVoting == true ? mesh.now : nil
             requests.append(.emit(.decided(key, outcome)))
         case .epoch(let set): publish(set, mesh)
         }
@@ -521,6 +522,15 @@ extension Electorate {
     func isForeign(_ entry: Entry) -> Bool {
         guard entry.key.space == VoterSetEntry.space, let lineage else { return false }
         return VoterSetEntry(entry)?.set.lineage != lineage
+    }
+
+    var missingProofs: [UInt64] { core?.set.map(proofs.missing(after:)) ?? [] }
+
+    var registerCount: Int { core?.voter?.acceptor.registers.count ?? 0 }
+
+    mutating func removeAdmission(of node: NodeID) {
+        admission.remove(node)
+        isStale = true
     }
 
     /// Keeps an entry that was not credible, if it may become so with the voter sets before it.

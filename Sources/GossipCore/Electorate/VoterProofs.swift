@@ -6,9 +6,10 @@ struct VoterProofs: Sendable {
     /// Successions that a peer sent before those that prove them.
     private var early: [EntryKey: Entry] = [:]
 
-    /// If more are early, those of the latest epochs are dropped. A peer sends them again. A node forgets the proofs of more
-    /// epochs (`Voting.successionsMax`), and then could not check the rest.
+    /// Successions that are further ahead are dropped. A peer sends them again.
     private static let earlyMax = 1_000
+    /// They fit into one request, and the answer into a peer's quota.
+    private static let wantedMax = 128
 
     /// Notes which entry has the first voters.
     /// - Parameter own: the newest voters that this node knows.
@@ -27,8 +28,19 @@ struct VoterProofs: Sendable {
         guard case .succession(let succession)? = VoterSetEntry(entry),
             succession.next.lineage == own.lineage, own.epoch.next < succession.next.epoch
         else { return }
+        guard succession.next.epoch.number - own.epoch.number <= Self.earlyMax else { return }
         early[entry.key] = entry
-        if early.count > Self.earlyMax, let last = early.keys.max() { early[last] = nil }
+        if early.count > Self.earlyMax, let oldest = early.keys.min() { early[oldest] = nil }
+    }
+
+    /// The hashes of the next successions that this node lacks, if it has seen later ones. Reconciliation alone would bring them
+    /// in random order.
+    func missing(after own: VoterSet) -> [UInt64] {
+        guard !early.isEmpty else { return [] }
+        return (1...UInt64(Self.wantedMax)).map {
+            VoterSetEntry.entryKey(own.lineage, Epoch(own.epoch.number &+ $0))
+        }
+        .filter { early[$0] == nil }.map(\.keyHash)
     }
 
     mutating func takeEarly(_ key: EntryKey) -> Entry? { early.removeValue(forKey: key) }

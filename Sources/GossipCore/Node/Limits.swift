@@ -25,9 +25,9 @@ public enum Limits {
     /// Living members with the same IP address. One host may run some hundred nodes. But each node pings one member a
     /// second, so a hostile host that invents thousands would delay the news of a real death.
     public static let membersAtHostMax = 1_000
-    /// Entries of the map. 5,000 clusters need two each (registration, number), and 5,000 nodes one each.
-    /// This is four times that.
-    public static let entriesMax = 65_536
+    /// Entries of the map. 25,000 identities need two each (registration, number), and so do 5,000 nodes (notice,
+    /// admission). Twice that leaves room for voter sets, and lets one host's share hold all registrations.
+    public static let entriesMax = 131_072
     /// Datagrams that a replay window covers (RFC 6479).
     public static let replayWindowBits = 2_048
     /// Boots that have a replay window. The one that was heard least recently makes room.
@@ -44,4 +44,6 @@ public enum Limits {
     public static let packetOverheadBytes = 28
     /// Hours after which a member that left is forgotten.
     public static let leftHours = 24
+    /// Hours after which a dead member is forgotten, unless it is a voter. A weekend fits in.
+    public static let deadHours = 72
 }

@@ -76,6 +76,7 @@ extension Node {
         let rows = electorate.goOver(to: founding, at: now)
         outbox.persist.append(PersistRequest(change: .startOver(rows), token: Self.startOverToken))
         startsOverOpen += 1
+        obsolescence = nil
         replica = Replica(writer: own.id, signingKey: configuration.voting?.key)
         replica.start(at: wall)
         for slot in table.slots { replica.include(slot.record) }

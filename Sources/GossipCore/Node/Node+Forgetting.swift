@@ -25,7 +25,7 @@ extension Node {
         enqueue(.member(table[position].record.id), .urgent)
     }
 
-    /// Runs once a minute. Members that left 24 hours ago become forgotten, and expired tombstones are
+    /// Runs once a minute. Members that have been gone for long become forgotten, and expired tombstones are
     /// dropped.
     mutating func sweep(into outbox: inout Outbox) {
         schedule[.sweep] = now + Self.sweepPeriod
@@ -35,9 +35,14 @@ extension Node {
         var expired: [NodeID] = []
         for position in 0..<table.count {
             let state = table[position].record.state
-            guard state >= .left else { continue }
+            guard state >= .dead else { continue }
             let held = now - table[position].since
-            if state == .left, held >= patience {
+            // Nodes without a majority forget no dead member, so they keep dialling until the partition heals.
+            let isLongDead =
+                state == .dead && held >= .seconds(Limits.deadHours * 3_600) && voting.isVoter
+                && voting.hasMajority
+                && !voting.voters.contains(table[position].record.id)
+            if state == .left && held >= patience || isLongDead {
                 makeTombstone(position, into: &outbox)
             } else if held >= Self.tombstoneHoldMin, isExpired(table[position].record, at: time) {
                 expired.append(table[position].record.id)

@@ -72,7 +72,9 @@ extension Node {
         guard own.state == .alive, catchUp.isNeeded else { return }
         schedule[.catchUp] = now + catchUp.nextWait(configuration.timing.gossipPeriod)
         ring.pick(1, using: &random)
-        if let peer = ring.picked.first { dial(peer, into: &outbox) }
+        guard let peer = ring.picked.first, let position = table.find(peer) else { return }
+        askForProofs(at: table[position].record.gossip, into: &outbox)
+        dial(peer, into: &outbox)
     }
 
     /// Begins to catch up, unless that is under way or not needed.

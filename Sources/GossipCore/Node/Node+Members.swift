@@ -136,6 +136,8 @@ extension Node {
         electorate.memberIsGone(id)
         table.remove(id)
         replica.exclude(id)
+        removeEntries(of: id, into: &outbox)
+        outbox.events.append(.memberDropped(id))
         outbox.persist.append(PersistRequest(change: .removeMember(id), token: nil))
     }
 
@@ -156,7 +158,7 @@ extension Node {
         let record = table[position].record
         let shown = table[position].shownState
         // The notice of a forgotten member is removed with it. If the member returns, it writes a new one.
-        if record.state == .forgotten { replica.remove(.notice(of: record.id)) }
+        if record.state == .forgotten { removeEntries(of: record.id, into: &outbox) }
         electorate.memberChanged()
         if shown != formerShown {
             table[position].since = now

@@ -4,7 +4,7 @@ extension Node {
     /// Takes an entry that a peer sent.
     mutating func mergeEntry(_ entry: Entry, isReconciliation: Bool, into outbox: inout Outbox) {
         // In a mass start, most of what arrives is known already, and needs no check.
-        if replica.holds(entry) { return }
+        if replica.holds(entry) || isObsolete(entry) { return }
         guard isCredible(entry) else { return electorate.keepIfEarly(entry) }
         guard takeShare(for: entry), replica.merge(entry, at: wall) else { return }
         outbox.events.append(.entry(entry))
@@ -77,10 +77,20 @@ extension Node {
             guard ack.fingerprint != replica.fingerprint else {
                 return compare(ack, with: peer, at: address, into: &outbox)
             }
+            askForProofs(at: address, into: &outbox)
             deliver(Reconciler.opening(replica.index), to: address, into: &outbox)
             catchUp.foundDifference(hasNews: !updates.isEmpty)
             startCatchingUp()
         }
+    }
+
+    /// Asks for the next voter sets first. Without them, this node refuses what later voters attested.
+    mutating func askForProofs(at address: Address, into outbox: inout Outbox) {
+        let missing = electorate.missingProofs
+        guard !missing.isEmpty else { return }
+        var request = ReconciliationAnswer()
+        request.want = Want(keys: missing)
+        deliver(request, to: address, into: &outbox)
     }
 
     mutating func answer(_ ranges: Ranges, to address: Address, into outbox: inout Outbox) {

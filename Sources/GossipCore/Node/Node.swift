@@ -24,6 +24,7 @@ public struct Node: Sendable {
     // The map and the voters.
     var replica: Replica
     var shares = EntryShares()
+    var obsolescence: Obsolescence?
     var catchUp: CatchUp
     /// The time by which tombstones expire.
     var meshTime = MeshTime()

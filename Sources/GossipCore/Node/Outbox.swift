@@ -34,6 +34,7 @@ public struct PersistRequest: Sendable {
     public enum Change: Sendable {
         /// Insert or replace the entry of this key.
         case entry(Entry)
+        case removeEntry(EntryKey)
         /// Insert or replace the record of this member.
         case member(MemberRecord)
         /// Remove the record of this member. Its tombstone expired, or a full table dropped it.
@@ -57,6 +58,10 @@ public enum Event: Sendable {
     case member(MemberRecord, previous: MemberState?)
     /// The map took this entry, from a peer or from `Command.put`.
     case entry(Entry)
+    /// The entry was obsolete.
+    case entryRemoved(EntryKey)
+    /// This node no longer holds any record of a member.
+    case memberDropped(NodeID)
     /// A member sent a message of the domain. `isProven` says whether that is certain. Otherwise anybody with the group
     /// key may have sent it.
     case message(from: NodeID, [UInt8], isProven: Bool)

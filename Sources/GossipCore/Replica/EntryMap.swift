@@ -1,5 +1,5 @@
 /// The entries of the replicated map, by key. Their number is limited. The map keeps what it accepted, except
-/// candidacies and notices, which all nodes remove by the same rules. So two maps that were offered the same
+/// obsolete entries, which all nodes remove by the same rules. So two maps that were offered the same
 /// entries hold the same, whatever the order (INV-7), while neither is full.
 struct EntryMap: Sendable {
     let countMax: Int
@@ -20,6 +20,10 @@ struct EntryMap: Sendable {
 
     /// O(n), so do not call it for each datagram.
     func contains(where condition: (Entry) -> Bool) -> Bool { entries.values.contains(where: condition) }
+
+    func keys(where condition: (Entry) -> Bool) -> [EntryKey] {
+        entries.values.filter(condition).map(\.key).sorted()
+    }
 
     /// Whether exactly this entry stands in the map.
     func holds(_ entry: Entry) -> Bool { entries[entry.key.keyHash] == entry }

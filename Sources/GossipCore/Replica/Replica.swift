@@ -29,6 +29,11 @@ struct Replica: Sendable {
     /// Whether the map has a decision of voters, such as a number, or that the mesh is closed.
     var hasDecision: Bool { map.contains { $0.key.space.isAttested && $0.key.space != .levels } }
 
+    var entryCount: Int { map.count }
+
+    /// In order. O(n).
+    func keys(where condition: (Entry) -> Bool) -> [EntryKey] { map.keys(where: condition) }
+
     /// Whether half of the map is taken.
     var isHalfFull: Bool { map.count >= map.countMax / 2 }
 

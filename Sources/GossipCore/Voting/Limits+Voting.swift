@@ -13,7 +13,7 @@ extension Limits {
     /// Registers that one voter holds. 5,000 clusters need at most one each for their numbers, and as many
     /// for shards. This is twice their sum.
     public static let registersMax = 20_000
-    /// The highest number of a cluster: 16 times `entriesMax`. It bounds what a hostile voter can claim.
+    /// The highest number of a cluster in its fleet. It bounds what a hostile voter can claim.
     public static let numberMax: UInt32 = 1 << 20
     /// Candidacies that a mesh without voters may need: twice the largest `--bootstrap-expect`.
     static let foundersMax = 2_000

@@ -92,7 +92,8 @@ struct Proposer: Sendable {
         var isFreshUsed = false
         for key in Array(proposals.keys) {
             guard var proposal = proposals[key], proposal.dueAt <= now else { continue }
-            if now >= proposal.giveUpAt + phaseTime * 4 || proposal.attempts >= Limits.attemptsMax {
+            let end = proposal.giveUpAt + phaseTime * 4
+            if now >= end || proposal.attempts >= Limits.attemptsMax {
                 abandon(proposal)
                 proposals[key] = nil
                 outcomes.append((key, .unknown))
@@ -108,7 +109,7 @@ struct Proposer: Sendable {
             case .preparing, .accepting:
                 // A new ballot costs each voter another write, and helps only against a refusal.
                 if proposal.sends < timing.sendsMax || proposal.no.isEmpty {
-                    proposal.dueAt = now + max(timing.answerTimeout, phaseTime / 2)
+                    proposal.dueAt = min(end, now + max(timing.answerTimeout, phaseTime / 2))
                     send(key, &proposal)
                 } else {
                     backOff(&proposal, at: now)

@@ -4,9 +4,18 @@
 /// One rule makes it the same list for all nodes: a proposer writes a slot only when it knows that all slots
 /// before it are decided, and only with items that are in none of them. So the slots are decided in order
 /// (INV-2). An item is in one slot at most, and its place in the list is its number for ever (INV-1).
+///
+/// Once the items are safely stored elsewhere, a proposer may end the *lap* with a slot that has none. The list then goes on in
+/// slot 0, over the old values. Each value names its first number, and only a higher one replaces it. So no number is
+/// decided twice, however far behind a proposer is.
 public struct Roll: Sendable {
     /// The register of slot 0.
     public let register: RegisterKey
+    /// The highest number of the laps before this one.
+    public private(set) var base: UInt32 = 0
+    /// The `base` at which the lap was last read anew.
+    private var rereadBase: UInt32?
+    /// The items of this lap.
     public private(set) var items: [[UInt8]] = []
     /// The number of each item. It is only looked up.
     private var numbers: [[UInt8]: UInt32] = [:]
@@ -21,30 +30,72 @@ public struct Roll: Sendable {
 
     public var nextRegister: RegisterKey { register.at(slot) }
 
+    public var highest: UInt32 { base + UInt32(items.count) }
+
+    /// The change that ends this lap; nil if the lap is empty.
+    public var endOfLap: RegisterChange? { slot == 0 ? nil : write(Slot(first: highest + 1, items: [])) }
+
+    /// Whether a value in the next slot is left from an earlier lap, so that the slot counts as empty.
+    public func isLeftOver(_ value: [UInt8]) -> Bool { Self.isLeftOver(value, base: base) }
+
+    private static func isLeftOver(_ value: [UInt8], base: UInt32) -> Bool {
+        (try? Slot(decoding: value)).map { $0.first - 1 + UInt32($0.items.count) <= base } ?? false
+    }
+
+    private func write(_ run: Slot) -> RegisterChange {
+        let (base, next) = (base, run.encoded())
+        return RegisterChange { $0.map { Self.isLeftOver($0, base: base) } ?? true ? next : nil }
+    }
+
+    /// Takes the value that was decided for the next slot, also if it ends the lap or belongs to a later one.
+    /// - Returns: false if the list is damaged.
+    public mutating func follow(_ value: [UInt8]) -> Bool {
+        guard let run = try? Slot(decoding: value) else { return false }
+        if run.first > highest + 1, slot > 0 {
+            // Slot 0 tells where the later lap began. If there is none, this is a gap.
+            guard rereadBase != base else { return false }
+            rereadBase = base
+            beginLap(after: base)
+            return true
+        }
+        if run.items.isEmpty, run.first == highest + 1, slot > 0 {
+            beginLap(after: highest)
+            return true
+        }
+        if run.first > highest + 1 { beginLap(after: run.first - 1) }
+        return take(value)
+    }
+
+    private mutating func beginLap(after number: UInt32) {
+        (base, slot, items, numbers) = (number, 0, [], [:])
+    }
+
     /// The change that fills the next slot with those of `wanted` that have no number, in order, as many as
     /// fit.
     /// - Returns: nil if all have a number.
     public func change(adding wanted: some Sequence<[UInt8]>) -> RegisterChange? {
-        var run = Slot(first: UInt32(items.count) + 1, items: [])
+        var run = Slot(first: highest + 1, items: [])
         var seen: Set<[UInt8]> = []
         for item in wanted where numbers[item] == nil && !item.isEmpty && !seen.contains(item) {
-            guard run.bytes + Slot.bytes(of: item) <= Limits.registerBytesMax else { break }
+            guard run.bytes + Slot.bytes(of: item) <= Limits.registerBytesMax,
+                run.first + UInt32(run.items.count) < Limits.numberMax
+            else { break }
             seen.insert(item)
             run.items.append(item)
         }
-        return run.items.isEmpty ? nil : .ifEmpty(run.encoded())
+        return run.items.isEmpty ? nil : write(run)
     }
 
     /// Takes the value that was decided for the next slot.
     /// - Returns: false if the value does not continue this list. A node that follows the rule never writes
     ///   such a value.
     public mutating func take(_ value: [UInt8]) -> Bool {
-        guard let run = try? Slot(decoding: value), run.first == UInt32(items.count) + 1,
+        guard let run = try? Slot(decoding: value), run.first == highest + 1, !run.items.isEmpty,
             run.items.allSatisfy({ numbers[$0] == nil }), Set(run.items).count == run.items.count
         else { return false }
         for item in run.items {
             items.append(item)
-            numbers[item] = UInt32(items.count)
+            numbers[item] = highest
         }
         slot += 1
         return true
@@ -67,7 +118,7 @@ public struct Roll: Sendable {
         return slots
     }
 
-    /// `format 1 | first number varint | items, each: length varint, bytes`. A slot is never empty.
+    /// `format 1 | first number varint | items, each: length varint, bytes`. A slot without items ends a lap.
     private struct Slot: WireValue {
         static let format: UInt8 = 1
         var first: UInt32
@@ -102,7 +153,7 @@ public struct Roll: Sendable {
             guard first > 0 else { throw .value }
             items = []
             while reader.remaining > 0 { items.append(try reader.bytes(max: Limits.registerBytesMax)) }
-            guard !items.isEmpty, items.allSatisfy({ !$0.isEmpty }) else { throw .value }
+            guard items.allSatisfy({ !$0.isEmpty }) else { throw .value }
         }
     }
 }

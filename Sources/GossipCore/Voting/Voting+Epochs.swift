@@ -7,8 +7,6 @@ extension Voting {
     static let remindersMax = 20
     /// Successions in one answer to a node that is behind.
     static let successionsPerAnswer = 4
-    /// Successions that are kept. The oldest ones are dropped.
-    static let successionsMax = 1_024
 
     /// Proposes the next voter set. `VotingEvent.epoch` follows when a set is decided, which may be another
     /// one.
@@ -88,9 +86,7 @@ extension Voting {
         retired?.next = next
         if let retired { rows.append(VotingRows.standing(retired)) }
         successions[set.epoch] = succession
-        if successions.count > Self.successionsMax, let oldest = successions.keys.min() {
-            successions[oldest] = nil
-        }
+        elected.formUnion(next.voters.map(\.id))
         previous = set
         self.set = next
         voter = nil

@@ -19,7 +19,10 @@ public struct Voting: Sendable {
     /// The only lineage that this node may join while `set` is nil, if an operator chose one. It then founds none
     /// itself.
     let chosenLineage: Lineage?
+    /// All of them: they are the only proof by which a new node can tell the real voters.
     var successions: [Epoch: Succession] = [:]
+    /// The voters of those sets.
+    var elected: Set<NodeID> = []
     /// This node as a voter of `set`. It may still be copying registers.
     var voter: Voter?
     /// This node as a sealed voter of `previous`. New voters may still need its registers.
@@ -58,6 +61,7 @@ public struct Voting: Sendable {
         chosenLineage = restored.chosenLineage ?? lineage
         previous = restored.previous
         successions = restored.successions
+        elected = Set(successions.values.lazy.flatMap(\.next.voters).map(\.id))
         if let set { voter = restored.voter(of: set, own: own) }
         if let previous { retired = restored.voter(of: previous, own: own) }
         if let set, set.contains(own), voter?.isActive != true { join(set) }
@@ -133,13 +137,14 @@ public struct Voting: Sendable {
     /// Whether a node is or was a voter, in the sets that this node knows.
     func hasElected(_ node: NodeID) -> Bool {
         set?.contains(node) == true || previous?.contains(node) == true
-            || successions.contains { $0.value.next.contains(node) }
+            || elected.contains(node)
     }
 
     /// The voter set before this one; nil if this node does not know it.
     /// - Parameter founding: the first one of the lineage.
     func set(before next: VoterSet, _ founding: VoterSet?) -> VoterSet? {
-        let known = [set, previous, founding].compactMap(\.self) + successions.values.lazy.map(\.next)
+        let known = [set, previous, founding, successions[Epoch(next.epoch.number &- 2)]?.next].compactMap(
+            \.self)
         return known.first { $0.epoch.next == next.epoch }
     }
 

@@ -4,12 +4,12 @@ import GossipCore
 //
 // A forgotten cluster is shown nowhere, and counts for nothing. Its registration stays in the map without its details, so
 // that all nodes forget it. Its number stays taken (INV-1, INV-2). If a bot registers again under its identity, it gets
-// that number back.
+// that number back, as long as `Retention` keeps it.
 extension Clusters {
-    /// Identities that a mesh knows in its whole life, with the forgotten ones. Each takes two entries of the map for ever,
-    /// its registration and its number. 5,000 nodes have two each. 2 * 25,000 + 2 * 5,000 = 60,000 entries; the others up
-    /// to `Limits.entriesMax` are for clusters that have numbers in several fleets.
+    /// Clusters that are not forgotten, and identities whose numbers are remembered.
     static let identitiesMax = 25_000
+    /// With the forgotten ones that wait for `Retention`. They fit into one host's share of the map.
+    static let registrationsMax = 30_000
     /// A cluster that is down for less still counts against `Settings.clustersMax`.
     private static let recentMilliseconds: UInt64 = 3_600_000
     static let dayMilliseconds: UInt64 = 86_400_000
@@ -57,8 +57,8 @@ extension Clusters {
     /// Whether a new identity may register. Clusters that are down for long do not count, so that invented names do not
     /// keep real bots out.
     func hasRoom(at wall: WallTime) -> Bool {
-        guard all.count < Self.identitiesMax else { return false }
-        guard settings.clustersMax > 0, all.count >= settings.clustersMax else { return true }
+        guard shownCount < Self.identitiesMax, self.count < Self.registrationsMax else { return false }
+        guard settings.clustersMax > 0, shownCount >= settings.clustersMax else { return true }
         let count = all.count { index in
             guard !self[index].entry.isForgotten else { return false }
             return downMilliseconds(index, at: wall).map { $0 < Self.recentMilliseconds } ?? true

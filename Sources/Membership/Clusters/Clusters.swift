@@ -17,6 +17,8 @@ struct Clusters: Sendable {
     private let run: UInt32
     let settings: Settings
     private var table = ClusterTable()
+    /// Clusters that are not forgotten.
+    private(set) var shownCount = 0
     private(set) var homes = Homes()
     private(set) var numbers = NumberBook()
     /// When to look at a cluster of this home.
@@ -35,6 +37,9 @@ struct Clusters: Sendable {
         for member in members {
             _ = homes.take(member.record, at: nil)
         }
+        for entry in restored.entries where entry.key.space == RetiredNumbers.space {
+            numbers.take(retired: entry)
+        }
         for entry in restored.entries where entry.key.space == NumberKey.space {
             guard let key = NumberKey(entry.key), let holder = NumberKey.identity(decoding: entry.payload)
             else { continue }
@@ -51,11 +56,15 @@ struct Clusters: Sendable {
             }
             table[index].number = numbers.number(of: identity, in: registration.fleet)
             table[index].isAnnouncedDown = state(index).downReason != nil
+            if !registration.isForgotten { shownCount += 1 }
         }
     }
 
     var nextDeadline: Instant? { Instant.earlier(deadlines.next, sweepAt) }
     var all: Range<Int> { table.all }
+    /// Registrations in the map, forgotten ones included.
+    var count: Int { table.count }
+    var additions: Int { table.additions }
 
     subscript(index: Int) -> ClusterRecord { _read { yield table[index] } }
 
@@ -263,6 +272,7 @@ extension Clusters {
             known ?? table.add(ClusterRecord(identity: identity, entry: registration, claim: entry.stamp))
         table[index].entry = registration
         table[index].claim = entry.stamp
+        shownCount += (registration.isForgotten ? 0 : 1) - (former?.entry.isForgotten == false ? 1 : 0)
         if former?.entry.leases != registration.leases { table[index].isNewestLeaseHeard = false }
         if former?.entry.fleet != registration.fleet || former?.entry.isForgotten != registration.isForgotten
         {
@@ -292,6 +302,7 @@ extension Clusters {
             effects.append(.dropNumber(table[index].numberRequest))
             effects.append(.stopReports(identity))
         }
+
         if registration.isForgotten {
             table[index].isAnnouncedDown = false
             effects.append(.dropReports(identity))
@@ -303,7 +314,27 @@ extension Clusters {
     mutating func take(number entry: Entry, into effects: inout Effects) {
         guard let key = NumberKey(entry.key), let holder = NumberKey.identity(decoding: entry.payload)
         else { return }
-        for identity in numbers.take(key, holder: holder) {
+        renumber(numbers.take(key, holder: holder), key, into: &effects)
+    }
+
+    mutating func take(retired entry: Entry) { numbers.take(retired: entry) }
+
+    /// The map has removed an obsolete entry.
+    mutating func remove(_ key: EntryKey, into effects: inout Effects) {
+        if let identity = RegistrationEntry.identity(of: key) {
+            table.remove(identity)
+            shared[identity] = nil
+        } else if let key = NumberKey(key), let holder = numbers.remove(key) {
+            renumber([holder], key, into: &effects)
+        }
+    }
+
+    mutating func drop(home: NodeID) { homes.drop(home) }
+
+    private mutating func renumber(
+        _ identities: [ClusterIdentity], _ key: NumberKey, into effects: inout Effects
+    ) {
+        for identity in identities {
             guard let index = index(of: identity), table[index].entry.fleet == key.fleet else { continue }
             let number = numbers.number(of: identity, in: key.fleet)
             guard number != table[index].number else { continue }

@@ -11,7 +11,7 @@ struct Homes: Sendable {
         var unheard = ClusterState.unknown
     }
 
-    /// Every member that this node ever heard of.
+    /// Every member that this node holds.
     private var homes: [NodeID: Home] = [:]
 
     /// Takes the state of a member.
@@ -32,6 +32,8 @@ struct Homes: Sendable {
         homes[member.id] = home
         return true
     }
+
+    mutating func drop(_ id: NodeID) { homes[id] = nil }
 
     private static func state(
         _ member: MemberState, after former: ClusterState?, at wall: WallTime?

@@ -72,6 +72,11 @@ struct GroupKeys: Sendable {
 
     var nextDeadline: Instant? { Instant.earlier(request?.dueAt, stepAt) }
 
+    /// The rotation that counts.
+    var current: (generation: UInt32, attester: NodeID)? {
+        rotation.flatMap { rotation in KeyRotation.attester(of: payload).map { (rotation.generation, $0) } }
+    }
+
     /// The nodes that earlier rotations shut out.
     var excluded: [NodeID] { rotation?.excluded ?? [] }
 

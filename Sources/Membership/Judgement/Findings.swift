@@ -67,6 +67,7 @@ public struct Findings: Hashable, Sendable {
     var clocks: [Clock] = []
     /// Identities under which two bots send heartbeats.
     var sharedIdentities: [ClusterIdentity] = []
+    var nearLimits: [NearLimit] = []
     var isDrained = false
     /// Whether the other nodes would lose their majority with this one.
     var isVoteNeeded = false

@@ -38,6 +38,7 @@ public struct Problem: Hashable, Sendable {
         case noMajority = "no majority"
         case voters
         case oldCopy = "old copy"
+        case limit
         case quarrel
         case poolSize = "pool size"
         case resize

@@ -4,7 +4,7 @@ import GossipCore
 enum VoterProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
         let status = evidence.picture.status
-        var problems = quarrel(evidence) + admission(evidence)
+        var problems = quarrel(evidence) + admission(evidence) + evidence.findings.nearLimits.map(\.problem)
         switch status.pendingReason {
         case .noFounder: problems.append(noVoters(evidence))
         case .noMajority, .quarrel:

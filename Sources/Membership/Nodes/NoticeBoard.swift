@@ -53,6 +53,8 @@ struct NoticeBoard: Sendable {
         }
     }
 
+    mutating func drop(_ member: NodeID) { notices.forget(member) }
+
     /// Whether this node can notify people.
     var notifies: Bool { own.notifies }
 

@@ -23,6 +23,9 @@ extension Roster {
             plannedStop?.isForGood == true || node.dispensability == .needed ? .handsOver : .standsAside)
     }
 
+    /// Makes this node a candidate again, as a restart does. The simulator saves itself thousands of those.
+    package mutating func stay() { node.prepare(nil) }
+
     mutating func reviewStop(at now: Instant) {
         guard let stop = plannedStop, stop.dueAt <= now else { return }
         let standing = node.dispensability

@@ -18,6 +18,12 @@ struct Ledger: Sendable {
     static let retryMax = Instant.Span.seconds(2)
     static let retryFull = Instant.Span.seconds(10)
 
+    /// A lap is ended from this many slots on, at a quiet moment. At `lapSlotsMax`, new clusters wait for that moment.
+    static let lapSlots: UInt32 = 64
+    private static let lapSlotsMax: UInt32 = 8_192
+    /// By then gossip has spread the last numbers of a lap.
+    private static let quietSpan = Instant.Span.seconds(10)
+
     let fleet: FleetName
     private(set) var roll: Roll
     /// In the order of arrival. A cluster that got its number since has no askers.
@@ -32,6 +38,9 @@ struct Ledger: Sendable {
     private var retryAfter = Self.retryMin
     /// No step begins before.
     private(set) var restsUntil: Instant?
+
+    /// When the roll last grew.
+    private var grewAt = Instant.zero
 
     private enum Step {
         case idle
@@ -87,8 +96,20 @@ struct Ledger: Sendable {
         retryAfter = Self.retryMin
     }
 
-    /// The next step, if one is to be taken now.
-    mutating func begin(at now: Instant) -> [NumberOutbox.Proposal] {
+    /// Takes out the waiting clusters that got their numbers in an earlier lap.
+    mutating func takeNumbered(_ book: NumberBook) -> [Entered] {
+        guard roll.base > 0, isIdle else { return [] }
+        let found = queue.compactMap { identity in
+            book.number(of: identity, in: fleet).map {
+                Entered(identity: identity, number: $0, askers: askers.removeValue(forKey: identity) ?? [])
+            }
+        }
+        if !found.isEmpty { queue.removeAll { askers[$0] == nil } }
+        return found
+    }
+
+    /// The next step, if one is to be taken now. Call `takeNumbered` first.
+    mutating func begin(at now: Instant, _ view: NumberView) -> [NumberOutbox.Proposal] {
         guard isIdle, hasWork, restsUntil.map({ $0 <= now }) ?? true, trouble != .damagedRoll else {
             return []
         }
@@ -98,14 +119,32 @@ struct Ledger: Sendable {
             step = .reading(outstanding: slots.count, found: [:])
             return slots.map { .init(register: roll.register.at($0), change: .read) }
         }
-        guard let change = roll.change(adding: queue.lazy.map(\.utf8)) else { return [] }
+        guard let change = nextChange(at: now, view) else {
+            restsUntil = now + Self.retryMax
+            return []
+        }
         step = .appending
         return [.init(register: roll.nextRegister, change: change)]
+    }
+
+    /// - Returns: nil if the waiting clusters must wait for the map.
+    private func nextChange(at now: Instant, _ view: NumberView) -> RegisterChange? {
+        // Only the map can tell whether a cluster has a number from an earlier lap.
+        let complete = view.book.completeUpTo(in: fleet)
+        guard complete >= roll.base else { return nil }
+        let addition = roll.change(adding: queue.lazy.map(\.utf8))
+        guard view.hasLaps, complete >= roll.highest else { return addition }
+        // A cluster whose number was retired cannot be in this lap a second time.
+        guard roll.slot >= Self.lapSlots || addition == nil else { return addition }
+        if view.isSynchronised, now - grewAt >= Self.quietSpan { return roll.endOfLap }
+        return roll.slot < Self.lapSlotsMax ? addition : nil
     }
 
     /// A register of the step under way came to an end.
     /// - Returns: what is known to be on the roll since.
     mutating func take(_ slot: UInt32, _ outcome: Outcome, at now: Instant) -> [Entered] {
+        let highest = roll.highest
+        defer { if roll.highest != highest { grewAt = now } }
         switch step {
         case .idle:
             return []
@@ -138,12 +177,15 @@ struct Ledger: Sendable {
     private mutating func finishReading(_ found: [UInt32: [UInt8]?]) -> [Entered] {
         var entered: [Entered] = []
         let first = roll.slot
-        while let read = found[roll.slot], let value = read, trouble != .damagedRoll {
+        func value(_ slot: UInt32) -> [UInt8]? { found[slot]?.flatMap { roll.isLeftOver($0) ? nil : $0 } }
+        while let value = value(roll.slot), trouble != .damagedRoll {
             entered += absorb(value)
+            // A new lap: what was read of slot 0 is out of date.
+            if roll.slot == 0 { return entered }
         }
         // An empty slot ends the roll, unless another proposer wrote it and the next ones meanwhile.
-        let isEnd = found[roll.slot].map { $0 == nil } ?? false
-        let hasLater = found.contains { $0.key > roll.slot && $0.value != nil }
+        let isEnd = found[roll.slot] != nil && value(roll.slot) == nil
+        let hasLater = found.contains { $0.key > roll.slot && value($0.key) != nil }
         isBehind = !isEnd || hasLater
         if roll.slot - first == window { window = min(window * 2, Self.windowMax) }
         if restsUntil == nil, trouble != .damagedRoll {
@@ -155,16 +197,16 @@ struct Ledger: Sendable {
 
     private mutating func absorb(_ value: [UInt8]) -> [Entered] {
         let known = roll.items.count
-        guard roll.take(value) else {
+        guard roll.follow(value) else {
             trouble = .damagedRoll
             return []
         }
         trouble = nil
         var entered: [Entered] = []
-        for place in known..<roll.items.count {
+        for place in min(known, roll.items.count)..<roll.items.count {
             // Not a name of this program: its number is taken all the same.
             guard let identity = ClusterIdentity(utf8: roll.items[place]) else { continue }
-            let number = ClusterNumber(UInt32(place) + 1)
+            let number = ClusterNumber(roll.base + UInt32(place) + 1)
             let waiting = askers.removeValue(forKey: identity) ?? []
             entered.append(Entered(identity: identity, number: number, askers: waiting))
         }

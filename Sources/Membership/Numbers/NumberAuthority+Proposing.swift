@@ -10,7 +10,9 @@ extension NumberAuthority {
         // Only voters answer. Without an answer, the home asks another one.
         guard view.voting.isVoter, let attestor = view.attestor else { return }
         open(request.fleet, view)
-        if let number = ledgers[request.fleet]?.number(of: request.identity) {
+        if let number = ledgers[request.fleet]?.number(of: request.identity),
+            !view.book.retired.contains(NumberKey(fleet: request.fleet, number: number))
+        {
             let key = NumberKey(fleet: request.fleet, number: number)
             let told = AttestedNumber(key, request.identity, by: attestor)
             return answer(.told(told), to: asker, at: now, into: &outbox)
@@ -37,7 +39,7 @@ extension NumberAuthority {
             ledgers[fleet]?.refresh()
             ready.append(fleet)
         }
-        proposeAll(at: now, into: &outbox)
+        proposeAll(at: now, view, into: &outbox)
     }
 
     /// A `Command.decide` ended.
@@ -45,33 +47,37 @@ extension NumberAuthority {
         _ register: RegisterKey, _ outcome: Outcome, at now: Instant, _ view: NumberView,
         into outbox: inout NumberOutbox
     ) {
-        guard let fleet = inFlight.removeValue(forKey: register), let attestor = view.attestor,
+        guard let fleet = inFlight.removeValue(forKey: register),
             var ledger = ledgers.removeValue(forKey: fleet)
         else { return }
         for entered in ledger.take(register.index, outcome, at: now) {
             let key = NumberKey(fleet: fleet, number: entered.number)
-            if !entered.askers.isEmpty {
-                let told = NumberMessage.told(AttestedNumber(key, entered.identity, by: attestor))
-                for asker in entered.askers { answer(told, to: asker, at: now, into: &outbox) }
-            }
-            guard view.book.holder(of: key) == nil else { continue }
+            tell(entered, in: fleet, at: now, view, into: &outbox)
+            guard !view.book.accounts(for: key) else { continue }
             unspread[key] = entered.identity
             deadlines.add(.spread(key), at: now + Self.spreadAfter)
         }
         ledgers[fleet] = ledger
         if let restsUntil = ledger.restsUntil { deadlines.add(.ledger(fleet), at: restsUntil) }
         ready.append(fleet)
-        proposeAll(at: now, into: &outbox)
+        proposeAll(at: now, view, into: &outbox)
     }
 
     /// Begins what can begin, fleets in turn.
-    mutating func proposeAll(at now: Instant, into outbox: inout NumberOutbox) {
+    mutating func proposeAll(at now: Instant, _ view: NumberView, into outbox: inout NumberOutbox) {
         var rest = ready[...]
         while let fleet = rest.first, inFlight.count + Int(Ledger.windowMax) <= Self.inFlightMax {
             rest.removeFirst()
-            for proposal in ledgers[fleet]?.begin(at: now) ?? [] {
+            for entered in ledgers[fleet]?.takeNumbered(view.book) ?? [] {
+                tell(entered, in: fleet, at: now, view, into: &outbox)
+            }
+            let rested = ledgers[fleet]?.restsUntil
+            for proposal in ledgers[fleet]?.begin(at: now, view) ?? [] {
                 inFlight[proposal.register] = fleet
                 outbox.proposals.append(proposal)
+            }
+            if let until = ledgers[fleet]?.restsUntil, until != rested {
+                deadlines.add(.ledger(fleet), at: until)
             }
         }
         ready = Array(rest)
@@ -82,7 +88,7 @@ extension NumberAuthority {
         _ key: NumberKey, at now: Instant, _ view: NumberView, into outbox: inout NumberOutbox
     ) {
         guard let identity = unspread[key] else { return }
-        if view.book.holder(of: key) != nil {
+        if view.book.accounts(for: key) {
             unspread[key] = nil
         } else if let attestor = view.attestor, view.isSynchronised, outbox.writes.count < Self.writesPerStep
         {
@@ -107,6 +113,18 @@ extension NumberAuthority {
         let holders = inherited.roll(of: fleet, given: view.book.highest(of: fleet))
         for identity in holders { _ = ledgers[fleet]?.enqueue(identity, asker: own) }
         if !holders.isEmpty { ready.append(fleet) }
+    }
+
+    private mutating func tell(
+        _ entered: Ledger.Entered, in fleet: FleetName, at now: Instant, _ view: NumberView,
+        into outbox: inout NumberOutbox
+    ) {
+        let key = NumberKey(fleet: fleet, number: entered.number)
+        guard !entered.askers.isEmpty, !view.book.retired.contains(key), let attestor = view.attestor else {
+            return
+        }
+        let told = NumberMessage.told(AttestedNumber(key, entered.identity, by: attestor))
+        for asker in entered.askers { answer(told, to: asker, at: now, into: &outbox) }
     }
 
     private mutating func answer(

@@ -92,7 +92,7 @@ struct NumberAuthority: Sendable {
         wants[request] = Want(order: wanted, dueAt: now + Self.retryMin)
         deadlines.add(.want(request), at: now + Self.retryMin)
         ask(request, at: now, view, into: &outbox)
-        proposeAll(at: now, into: &outbox)
+        proposeAll(at: now, view, into: &outbox)
     }
 
     /// The map has the number, or the cluster has another home or fleet now.
@@ -111,7 +111,7 @@ struct NumberAuthority: Sendable {
                 heard(message, from: sender, at: now, into: &outbox)
             }
         }
-        proposeAll(at: now, into: &outbox)
+        proposeAll(at: now, view, into: &outbox)
     }
 
     /// The voters or the members changed.
@@ -136,7 +136,7 @@ struct NumberAuthority: Sendable {
             ledgers[fleet]?.stopResting()
             ready.append(fleet)
         }
-        proposeAll(at: now, into: &outbox)
+        proposeAll(at: now, view, into: &outbox)
         return true
     }
 
@@ -155,7 +155,7 @@ struct NumberAuthority: Sendable {
                 spread(key, at: now, view, into: &outbox)
             }
         }
-        proposeAll(at: now, into: &outbox)
+        proposeAll(at: now, view, into: &outbox)
     }
 
     private mutating func ask(

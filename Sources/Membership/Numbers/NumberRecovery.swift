@@ -33,7 +33,15 @@ public struct NumberRecovery: Sendable {
     ///   - entries: of the map.
     public init(registers: [RegisterKey: [UInt8]], entries: some Sequence<Entry>) {
         var pages: [RegisterKey: Page] = [:]
-        for entry in entries { Self.take(entry, into: &pages) }
+        var retired = RetiredNumbers()
+        for entry in entries {
+            Self.take(entry, into: &pages)
+            retired.take(entry)
+        }
+        for fleet in retired.highest.keys {
+            pages[Ledger.register(of: fleet), default: Page()].name = fleet
+            pages[Ledger.register(of: fleet), default: Page()].retired = retired
+        }
         var kept: [RegisterKey: [UInt8]] = [:]
         for (key, value) in registers {
             if key.space == Ledger.space, let run = Roll.run(value) {
@@ -73,6 +81,7 @@ public struct NumberRecovery: Sendable {
     private struct Page {
         var name: FleetName?
         var registered: [ClusterIdentity] = []
+        var retired = RetiredNumbers()
         /// By slot.
         var runs: [UInt32: (first: UInt32, items: [[UInt8]])] = [:]
         private var holders: [UInt32: [UInt8]] = [:]
@@ -80,6 +89,10 @@ public struct NumberRecovery: Sendable {
         private var numbers: [[UInt8]: UInt32] = [:]
         private var knownFromVotes = 0
         private var contradicted = 0
+
+        private func isRetired(_ number: UInt32) -> Bool {
+            name.map { retired.contains(NumberKey(fleet: $0, number: ClusterNumber(number))) } ?? false
+        }
 
         mutating func hold(_ number: UInt32, _ item: [UInt8]) {
             guard number <= Limits.numberMax else { return }
@@ -89,9 +102,14 @@ public struct NumberRecovery: Sendable {
 
         /// Takes the runs, the last one first: who proposed it knew where the one before it ends.
         mutating func believe() {
+            // The copy of a node that was behind may still have retired numbers.
+            let known = holders.filter { !isRetired($0.key) }
+            (holders, numbers) = ([:], [:])
+            for (number, item) in known { hold(number, item) }
             for (slot, run) in runs.sorted(by: { $0.key > $1.key }) {
-                let numbered = Array(zip(run.first..., run.items))
-                let next = runs[slot &+ 1]?.first
+                let numbered = zip(run.first..., run.items).filter { !isRetired($0.0) }
+                // A lower one is left from an earlier lap.
+                let next = runs[slot &+ 1].flatMap { $0.first > run.first ? $0.first : nil }
                 let agrees =
                     (next == nil || next == run.first + UInt32(run.items.count))
                     && numbered.allSatisfy { number, item in
@@ -110,7 +128,9 @@ public struct NumberRecovery: Sendable {
 
         private var highest: UInt32 {
             // A run that is not believed shows all the same that what is before it was given.
-            max(holders.keys.max() ?? 0, runs.values.map { $0.first - 1 }.max() ?? 0)
+            max(
+                holders.keys.max() ?? 0, runs.values.map { $0.first - 1 }.max() ?? 0,
+                name.flatMap { retired.highest[$0] } ?? 0)
         }
 
         /// The items of the roll, from number 1.
@@ -127,7 +147,8 @@ public struct NumberRecovery: Sendable {
         var fleet: Fleet {
             Fleet(
                 name: name?.text, known: holders.count, knownFromVotes: knownFromVotes, highest: highest,
-                withoutHolder: (1..<highest + 1).filter { holders[$0] == nil }, registered: registered.count,
+                withoutHolder: (1..<highest + 1).filter { holders[$0] == nil && !isRetired($0) },
+                registered: registered.count,
                 withoutNumber: registered.filter { numbers[$0.utf8] == nil }.map(\.text).sorted(),
                 contradicted: contradicted)
         }

@@ -12,6 +12,9 @@ struct NumberView: Sendable {
     /// Signs numbers, where this node votes.
     var attestor: Attestor?
 
+    /// Whether the mesh and all voters have `Feature.pruning`.
+    var hasLaps = false
+
     /// Why no number can be decided now; nil if this node knows of no reason.
     var obstacle: PendingReason? {
         if voting.lineage == nil { return .noFounder }

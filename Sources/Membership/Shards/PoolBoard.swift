@@ -202,10 +202,12 @@ extension PoolBoard {
     }
 
     private mutating func indexClusters(_ clusters: Clusters) {
-        let count = clusters.all.count
+        let count = clusters.additions
         guard self.clusters.count != count else { return }
         var byHash: [UInt64: Int] = [:]
-        for index in clusters.all { byHash[Shards.hash(clusters[index].identity.text)] = index }
+        for index in clusters.all where clusters.index(of: clusters[index].identity) == index {
+            byHash[Shards.hash(clusters[index].identity.text)] = index
+        }
         self.clusters = (count, byHash)
     }
 }

@@ -16,10 +16,11 @@ public struct FeatureLevel: Hashable, Comparable, Sendable {
 public enum Feature: String, CaseIterable, Sendable {
     case extensibleFormats = "extensible formats"
     case shardStates = "shard states"
+    case pruning
 
     public var level: FeatureLevel {
         switch self {
-        case .extensibleFormats, .shardStates: FeatureLevel(2)
+        case .extensibleFormats, .shardStates, .pruning: FeatureLevel(2)
         }
     }
 }

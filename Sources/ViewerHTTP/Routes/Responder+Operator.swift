@@ -8,24 +8,29 @@ extension Responder {
     func leave(_ loop: any EventLoop) -> Answering {
         later(loop) { [service] in
             guard await service.prepareStop(isForGood: true) != false else {
-                return .failure(
-                    .conflict,
-                    """
-                    the other nodes would lose their majority, and none of them can become a voter. One must run that is \
-                    admitted, not drained, and without --no-vote
-                    """, path: "/v1/leave")
+                return Self.voteIsNeeded("/v1/leave")
             }
             await service.leave()
             return .noContent
         }
     }
 
-    func drain(_ loop: any EventLoop) -> Answering {
+    func drain(_ call: Call, _ loop: any EventLoop) -> Answering {
         later(loop) { [service] in
             await service.drain()
-            _ = await service.prepareStop(isForGood: false)
-            return .noContent
+            let isNeeded = await service.prepareStop(isForGood: false) == false
+            return isNeeded && call.target.first("strict") == "true"
+                ? Self.voteIsNeeded(call.target.path) : .noContent
         }
+    }
+
+    private static func voteIsNeeded(_ path: Substring) -> Reply {
+        .failure(
+            .conflict,
+            """
+            the other nodes would lose their majority, and none of them can become a voter. One must run that is \
+            admitted, not drained, and without --no-vote
+            """, path: path)
     }
 
     func forget(_ call: Call, _ loop: any EventLoop) -> Answering {

@@ -82,7 +82,7 @@ struct Responder: Sendable {
         case .status: .now(status(call))
         case .metrics: .now(metrics())
         case .leave: leave(loop)
-        case .drain: drain(loop)
+        case .drain: drain(call, loop)
         case .forget: forget(call, loop)
         case .forgetCluster: forgetCluster(call, loop)
         case .resize: resize(call, loop)

@@ -9,7 +9,7 @@ struct JudgementAnswer: Decodable {
 }
 
 struct ProblemAnswer: Codable, Equatable {
-    var kind: String? = nil
+
     /// `down`, `warning` or `notice`.
     var severity: String
     /// nil if the node does not know.

@@ -16,14 +16,13 @@ struct DrainCommand: AsyncParsableCommand {
     func run() async throws {
         var client = try client.client()
         client.patience = .seconds(90)
-        _ = try await client.post("/v1/drain")
+        let response = try await client.post("/v1/drain?strict=true", allowing: [409])
         print(
             "The node at \(client.endpoint) gives out no more shards. Its bots keep running until you stop them."
         )
-        let judgement = try NodeClient.decode(
-            JudgementAnswer.self, from: try await client.get("/v1/overview"))
-        for problem in judgement.problems where problem.kind == "drained" && problem.severity != "notice" {
-            throw Failure.failed("\(problem.what.text). \(problem.why.text) \(problem.remedy.text)")
-        }
+        guard response.status == 409 else { return }
+        struct Refusal: Decodable { var detail: String }
+        throw Failure.failed(
+            "Do not stop it yet: \(try NodeClient.decode(Refusal.self, from: response).detail).")
     }
 }

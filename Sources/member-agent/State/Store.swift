@@ -9,6 +9,7 @@ final class Store {
     private let path: String
     private let database: SQLiteDatabase
     private let putEntry: SQLiteStatement
+    private let removeEntry: SQLiteStatement
     private let putMember: SQLiteStatement
     private let removeMember: SQLiteStatement
     private let putIncarnation: SQLiteStatement
@@ -54,6 +55,7 @@ final class Store {
         self.database = database
         do throws(SQLiteError) {
             putEntry = try database.prepare(StoreSchema.putEntry)
+            removeEntry = try database.prepare(StoreSchema.removeEntry)
             putMember = try database.prepare(StoreSchema.putMember)
             removeMember = try database.prepare(StoreSchema.removeMember)
             putIncarnation = try database.prepare(StoreSchema.putIncarnation)
@@ -160,6 +162,8 @@ final class Store {
                 .integer(Int64(entry.key.space.rawValue)), .blob(entry.key.bytes), .bits(entry.stamp.ticks),
                 .blob(StoreBytes.encode(entry.stamp.writer)), .blob(entry.payload), .blob(entry.proof),
             ])
+        case .removeEntry(let key):
+            try removeEntry.run([.integer(Int64(key.space.rawValue)), .blob(key.bytes)])
         case .member(let record):
             try putMember.run([
                 .blob(StoreBytes.encode(record.id)), .bits(record.incarnation.number),

@@ -76,6 +76,7 @@ enum StoreSchema {
         INSERT INTO voting (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value
         """
     static let removeRow = "DELETE FROM voting WHERE key = ?"
+    static let removeEntry = "DELETE FROM entries WHERE space = ? AND key = ?"
     static let removeMember = "DELETE FROM members WHERE id = ?"
     /// The incarnation never decreases, in whatever order the writes come (INV-5).
     static let putIncarnation = "UPDATE meta SET value = max(value, ?) WHERE key = 'incarnation'"

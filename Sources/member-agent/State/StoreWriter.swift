@@ -193,6 +193,7 @@ extension PersistRequest {
             let key: CompactionKey
             switch request.change {
             case .entry(let entry): key = .entry(entry.key)
+            case .removeEntry(let removed): key = .entry(removed)
             case .member(let record): key = .member(record.id)
             case .removeMember(let id): key = .member(id)
             case .incarnation: key = .incarnation

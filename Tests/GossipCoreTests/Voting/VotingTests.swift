@@ -100,14 +100,14 @@ struct VotingTests {
         let set = VotingFixture.set([1, 2, 3])
         var proposer = Proposer(own: set.voters[0].id, boot: 7, timing: .lan, seed: 1)
         _ = proposer.propose(key, .ifEmpty([1]), for: .seconds(9), at: now)
-        proposer.wake(at: now, set)
+        proposer.wake(at: now, set, writeTime: .zero)
         let first = try #require(proposer.takeRequests().first).ballot
         for voter in set.voters.dropFirst() {
             let refusal = Acceptor.Refusal.lower(
                 than: VotingFixture.ballot(voter == set.voters[1] ? 1 << 62 : 40))
             proposer.promised(key, first, .refused(refusal), by: voter.id, of: set, at: now)
         }
-        proposer.wake(at: now + .seconds(5), set)
+        proposer.wake(at: now + .seconds(5), set, writeTime: .zero)
         let next = try #require(proposer.takeRequests().first).ballot
         #expect(next.round > 40)
         #expect(Acceptor(registers: [key: RegisterState(promised: first)]).isPlausible(next))

@@ -19,6 +19,12 @@ struct VirtualClock {
         self.driftPerMillisecond = driftPartsPerMillion
     }
 
+    /// Lets idle time pass in an instant.
+    mutating func skip(_ span: Instant.Span) {
+        origin += UInt64(span.nanoseconds)
+        wallOffset += span.nanoseconds / 1_000_000
+    }
+
     func monotonic(at time: UInt64) -> Instant {
         let gained = Int64(time / 1_000_000) * driftPerMillisecond
         return Instant(nanoseconds: UInt64(Int64(origin + time) + gained))

@@ -83,6 +83,7 @@ struct VirtualDisk {
     private mutating func apply(_ change: PersistRequest.Change) {
         switch change {
         case .entry(let entry): committed.entries[entry.key] = entry
+        case .removeEntry(let key): committed.entries[key] = nil
         case .member(let record): committed.members[record.id] = record
         case .removeMember(let id): committed.members[id] = nil
         case .incarnation(let incarnation): committed.incarnation = incarnation
