@@ -104,6 +104,10 @@ extension Roster {
         case .refusals(let refusals): findings.refusals = refusals
         case .weakSecrets(let secrets): findings.weakSecrets = secrets
         case .diskError(let error): findings.diskError = error
+        case .diskDelay(let delay): findings.diskDelay = delay
+        case .advertise(let gossip, let http):
+            command(.advertise(gossip, http: http), at: moment, into: &outbox)
+            painter.touch()
         case .webhookFailures(let failures): findings.webhookFailures = failures
         case .keyring(let keyring):
             command(.keyring(keyring), at: moment, into: &outbox)

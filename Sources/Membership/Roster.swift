@@ -128,6 +128,7 @@ public struct Roster: Sendable {
         // Gossip tells it once a minute, for as long as the other one runs.
         findings.clone = clone.flatMap { now - $0.at < .seconds(90) ? $0.address : nil }
         findings.stranger = node.stranger
+        findings.network = node.networkFaults
         findings.clocks = node.wrongClocks.map {
             Findings.Clock(node: $0.node, minutesAhead: $0.minutesAhead)
         }

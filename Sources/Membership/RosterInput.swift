@@ -26,6 +26,10 @@ public enum RosterInput {
     case weakSecrets([Findings.WeakSecret])
     /// Why the disk takes no writes; nil when it does again.
     case diskError(String?)
+    /// The disk is slow or hangs; nil when it is fast again.
+    case diskDelay(Findings.DiskDelay?)
+    /// The addresses of this node have changed.
+    case advertise(Address, http: Address?)
     /// The webhooks of this node whose last request failed.
     case webhookFailures([Findings.WebhookFailure])
     /// Give out no more shards, and let another voter coordinate. This node's bots run on.

@@ -3,7 +3,7 @@ public struct Configuration: Sendable {
     public var id: NodeID
     public var name: String
     public var region: String
-    /// The gossip address that peers are told.
+    /// The gossip address that peers are told, until `Command.advertise` replaces it.
     public var gossip: Address
     /// Where the node's HTTP server listens, as peers are told; nil if it has none.
     public var http: Address?

@@ -36,6 +36,8 @@ public enum Command: Sendable {
     case sendUnder(KeyHint, to: Address, [UInt8])
     /// Replaces the group keys.
     case keyring(Keyring)
+    /// Replaces the addresses that peers are told.
+    case advertise(Address, http: Address?)
 }
 
 /// Names one request to persist. It is unique within a run of the node.

@@ -3,6 +3,8 @@ public enum Limits {
     /// Bytes of a datagram. Every IPv6 path carries 1,280 bytes (RFC 8200, 5). Without 40 for IPv6, 8 for UDP
     /// and 32 for a tunnel, 1,200 are left, so no datagram is ever fragmented.
     public static let datagramBytesMax = 1_200
+    /// Bytes of a datagram on a path that drops larger ones: the 576 that every IPv4 host accepts, without 28 of headers.
+    static let smallDatagramBytes = 548
     /// Version 1, key hint 4, nonce 24 (docs/protocol.md, Datagram).
     public static let headerBytes = 29
     /// The tag of Poly1305.

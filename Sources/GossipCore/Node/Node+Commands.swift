@@ -21,6 +21,7 @@ extension Node {
         case .forget(let member): forget(member, into: &outbox)
         case .sendUnder(let key, let address, let bytes):
             send(bytes, to: address, under: key, into: &outbox)
+        case .advertise(let gossip, let http): advertise(gossip, http: http, into: &outbox)
         case .keyring(let keyring):
             configuration.keyring = keyring
             link.use(keyring)

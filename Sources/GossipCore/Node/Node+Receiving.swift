@@ -23,6 +23,7 @@ extension Node {
             if isFormer { return link.dropFormerKey(from: source, at: now) }
         }
         guard reader.sender != own.id else { return readOtherBoot(&reader, at: source, into: &outbox) }
+        paths.onDatagram(from: source, reader.flags)
         var arrival = Arrival(
             sender: reader.sender, source: source, isReconciliation: reader.flags.contains(.reconciliation))
         while let record = reader.next() { take(record, &arrival, into: &outbox) }
@@ -30,9 +31,14 @@ extension Node {
         // this start, which the replay window cannot know (INV-9).
         if arrival.freshAck != nil { verify(arrival.sender, into: &outbox) }
         // The answer leaves after the news was read, so that it can carry a refutation.
-        if let ping = arrival.ping { answer(ping, from: arrival.sender, at: source, into: &outbox) }
+        if let ping = arrival.ping {
+            // Padding never makes the answer larger than the question.
+            let isPadded = reader.flags.contains(.padded) && bytes.count == Limits.datagramBytesMax
+            answer(ping, from: arrival.sender, at: source, isPadded: isPadded, into: &outbox)
+        }
         if let ack = arrival.freshAck {
             meshTime.note(ack.clockMinutes, of: arrival.sender, at: now)
+            onProbeAck(ack, from: arrival.sender)
             compare(ack, with: arrival.sender, at: source, into: &outbox)
         }
     }
@@ -58,6 +64,7 @@ extension Node {
             if arrival.ping == nil { arrival.ping = ping }
         case .ack(let ack):
             if acknowledged(ack, by: sender, into: &outbox) { arrival.freshAck = ack }
+            onCheckAck(ack, from: sender, into: &outbox)
         case .pingRequest(let request):
             relay(request, for: arrival.source, into: &outbox)
         case .nack(let nack):

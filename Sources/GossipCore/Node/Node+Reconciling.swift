@@ -116,6 +116,7 @@ extension Node {
         if answer.isEmpty { return }
         var records: [Record] = answer.ranges.map { .ranges($0) } + answer.items.map { .items($0) }
         if let want = answer.want { records.append(.want(want)) }
+        if paths.needsSmallDatagrams(to: address) { records = records.flatMap(\.smallParts) }
         records += answer.send.lazy.compactMap { contents(of: $0) }
         var next = 0
         while next < records.count {

@@ -7,7 +7,9 @@ extension Node {
     mutating func datagram(
         to address: Address, flags: PrologueFlags = [], in outbox: inout Outbox
     ) -> DatagramBuilder {
-        DatagramBuilder(to: address, from: own.id, flags: flags, in: &outbox)
+        DatagramBuilder(
+            to: address, from: own.id, flags: flags.union(paths.flags),
+            isSmall: paths.needsSmallDatagrams(to: address), in: &outbox)
     }
 
     /// Begins a datagram that carries a part of the map.
@@ -61,9 +63,11 @@ extension Node {
 
     /// Answers a ping, and tells the sender what it should know about itself.
     mutating func answer(
-        _ ping: Ping, from sender: NodeID, at source: Address, into outbox: inout Outbox
+        _ ping: Ping, from sender: NodeID, at source: Address, isPadded: Bool, into outbox: inout Outbox
     ) {
         guard ping.target == 0 || ping.target == own.id.low else { return }
+        // A ping for any node went to the address of a seed, which need not be the advertised one.
+        if ping.target != 0 { paths.reachability.reset() }
         var datagram = datagram(to: source, in: &outbox)
         datagram.append(
             .ack(
@@ -71,6 +75,7 @@ extension Node {
                     challenge: ping.challenge, incarnation: own.incarnation,
                     fingerprint: replica.fingerprint, clockMinutes: MeshTime.minutes(of: wall))),
             in: &outbox)
+        if isPadded { datagram.pad(in: &outbox) }
         if let position = table.find(sender) {
             addCorrection(for: position, claiming: ping.incarnation, in: &datagram, &outbox)
         }

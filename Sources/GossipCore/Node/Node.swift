@@ -37,6 +37,7 @@ public struct Node: Sendable {
         urgencies: Update.Urgency.allCases.count, capacity: Limits.updatesMax)
     var gossipedAt: Instant?
     var link: Link
+    var paths: Paths
 
     var schedule = Schedule()
     var random: SeededGenerator
@@ -63,6 +64,7 @@ public struct Node: Sendable {
         catchUp = CatchUp(isSynchronised: !configuration.hasSeeds)
         electorate = Electorate(configuration, rows: restored.rows, at: now)
         link = Link(configuration, at: now)
+        paths = Paths(configuration.timing)
         random = SeededGenerator(seed: configuration.seed)
         restore(restored)
         schedule[.dial] = now
@@ -130,7 +132,9 @@ public struct Node: Sendable {
         }
         while let timer = schedule.takeDue(at: now) {
             switch timer {
-            case .probe: probeNext(into: &outbox)
+            case .probe:
+                probeNext(into: &outbox)
+                checkPaths(into: &outbox)
             case .gossip: gossip(into: &outbox)
             case .dial: dial(into: &outbox)
             case .verify: verifyNext(into: &outbox)

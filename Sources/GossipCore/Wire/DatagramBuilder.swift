@@ -11,15 +11,23 @@ struct DatagramBuilder: ~Copyable {
     private(set) var count = 0
     /// Bytes that are left for records, with their type and length.
     private(set) var room: Int
+    /// Bytes that a small datagram leaves unused.
+    private var reserve: Int
 
     static let roomMax = Limits.plaintextBytesMax - RecordReader.prologueBytes
+    private static let lineageBytes = 18
 
     /// Begins a datagram with an empty header and the prologue.
-    init(to: Address, from sender: NodeID, flags: PrologueFlags = [], in outbox: inout Outbox) {
+    /// - Parameter isSmall: keeps it within `Limits.smallDatagramBytes`, unless a single record is larger.
+    init(
+        to: Address, from sender: NodeID, flags: PrologueFlags = [], isSmall: Bool = false,
+        in outbox: inout Outbox
+    ) {
         self.to = to
         // Removes what an unfinished datagram left behind.
         start = outbox.datagrams.last?.range.upperBound ?? 0
-        room = Self.roomMax
+        reserve = isSmall ? Limits.datagramBytesMax - Limits.smallDatagramBytes : 0
+        room = Self.roomMax - reserve
         if outbox.bytes.count > start { outbox.bytes.removeSubrange(start...) }
         outbox.write(Limits.headerBytes + RecordReader.prologueBytes) { writer in
             for _ in 0..<Limits.headerBytes { writer.byte(0) }
@@ -33,7 +41,12 @@ struct DatagramBuilder: ~Copyable {
     mutating func append(_ record: Record, in outbox: inout Outbox) -> Bool {
         let body = record.bodyBytes
         let size = Record.frameBytes(body: body)
-        guard size <= room else { return false }
+        if size > room {
+            // A record that cannot be split travels alone, or behind the lineage.
+            let used = Self.roomMax - room - reserve
+            guard used <= Self.lineageBytes, size <= room + reserve else { return false }
+            (room, reserve) = (size, room + reserve - size)
+        }
         outbox.write(size) { writer in record.write(to: &writer, bodyBytes: body) }
         room -= size
         count += 1
@@ -48,6 +61,18 @@ struct DatagramBuilder: ~Copyable {
         room -= record.count
         count += 1
         return true
+    }
+
+    /// Fills a nearly empty datagram up to `Limits.datagramBytesMax`.
+    mutating func pad(in outbox: inout Outbox) {
+        // The type takes one byte, and the length two.
+        let body = room + reserve - 3
+        outbox.write(body + 3) { writer in
+            writer.byte(0)
+            writer.varint(UInt64(body))
+            for _ in 0..<body { writer.byte(0) }
+        }
+        (room, reserve) = (0, 0)
     }
 
     /// Seals the datagram in place, and adds it to the outbox.

@@ -8,6 +8,7 @@
 //     bytes, text   length varint | as many bytes
 //     range         depth 1 | path 2
 //
+//      0 padding        zeros, which readers skip like any unknown record
 //      1 ping           challenge 8 | target 8 | incarnation varint | fingerprint 8
 //      2 ack            challenge 8 | incarnation varint | fingerprint 8 | clock 4
 //      3 ping-request   challenge 8 | target NodeID | address

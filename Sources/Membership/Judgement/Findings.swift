@@ -35,6 +35,13 @@ public struct Findings: Hashable, Sendable {
         }
     }
 
+    /// A disk that takes too long.
+    public enum DiskDelay: Hashable, Sendable {
+        /// The typical time of the last writes.
+        case slow(milliseconds: Int)
+        case hung
+    }
+
     /// A clock that differs from those of most nodes.
     public struct Clock: Hashable, Sendable {
         public var node: NodeID
@@ -56,6 +63,7 @@ public struct Findings: Hashable, Sendable {
     public var weakSecrets: [WeakSecret] = []
     /// Why the disk takes no writes; nil while it does.
     public var diskError: String?
+    public var diskDelay: DiskDelay?
     public var webhookFailures: [WebhookFailure] = []
 
     // The roster knows the following itself.
@@ -64,6 +72,7 @@ public struct Findings: Hashable, Sendable {
     var clone: Address?
     /// A sender of datagrams that no group key of this node opens.
     var stranger: Address?
+    var network = NetworkFaults()
     var clocks: [Clock] = []
     /// Identities under which two bots send heartbeats.
     var sharedIdentities: [ClusterIdentity] = []

@@ -4,6 +4,7 @@ import GossipCore
 enum OwnProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
         refusals(evidence) + secrets(evidence) + host(evidence) + webhooks(evidence) + clocks(evidence)
+            + HostProblems.find(evidence)
     }
 
     private static func refusals(_ evidence: Evidence) -> [Problem] {

@@ -49,6 +49,10 @@ public struct Problem: Hashable, Sendable {
         case groupKey = "group key"
         case otherGroupKey = "other group key"
         case disk
+        case slowDisk = "slow disk"
+        case unreachable
+        case pathMTU = "path mtu"
+        case outOfSync = "out of sync"
         case clock
         case clone
         case name
@@ -141,7 +145,7 @@ extension Problem.Kind {
     public var isLocal: Bool {
         switch self {
         case .notKnown, .refusedRequests, .weakSecret, .otherGroupKey, .disk, .clone, .oldCopy, .maxShards,
-            .drained,
+            .drained, .slowDisk, .unreachable, .pathMTU, .outOfSync,
             .nodeAlone, .sharedIdentity, .webhook:
             true
         default: false

@@ -37,6 +37,8 @@ struct Host {
     /// The thresholds for losing datagrams on the way out and in.
     var lossOut: UInt64 = 0
     var lossIn: UInt64 = 0
+    /// Larger datagrams from another side are lost on the way in.
+    var datagramBytesMax = Int.max
     /// Its side of a partition.
     var side: UInt8 = 0
     /// Whether it left on purpose.

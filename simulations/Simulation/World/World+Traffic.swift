@@ -15,6 +15,9 @@ extension World {
         if network.isBlocked(from: hosts[index].side, to: hosts[target].side) {
             return drop(index, target, counting: \.blocked)
         }
+        if bytes.count > hosts[target].datagramBytesMax, hosts[index].side != hosts[target].side {
+            return drop(index, target, counting: \.lost)
+        }
         let isLost =
             network.happens(network.thresholds.loss) || network.happens(hosts[index].lossOut)
             || network.happens(hosts[target].lossIn)
