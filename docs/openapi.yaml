@@ -932,18 +932,24 @@ paths:
     get:
       tags: [monitoring]
       operationId: readHealth
-      summary: Whether the node answers.
+      summary: Whether the node and its gossip loop run.
       security: []
       responses:
-        "200": {description: It does., content: {text/plain: {schema: {const: "ok\n"}, example: "ok\n"}}}
+        "200": {description: They do., content: {text/plain: {schema: {const: "ok\n"}, example: "ok\n"}}}
+        "503":
+          description: The gossip loop has not run for 5 s.
+          content: {text/plain: {schema: {type: string}, example: "the gossip loop is stuck\n"}}
   /readyz:
     get:
       tags: [monitoring]
       operationId: readReadiness
-      summary: The same as `/healthz`; a node is ready when it answers.
+      summary: The same as `/healthz`.
       security: []
       responses:
         "200": {description: It is ready., content: {text/plain: {schema: {const: "ready\n"}, example: "ready\n"}}}
+        "503":
+          description: The gossip loop has not run for 5 s.
+          content: {text/plain: {schema: {type: string}, example: "the gossip loop is stuck\n"}}
 
   /:
     get:
@@ -1894,7 +1900,7 @@ components:
             enum: [bot down, cluster down, cluster pending, cluster disconnected, shared identity, node
               dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, limit, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
-              name, settings, drained, upgrade, outdated node,
+              name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync,
               shard disconnected, shard starting, crash loop, bot token, not known, webhook]
           subject:
             type: string

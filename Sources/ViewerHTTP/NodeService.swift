@@ -38,6 +38,12 @@ public protocol NodeService: Sendable {
     func takeRefusals(_ refusals: [Findings.Refusal])
     /// The newest picture, without waiting for the gossip loop.
     var picture: FleetPicture { get }
+    /// Read on an event loop, so it must not block.
+    var vitals: NodeVitals { get }
+}
+
+extension NodeService {
+    public var vitals: NodeVitals { NodeVitals() }
 }
 
 extension NodeService {

@@ -59,16 +59,20 @@ struct MemberAgent: ParsableCommand {
         } catch {
             end(report(error))
         }
+        ProcessLog.finish()
     }
 
     /// Ends the process with an exit code.
-    static func end(_ code: Int32) -> Never { endProcess(code) }
+    static func end(_ code: Int32) -> Never {
+        ProcessLog.finish()
+        endProcess(code)
+    }
 
     /// Prints why the command ended.
     /// - Returns: the exit code.
     static func report(_ error: any Error) -> Int32 {
         if let failure = error as? Failure {
-            StandardError.write(line: "member-agent: \(failure)")
+            ProcessLog.write(line: "member-agent: \(failure)")
             return failure.exitCode
         }
         let code = exitCode(for: error)

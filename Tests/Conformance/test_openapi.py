@@ -387,6 +387,7 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
 NOT_PROVOKED = {
     ("POST /fleet/register", 503), ("POST /fleet/heartbeat", 503),  # only while the node stops
     ("POST /v1/members/{name}/forget", 503), ("POST /v1/clusters/{identity}/forget", 503),
+    ("GET /healthz", 503), ("GET /readyz", 503),  # only while the gossip loop is stuck: VitalsTests.swift
 }
 
 

@@ -105,6 +105,16 @@ def test_an_upgrade_restarts_running_nodes_and_keeps_their_state(booted):
     assert (booted.root / "var/lib/rollcall/node.key").read_bytes() == key
 
 
+def test_a_node_that_left_stays_stopped(booted):
+    booted.run("member-agent", "leave", "--state-dir", "/var/lib/rollcall@music")
+    eventually("it is stopped", lambda: booted.run("systemctl", "is-active", "rollcall@music", check=False) == "inactive")
+    booted.run("systemctl", "start", "rollcall@music")  # As at a boot.
+    assert main_process(booted, "rollcall@music") == "0"
+    booted.run("rm", "/var/lib/rollcall@music/left")
+    booted.run("systemctl", "start", "rollcall@music")
+    assert main_process(booted, "rollcall@music") != "0"
+
+
 def test_a_purge_leaves_nothing(booted):
     booted.run("dpkg", "--purge", "rollcall")
     assert booted.run("pidof", "member-agent", check=False) == ""

@@ -7,7 +7,8 @@ enum NodeMetrics {
     static let mesh = ("scope", "mesh")
 
     static func render(
-        _ picture: FleetPicture, _ counters: RequestCounters, _ refusals: Refusals, version: String
+        _ picture: FleetPicture, _ counters: RequestCounters, _ refusals: Refusals, _ vitals: NodeVitals,
+        version: String
     ) -> [UInt8] {
         var text = PrometheusText()
         let status = picture.status
@@ -44,6 +45,7 @@ enum NodeMetrics {
             text.sample(
                 "rollcall_refused_requests_total", [("kind", secret.rawValue)], refusals.total(secret))
         }
+        vitals.render(into: &text)
         process(&text)
         return text.bytes
     }

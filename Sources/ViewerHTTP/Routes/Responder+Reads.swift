@@ -87,8 +87,13 @@ extension Responder {
         return .json(document, more: gate.corsHeaders(call.head))
     }
 
+    func health(_ word: String) -> Reply {
+        service.vitals.isStuck ? .text("the gossip loop is stuck", status: .serviceUnavailable) : .text(word)
+    }
+
     func metrics() -> Reply {
-        let text = NodeMetrics.render(service.picture, counters, refusals, version: configuration.version)
+        let text = NodeMetrics.render(
+            service.picture, counters, refusals, service.vitals, version: configuration.version)
         return Reply(
             status: .ok,
             headers: [("Content-Type", "text/plain; version=0.0.4; charset=utf-8")] + SecurityHeaders.live,

@@ -88,8 +88,8 @@ struct Responder: Sendable {
         case .resize: resize(call, loop)
         case .rotateKey: rotateKey(call, loop)
         case .admit: admit(call, loop)
-        case .health: .now(.text("ok"))
-        case .ready: .now(.text("ready"))
+        case .health: .now(health("ok"))
+        case .ready: .now(health("ready"))
         case .page: .now(page.shell(call, gate, isSecure: configuration.certificate != nil))
         case .asset: .now(page.asset(call))
         }

@@ -21,8 +21,8 @@ struct NodeClient: Sendable {
     /// How long `get`, `post` and `change` wait for the answer.
     var patience = TimeAmount.seconds(10)
 
-    func get(_ path: String) async throws(Failure) -> HTTPResponse {
-        try await checked(HTTPRequest(path: path, token: token))
+    func get(_ path: String, allowing: Set<Int> = []) async throws(Failure) -> HTTPResponse {
+        try await checked(HTTPRequest(path: path, token: token), allowing: allowing)
     }
 
     /// - Parameter allowing: statuses besides 2xx that the caller handles.

@@ -108,7 +108,7 @@ struct ExecCommand: AsyncParsableCommand {
         let client = try sidecar.client(
             environment,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 })
-        LoggingSystem.bootstrap { _ in LineLogHandler(LogSettings(format: .text, level: .info)) }
+        ProcessLog.start(LogSettings(format: .text, level: .info))
         // The guard of the program may end before this process notices it.
         signal(SIGPIPE, SIG_IGN)
         // If it were ignored, as some parents leave it, nobody would learn that the program has ended.

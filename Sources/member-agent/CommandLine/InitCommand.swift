@@ -170,21 +170,22 @@ struct InitCommand: AsyncParsableCommand {
         }
         var code = join ? try Self.readCode() : try setup.newMesh(maxShards: maxShards)
         let region = region ?? answer("Region of this host", usual: "default")
-        let found = Self.sendingAddress(towards: code.join)
+        let found = HostAddress.sending(towards: code.join)
         guard
             let host = address
-                ?? found.map({ answer("Address at which other hosts reach this one", usual: $0) })
+                ?? found.map({ answer("Address at which other hosts reach this one", usual: $0.host) })
         else { throw .usage("The address of this host cannot be determined. Set --address.") }
-        let own = Endpoint(host: host, port: Self.port)
-        _ = try Resolver.addresses(of: own)
-        if join, code.join == [own.description] {
-            throw .usage("This code is from \(own) itself. Use one that another host prints.")
+        let own = try HostAddress(host, found: found, port: Self.port)
+        let endpoint = own.endpoint.description
+        if join, code.join == [endpoint] {
+            throw .usage("This code is from \(endpoint) itself. Use one that another host prints.")
         }
-        if !code.join.contains(own.description), code.join.count < Self.joinMax {
-            code.join.append(own.description)
-        }
-        try setup.write(
-            HostSetup.Choices(region: region, advertise: host == found ? nil : own.description), code)
+        if !code.join.contains(endpoint), code.join.count < Self.joinMax { code.join.append(endpoint) }
+        if let note = own.note { print(note) }
+        let choices = HostSetup.Choices(
+            region: region, advertise: own.advertise?.description, gossipHasIPv6: Resolver.supportsIPv6,
+            httpHasIPv6: own.isIPv6)
+        try setup.write(choices, code)
         return code
     }
 
@@ -196,13 +197,6 @@ struct InitCommand: AsyncParsableCommand {
 
     private func answer(_ question: String, usual: String) -> String {
         yes ? usual : Question(text: question, usual: usual).ask()
-    }
-
-    /// The address from which this host sends to the others; nil if it has no network.
-    private static func sendingAddress(towards hosts: [String]) -> String? {
-        let address = try? Exposure.reachable(
-            Address(ipv4: 0, port: port), flag: "--address", seeds: hosts.compactMap { Endpoint($0) })
-        return address.flatMap { Endpoint($0.description)?.host }
     }
 
     /// Asks the node on this host until all is well, for some seconds.

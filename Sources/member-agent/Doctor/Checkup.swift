@@ -28,6 +28,11 @@ struct Checkup {
     }
 
     static func of(_ client: NodeClient) async throws(Failure) -> Checkup {
+        // A stuck node would answer the other requests from its last picture, in which all may be well.
+        guard try await client.get("/healthz", allowing: [503]).status != 503 else {
+            throw .failed(
+                "The node at \(client.endpoint) is stuck: its gossip loop does not run. Restart it.")
+        }
         let overview = try await client.get("/v1/overview")
         var checkup = Checkup(try NodeClient.decode(JudgementAnswer.self, from: overview))
         let status = try NodeClient.decode(StatusAnswer.self, from: try await client.get("/v1/status"))

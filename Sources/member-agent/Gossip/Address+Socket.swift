@@ -27,5 +27,17 @@ extension Address {
     /// Whether it is 0.0.0.0 or ::, which bind every interface.
     var isWildcard: Bool { ipv4 == 0 || (high == 0 && low == 0) }
 
+    /// Whether it is in fe80::/10. Such an address is useless without the name of an interface.
+    var isLinkLocal: Bool { high >> 54 == 0x3FA }
+
+    /// Whether other hosts could send to it.
+    var isRoutable: Bool { !isLoopback && !isWildcard && !isLinkLocal }
+
+    /// `[::]`, which binds both IPv4 and IPv6.
+    static let everyInterface = Address(high: 0, low: 0, port: 0)
+
+    /// This bound address for other nodes. A wildcard is replaced by the host of the gossip address.
+    func advertised(beside gossip: Address) -> Address { isWildcard ? gossip.withPort(port) : self }
+
     func withPort(_ port: UInt16) -> Address { Address(high: high, low: low, port: port) }
 }

@@ -70,6 +70,8 @@ struct AgentNodeService: NodeService {
 
     var picture: FleetPicture { gossip.pictures.current }
 
+    var vitals: NodeVitals { gossip.pulse.vitals }
+
     private func ask<Value>(_ letter: (Mailbox.Reply<Value>) -> Mailbox.Letter) async -> Value? {
         await withCheckedContinuation { reply in
             if !gossip.mailbox.post(letter(reply)) { reply.resume(returning: nil) }

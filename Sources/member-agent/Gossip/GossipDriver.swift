@@ -159,6 +159,10 @@ final class GossipDriver {
             handle(.weakSecrets(secrets))
         case .diskError(let error):
             handle(.diskError(error))
+        case .diskDelay(let delay):
+            handle(.diskDelay(delay))
+        case .advertise(let gossip, let http):
+            handle(.advertise(gossip, http: http))
         case .webhookFailures(let failures):
             handle(.webhookFailures(failures))
         case .drain:

@@ -14,6 +14,9 @@ final class GossipLoop: Sendable {
         var restored: Restored
         /// The address to bind again if the socket closes.
         var bound: Address
+        /// The bound address of the HTTP server.
+        var http: Address
+        var advertise: Endpoint?
         var seeds: [Endpoint]
         /// The host that founds the voters if there are none (`RunSettings.founder`).
         var founder: Endpoint?
@@ -25,6 +28,7 @@ final class GossipLoop: Sendable {
     let mailbox: Mailbox
     let pictures: PictureBox
     let known: KnownClusters
+    let pulse: Pulse
     let looks = LookClock()
     /// Ends with the node: when it has said goodbye, or with a `Failure` if it must not go on.
     private let end: EventLoopPromise<Void>
@@ -44,10 +48,6 @@ final class GossipLoop: Sendable {
         store.open(.reporting(to: mailbox, log: log))
         let known = KnownClusters()
         let end = loop.makePromise(of: Void.self)
-        let own = OwnAddress(bound: plan.bound, advertised: plan.configuration.gossip)
-        let resolver = SeedResolver(
-            seeds: plan.seeds, founder: plan.founder, own: own, mailbox: mailbox, names: loops.names, log: log
-        )
         let asker = DiscordAsker(
             applications: plan.applications, address: plan.discord, client: web, mailbox: mailbox, log: log)
         let (driver, pictures) = try await loop.submit {
@@ -55,9 +55,10 @@ final class GossipLoop: Sendable {
                 settings: plan.settings, configuration: plan.configuration, restored: plan.restored,
                 now: Clocks.monotonic())
             let pictures = PictureBox(roster.picture(at: Clocks.monotonic(), wall: Clocks.wall()))
+            let addresses = AddressWatch(plan, mailbox: mailbox, pictures: pictures, log: log)
             let services = GossipDriver.Services(
                 disk: store, mailbox: mailbox, pictures: pictures, known: known,
-                resolveSeeds: { resolver.resolve() }, askDiscord: { asker.ask($0) },
+                resolveSeeds: { addresses.resolveSeeds() }, askDiscord: { asker.ask($0) },
                 keepKeys: { keyring in
                     loops.disk.submit { _ in
                         do {
@@ -75,20 +76,22 @@ final class GossipLoop: Sendable {
             return (NIOLoopBound(driver, eventLoop: loop), pictures)
         }.get()
         let gossip = GossipLoop(
-            mailbox: mailbox, pictures: pictures, known: known, end: end, loop: loop, driver: driver)
+            mailbox: mailbox, pictures: pictures, known: known,
+            pulse: Pulse(on: loop, store: store, mailbox: mailbox), end: end, loop: loop, driver: driver)
         mailbox.open { loop.execute { driver.value.openMail() } }
         try await loop.submit { driver.value.start() }.get()
-        resolver.resolve()
         return gossip
     }
 
     private init(
-        mailbox: Mailbox, pictures: PictureBox, known: KnownClusters, end: EventLoopPromise<Void>,
+        mailbox: Mailbox, pictures: PictureBox, known: KnownClusters, pulse: Pulse,
+        end: EventLoopPromise<Void>,
         loop: any EventLoop, driver: NIOLoopBound<GossipDriver>
     ) {
         self.mailbox = mailbox
         self.pictures = pictures
         self.known = known
+        self.pulse = pulse
         self.end = end
         self.loop = loop
         self.driver = driver
@@ -111,6 +114,7 @@ final class GossipLoop: Sendable {
 
     /// Closes the socket and ends all open requests.
     func stop() async {
+        pulse.stop()
         try? await loop.submit { self.driver.value.stop() }.get()
     }
 }

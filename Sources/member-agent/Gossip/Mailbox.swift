@@ -22,6 +22,8 @@ final class Mailbox: Sendable {
         case refusals([Findings.Refusal])
         case weakSecrets([Findings.WeakSecret])
         case diskError(String?)
+        case diskDelay(Findings.DiskDelay?)
+        case advertise(Address, http: Address)
         case webhookFailures([Findings.WebhookFailure])
         case drain
         case prepareStop(isForGood: Bool, Reply<Bool>)

@@ -61,7 +61,7 @@ extension Mailbox.Letter {
         case .admit(_, let reply), .beAdmitted(_, let reply): reply.resume(returning: nil)
         case .persisted, .seeds, .leave, .discord, .tokenRefused, .refusals, .weakSecrets, .diskError, .drain,
             .keyring,
-            .webhookFailures:
+            .webhookFailures, .diskDelay, .advertise:
             break
         }
     }

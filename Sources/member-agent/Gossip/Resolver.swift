@@ -13,13 +13,32 @@ enum Resolver {
     /// All addresses of a host, in the order that the system prefers, without duplicates.
     /// - Throws: a `Failure.failed` with the message of the resolver.
     static func addresses(of endpoint: Endpoint) throws(Failure) -> [Address] {
+        try addresses(of: endpoint, flags: 0)
+    }
+
+    /// Reads an IP address without asking DNS; nil for a name.
+    static func literal(_ endpoint: Endpoint) -> Address? {
+        try? addresses(of: endpoint, flags: AI_NUMERICHOST).first
+    }
+
+    /// Whether the kernel has IPv6. Without it, `[::]` cannot be bound.
+    static var supportsIPv6: Bool {
+        let file = socket(AF_INET6, datagramSocket, 0)
+        if file >= 0 { close(file) }
+        return file >= 0
+    }
+
+    #if os(Linux)
+        private static let datagramSocket = Int32(SOCK_DGRAM.rawValue)
+    #else
+        private static let datagramSocket = SOCK_DGRAM
+    #endif
+
+    private static func addresses(of endpoint: Endpoint, flags: Int32) throws(Failure) -> [Address] {
         var hints = addrinfo()
+        hints.ai_flags = flags
         hints.ai_family = AF_UNSPEC
-        #if os(Linux)
-            hints.ai_socktype = Int32(SOCK_DGRAM.rawValue)
-        #else
-            hints.ai_socktype = SOCK_DGRAM
-        #endif
+        hints.ai_socktype = datagramSocket
         var list: UnsafeMutablePointer<addrinfo>?
         let code = getaddrinfo(endpoint.host, nil, &hints, &list)
         guard code == 0 else {
@@ -42,12 +61,7 @@ enum Resolver {
     /// sends nothing.
     static func sourceAddress(towards peer: Address) -> Address? {
         let isIPv6 = peer.ipv4 == nil
-        #if os(Linux)
-            let kind = Int32(SOCK_DGRAM.rawValue)
-        #else
-            let kind = SOCK_DGRAM
-        #endif
-        let file = socket(isIPv6 ? AF_INET6 : AF_INET, kind, 0)
+        let file = socket(isIPv6 ? AF_INET6 : AF_INET, datagramSocket, 0)
         guard file >= 0 else { return nil }
         defer { close(file) }
         let isConnected = SocketAddressBytes(peer, isIPv6: isIPv6)?.withPointer { connect(file, $0, $1) == 0 }

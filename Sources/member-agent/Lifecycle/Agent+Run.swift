@@ -31,9 +31,13 @@ extension Agent {
         { _ in
             loops.disk.submit { _ in UnusedCode.release() }
         }
+        let leave: @Sendable () -> Void = {
+            loops.disk.submit { _ in agent.directory.markAsLeft(log: log) }
+            ending.begin()
+        }
         // Services stop in reverse order. First the webhooks get the last changes, since another node reports the later
         // ones. Then the node says goodbye to its peers, while HTTP still answers.
-        let http = agent.httpService(on: loops, beginLeave: { ending.begin() }, log: log)
+        let http = agent.httpService(on: loops, beginLeave: leave, log: log)
         var services: [any Service] = [
             http, GossipService(gossip: agent.gossip),
             ReloadService(
@@ -56,7 +60,7 @@ extension Agent {
 
     /// Sets up the log, libsodium, signals and limits. Call it once in a process.
     static func prepareProcess(_ settings: LogSettings) {
-        LoggingSystem.bootstrap { _ in LineLogHandler(settings) }
+        ProcessLog.start(settings)
         guard sodium_init() >= 0 else { preconditionFailure("libsodium found no source of randomness") }
         // Writing to a closed pipe, such as a log reader that ended, must not end the process.
         signal(SIGPIPE, SIG_IGN)

@@ -40,6 +40,7 @@ struct Agent: Sendable {
         try settings.groupKey.prepare(directory, isJoining: !settings.join.isEmpty)
         let keyring = try settings.groupKey.keyring(in: directory)
         let (identity, store) = try NodeIdentity.open(directory)
+        directory.unmarkAsLeft()
         let localAccess = LocalAccess(
             http: Endpoint(host: httpAddress.host, port: httpAddress.port), isSecure: certificate != nil)
         do {
@@ -52,10 +53,13 @@ struct Agent: Sendable {
         let loop = loops.gossip.next()
         let channel = try await PortCheck.gossip(exposure.gossip, on: loop)
         let port = UInt16(clamping: channel.localAddress?.port ?? 0)
-        let advertised = try exposure.advertised(settings, boundPort: port)
+        let members = identity.restored.members.filter { $0.state != .forgotten }.sorted {
+            $0.state < $1.state
+        }
+        let advertised = try exposure.advertised(settings, boundPort: port, members: members.map(\.gossip))
         let configuration = Configuration(
             id: identity.id, name: settings.name, region: settings.region, gossip: advertised,
-            http: Self.advertisedHTTP(httpAddress, beside: advertised), boot: .random(),
+            http: httpAddress.advertised(beside: advertised), boot: .random(),
             incarnation: identity.incarnation, timing: settings.profile.timing,
             keyring: keyring, hasSeeds: !settings.join.isEmpty,
             seed: SecureRandom.word(),
@@ -64,7 +68,8 @@ struct Agent: Sendable {
                 mayVote: settings.mayVote, timing: settings.profile.voting))
         let plan = GossipLoop.Plan(
             settings: settings.roster, configuration: configuration, restored: identity.restored,
-            bound: exposure.gossip.withPort(port), seeds: settings.join, founder: settings.founder,
+            bound: exposure.gossip.withPort(port), http: httpAddress, advertise: settings.advertise,
+            seeds: settings.join, founder: settings.founder,
             applications: settings.shards.applications, discord: settings.shards.discord)
         let web = WebClient(group: loops.http)
         let writer = StoreWriter(store: store, thread: loops.disk, timer: loop)
@@ -98,11 +103,6 @@ struct Agent: Sendable {
                 metadata: ["path": "\(directory.path)"]
             )
         }
-    }
-
-    /// The HTTP address for other nodes. A wildcard is replaced by the host of the gossip address.
-    private static func advertisedHTTP(_ bound: Address, beside gossip: Address) -> Address {
-        bound.isWildcard ? gossip.withPort(bound.port) : bound
     }
 }
 

@@ -9,6 +9,10 @@ struct Exposure {
 
     init(_ settings: RunSettings) throws(Failure) {
         gossip = try Self.bindAddress(settings.gossip, flag: Setting.gossip)
+        if gossip.isWildcard {
+            let isDual = (gossip.ipv4 == nil || Self.needsIPv6(settings)) && Resolver.supportsIPv6
+            gossip = isDual ? .everyInterface.withPort(gossip.port) : Address(ipv4: 0, port: gossip.port)
+        }
         http = try Self.bindAddress(settings.http, flag: Setting.http)
         try check(settings)
     }
@@ -60,6 +64,11 @@ struct Exposure {
                 "every user of this host can read the file \(path); run: chmod o= \(path)"
             }
         }
+        if gossip.isLoopback, !settings.gossip.isLoopback {
+            warnings.append(
+                "other hosts cannot reach this node: --gossip \(settings.gossip) is the loopback address \(gossip.host)"
+            )
+        }
         guard settings.access.isInsecure else { return warnings }
         if !http.isLoopback && (settings.access.ingestTokens.isEmpty || settings.access.viewerTokens.isEmpty)
         {
@@ -72,35 +81,35 @@ struct Exposure {
         return warnings
     }
 
-    /// The gossip address for other nodes, with the actual port.
-    func advertised(_ settings: RunSettings, boundPort: UInt16) throws(Failure) -> Address {
-        if let endpoint = settings.advertise {
-            guard let address = try Resolver.addresses(of: endpoint).first, !address.isWildcard else {
-                throw .failed(
-                    "--advertise \(endpoint) is not an address that other nodes can reach. Set the address of this host."
-                )
-            }
-            return address.withPort(endpoint.port == 0 ? boundPort : endpoint.port)
+    /// The gossip address for other nodes at the start, with the actual port. It does not wait for DNS: `AddressWatch`
+    /// corrects it when the names resolve.
+    /// - Parameter members: the addresses of the members of the last run.
+    func advertised(_ settings: RunSettings, boundPort: UInt16, members: [Address] = []) throws(Failure)
+        -> Address
+    {
+        let named = settings.advertise.flatMap(Resolver.literal)
+        if let named, named.isWildcard {
+            throw .failed(
+                "--advertise \(named) is not an address that other nodes can reach. Set the address of this host."
+            )
         }
-        return try Self.reachable(gossip.withPort(boundPort), flag: "--advertise", seeds: settings.join)
+        let choice = AddressChoice(bound: gossip.withPort(boundPort), advertise: settings.advertise)
+        let seeds = settings.join.compactMap(Resolver.literal)
+        if let address = choice.choose(named: named.map { [$0] } ?? [], seeds: seeds, members: members) {
+            return address
+        }
+        // The host has only loopback, and the name is not resolved yet.
+        if settings.advertise != nil { return Address(ipv4: 0x7F00_0001, port: boundPort) }
+        throw .failed(
+            "\(choice.bound) binds every interface, and the address of this host cannot be determined. Set --advertise "
+                + "to the address that other nodes can reach.")
     }
 
-    /// The address for other nodes. A wildcard is replaced by the address that this host sends from.
-    static func reachable(_ bound: Address, flag: String, seeds: [Endpoint]) throws(Failure) -> Address {
-        guard bound.isWildcard else { return bound }
-        var towards: [Address] = []
-        for seed in seeds { towards += (try? Resolver.addresses(of: seed)) ?? [] }
-        // Documentation addresses (RFC 5737, RFC 3849) are used by no host, so they follow the default route.
-        towards.append(Address(ipv4: 0xC633_6401, port: 9))
-        towards.append(Address(high: 0x2001_0DB8_0000_0000, low: 1, port: 9))
-        for peer in towards where bound.ipv4 == nil || peer.ipv4 != nil {
-            if let source = Resolver.sourceAddress(towards: peer), !source.isWildcard, !source.isLoopback {
-                return source.withPort(bound.port)
-            }
-        }
-        throw .failed(
-            "\(bound) binds every interface, and the address of this host cannot be determined. Set \(flag) to the "
-                + "address that other nodes can reach.")
+    /// Whether a socket on 0.0.0.0 could not work: the settings have an IPv6 address, or the host has no other.
+    private static func needsIPv6(_ settings: RunSettings) -> Bool {
+        let endpoints = settings.join + [settings.advertise].compactMap(\.self)
+        if endpoints.compactMap(Resolver.literal).contains(where: { $0.ipv4 == nil }) { return true }
+        return AddressChoice(bound: .everyInterface).choose().map { $0.ipv4 == nil } ?? false
     }
 
     private static func bindAddress(_ endpoint: Endpoint, flag: Setting) throws(Failure) -> Address {

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Logging
 
-/// Writes each log message as one line to standard error, as text or as JSON.
+/// Writes each log message as one line, as text or as JSON.
 struct LineLogHandler: LogHandler {
     var logLevel: Logger.Level
     var metadata: Logger.Metadata = [:]
@@ -9,7 +9,7 @@ struct LineLogHandler: LogHandler {
     private let format: LogSettings.Format
     private let write: @Sendable (String) -> Void
 
-    init(_ settings: LogSettings, write: @escaping @Sendable (String) -> Void = StandardError.write(line:)) {
+    init(_ settings: LogSettings, write: @escaping @Sendable (String) -> Void) {
         logLevel = settings.level
         format = settings.format
         self.write = write

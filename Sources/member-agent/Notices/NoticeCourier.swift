@@ -29,13 +29,13 @@ final class NoticeCourier: Sendable {
     private let client: WebClient
     private let node: (name: String, id: NodeID)
     /// The address of this node's view.
-    private let link: String?
+    private let link: @Sendable () -> String?
     private let log: Logger
     private let state = Mutex(State())
 
     init(
         _ kind: Kind, to hook: NoticeSettings.Hook, client: WebClient, node: (name: String, id: NodeID),
-        link: String? = nil, log: Logger
+        link: @escaping @Sendable () -> String? = { nil }, log: Logger
     ) {
         self.kind = kind
         self.hook = hook
@@ -91,7 +91,7 @@ final class NoticeCourier: Sendable {
         let body =
             switch kind {
             case .discord(let content):
-                DiscordMessage(batch, template: content, node: node.name, link: link).body
+                DiscordMessage(batch, template: content, node: node.name, link: link()).body
             case .generic: NoticeDocument(batch, node: node.name, id: node.id).body
             }
         let request = HTTPRequest(

@@ -105,8 +105,10 @@ extension Agent {
     /// - Returns: nil if no webhook is set.
     func noticeService(on loops: AgentLoops, log: Logger) -> NoticeService? {
         let node = (name: settings.name, id: id)
-        let link = gossip.pictures.current.status.own.http.map {
-            "\(certificate == nil ? "http" : "https")://\($0)/"
+        let link: @Sendable () -> String? = {
+            gossip.pictures.current.status.own.http.map {
+                "\(certificate == nil ? "http" : "https")://\($0)/"
+            }
         }
         var couriers: [NoticeCourier] = []
         if let hook = settings.notices.discord {

@@ -31,6 +31,10 @@ struct HostSetup {
         var region: String
         /// At which other hosts reach this one; nil if the node finds that out itself.
         var advertise: String?
+        /// Whether the port is bound for IPv6 as well as IPv4.
+        var gossipHasIPv6 = false
+        /// Only where needed, because a firewall for IPv4 does not cover it.
+        var httpHasIPv6 = false
     }
 
     private struct Document: Encodable {
@@ -61,9 +65,11 @@ struct HostSetup {
             guard let former = try self.secret(at: path), former != secret else { continue }
             throw .failed("\(path) exists, and belongs to another mesh. Remove it to join this one.")
         }
-        let document = Document(
+        var document = Document(
             advertise: choices.advertise, groupKeyFile: groupKeyPath, join: code.join, lineage: code.lineage,
             maxShards: code.maxShards, profile: code.profile, region: choices.region, tokenFile: tokenPath)
+        if choices.gossipHasIPv6 { document.gossip = "[::]:9189" }
+        if choices.httpHasIPv6 { document.http = "[::]:9190" }
         try write(document, secrets: [groupKeyPath: code.groupKey, tokenPath: code.token])
     }
 

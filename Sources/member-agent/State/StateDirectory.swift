@@ -1,3 +1,5 @@
+import Logging
+
 #if canImport(Glibc)
     import Glibc
 #elseif canImport(Musl)
@@ -7,7 +9,7 @@
 #endif
 
 /// The directory with everything that a node keeps between runs. A lock lets in one process at a time
-/// (docs/operators.md, What it keeps).
+/// (docs/disks.md).
 final class StateDirectory: Sendable {
     let path: String
     private let lock: Int32
@@ -17,6 +19,8 @@ final class StateDirectory: Sendable {
     var databasePath: String { path + "/state.sqlite" }
     /// Has the address of the node of which this directory is a copy.
     private var originalPath: String { path + "/copy-of" }
+    /// The packaged unit does not start while this file exists.
+    private var leftPath: String { path + "/left" }
 
     /// Creates the directory if it is missing, checks who can write there, and takes its lock.
     init(path: String) throws(Failure) {
@@ -67,6 +71,19 @@ final class StateDirectory: Sendable {
     func markAsCopy(of address: String) throws(FileAccess.SystemError) {
         try FileAccess.writeSecret(Array(address.utf8), to: originalPath)
     }
+
+    /// Remembers that the operator made this node leave. Otherwise it would rejoin when the host boots.
+    func markAsLeft(log: Logger) {
+        do {
+            try FileAccess.writeSecret([], to: leftPath)
+            log.notice("leaving; to start the systemd unit again, first delete \(leftPath)")
+        } catch {
+            log.error(
+                "cannot record the leave; disable this node's service", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    func unmarkAsLeft() { unlink(leftPath) }
 
     deinit { FileAccess.unlock(lock) }
 }

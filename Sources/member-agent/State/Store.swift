@@ -8,6 +8,8 @@ import GossipCore
 final class Store {
     private let path: String
     private let database: SQLiteDatabase
+    let mark: CommitMark
+    private let putCommits: SQLiteStatement
     private let putEntry: SQLiteStatement
     private let removeEntry: SQLiteStatement
     private let putMember: SQLiteStatement
@@ -21,6 +23,7 @@ final class Store {
     /// - Parameter mayBeNew: whether the file may be missing or empty. False if the node has run before.
     init(path: String, mayBeNew: Bool = true) throws(Failure) {
         self.path = path
+        mark = CommitMark(beside: path)
         let database: SQLiteDatabase
         let isNew: Bool
         do throws(SQLiteError) {
@@ -53,7 +56,10 @@ final class Store {
         }
         try Self.check(database, path: path)
         self.database = database
+        let commits: Int64
         do throws(SQLiteError) {
+            commits = try Self.number(database, "SELECT value FROM meta WHERE key = 'commits'") ?? 0
+            putCommits = try database.prepare("INSERT OR REPLACE INTO meta VALUES ('commits', ?)")
             putEntry = try database.prepare(StoreSchema.putEntry)
             removeEntry = try database.prepare(StoreSchema.removeEntry)
             putMember = try database.prepare(StoreSchema.putMember)
@@ -64,11 +70,26 @@ final class Store {
         } catch {
             throw Self.failure(error, path: path)
         }
+        if !isNew { try mark.check(against: commits) }
+        if commits != mark.commits { mark.record(commits) }
     }
+
+    /// Runs a transaction, and counts it in the database and in the mark.
+    private func commit(_ body: () throws(SQLiteError) -> Void) throws(SQLiteError) {
+        let commits = mark.commits &+ 1
+        try database.transaction { () throws(SQLiteError) in
+            try body()
+            try putCommits.run([.integer(commits)])
+        }
+        mark.record(commits)
+    }
+
+    /// Moves the write-ahead log into the database file, which then holds the whole state.
+    func checkpoint() throws(SQLiteError) { try database.execute("PRAGMA wal_checkpoint(TRUNCATE)") }
 
     /// Commits all requests in order, in one transaction.
     func apply(_ requests: some Sequence<PersistRequest>) throws(SQLiteError) {
-        try database.transaction { () throws(SQLiteError) in
+        try commit { () throws(SQLiteError) in
             for request in requests { try write(request.change) }
         }
     }
@@ -129,7 +150,7 @@ final class Store {
     /// incarnation and the addresses of members stay.
     func adopt(_ lineage: Lineage) throws(Failure) {
         do throws(SQLiteError) {
-            try database.transaction { () throws(SQLiteError) in
+            try commit { () throws(SQLiteError) in
                 try write(.startOver([.adopting(lineage)]))
             }
         } catch {
@@ -140,7 +161,7 @@ final class Store {
     /// Replaces the map and all votes. The members stay.
     func replace(with recovered: Restored) throws(Failure) {
         do throws(SQLiteError) {
-            try database.transaction { () throws(SQLiteError) in
+            try commit { () throws(SQLiteError) in
                 try write(.startOver(recovered.rows))
                 for entry in recovered.entries { try write(.entry(entry)) }
             }

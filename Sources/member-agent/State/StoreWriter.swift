@@ -26,13 +26,14 @@ final class StoreWriter: Sendable {
         var isDraining = false
         var isTroubled = false
         var isClosed = false
+        var meter = DiskMeter()
         var compactsAbove = StoreWriter.compactionThreshold
     }
 
     static let retryDelay = TimeAmount.seconds(1)
     /// How long requests that nobody waits for are gathered.
     static let gatheringDelay = TimeAmount.milliseconds(250)
-    /// While the disk fails, a queue longer than this is compacted (`compacted`). So the limits of the tables bound the
+    /// While the disk fails or hangs, a queue longer than this is compacted (`compacted`). So the limits of the tables bound the
     /// queue. The next compaction comes when it has doubled.
     static let compactionThreshold = 4_096
 
@@ -60,7 +61,9 @@ final class StoreWriter: Sendable {
         let (mustStart, mustTime) = queue.withLock { queue in
             queue.requests.append(contentsOf: requests)
             queue.isDue = queue.isDue || isAwaited
-            if queue.isTroubled, queue.requests.count > queue.compactsAbove {
+            if queue.requests.count > queue.compactsAbove,
+                queue.isTroubled || queue.meter.isHung(at: Clocks.monotonic())
+            {
                 queue.requests = PersistRequest.compacted(queue.requests)
                 queue.compactsAbove = max(Self.compactionThreshold, 2 * queue.requests.count)
             }
@@ -78,6 +81,24 @@ final class StoreWriter: Sendable {
             return Self.begin(&queue)
         }
         if mustStart { start() }
+    }
+
+    var meter: DiskMeter { queue.withLock { $0.meter } }
+
+    /// Times a write if there was none lately. It also reveals other work that hangs on the disk's thread.
+    func probeIfIdle() {
+        let isDue = queue.withLock { queue in
+            guard !queue.isClosed, queue.meter.isProbeDue(at: Clocks.monotonic()) else { return false }
+            queue.meter.begin(at: Clocks.monotonic())
+            return true
+        }
+        if isDue { thread.submit { _ in self.timed { $0.mark.synchronise() } } }
+    }
+
+    private func timed<Result: Sendable>(_ write: (Store) -> Result) -> Result {
+        queue.withLock { $0.meter.begin(at: Clocks.monotonic()) }
+        defer { queue.withLock { $0.meter.end(at: Clocks.monotonic()) } }
+        return store.withLock { write($0) }
     }
 
     /// Runs `body` with the store, after a commit in progress has ended.
@@ -98,6 +119,8 @@ final class StoreWriter: Sendable {
                     queue.isClosed = true
                     return queue.requests.isEmpty
                 }
+                // If this fails, the commits are still in the write-ahead log.
+                self.store.withLock { try? $0.checkpoint() }
                 continuation.resume(returning: isEmpty)
             }
         }
@@ -127,7 +150,7 @@ final class StoreWriter: Sendable {
                 return queue.requests
             }
             if batch.isEmpty { return }
-            let failure = store.withLock { store -> SQLiteError? in
+            let failure = timed { store -> SQLiteError? in
                 do throws(SQLiteError) {
                     try store.apply(batch)
                     return nil

@@ -21,19 +21,23 @@ enum StandardOutput {
 /// Writes to standard error.
 enum StandardError {
     /// Writes a line in one call, so that lines of several threads do not mix.
-    static func write(line: String) {
+    /// - Returns: whether it was written.
+    @discardableResult
+    static func write(line: String) -> Bool {
         writeAll(Array((line + "\n").utf8), to: 2)
     }
 }
 
-private func writeAll(_ bytes: [UInt8], to file: Int32) {
+@discardableResult
+private func writeAll(_ bytes: [UInt8], to file: Int32) -> Bool {
     var rest = bytes[...]
     while !rest.isEmpty {
         let count = rest.withUnsafeBytes { platformWrite(file, $0.baseAddress, $0.count) }
         if count < 0 && errno == EINTR { continue }
-        guard count > 0 else { return }
+        guard count > 0 else { return false }
         rest = rest.dropFirst(count)
     }
+    return true
 }
 
 private func platformWrite(_ file: Int32, _ bytes: UnsafeRawPointer?, _ count: Int) -> Int {

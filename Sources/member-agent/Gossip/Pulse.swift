@@ -1,0 +1,52 @@
+import GossipCore
+import Membership
+import NIOCore
+import Synchronization
+import ViewerHTTP
+
+/// A task that runs on the gossip loop once a second. It proves that the loop turns, and checks the disk.
+final class Pulse: Sendable {
+    private struct State {
+        var beatAt = NIODeadline.now()
+        var diskDelay: Findings.DiskDelay?
+        var task: RepeatedTask?
+    }
+
+    private static let period = TimeAmount.seconds(1)
+
+    private let state = Mutex(State())
+    private let store: StoreWriter
+    private let mailbox: Mailbox
+
+    init(on loop: any EventLoop, store: StoreWriter, mailbox: Mailbox) {
+        self.store = store
+        self.mailbox = mailbox
+        let task = loop.scheduleRepeatedTask(initialDelay: Self.period, delay: Self.period) { _ in self.beat()
+        }
+        state.withLock { $0.task = task }
+    }
+
+    func stop() { state.withLock { $0.task.take() }?.cancel() }
+
+    var vitals: NodeVitals {
+        let due = state.withLock { $0.beatAt } + Self.period
+        let disk = store.meter
+        var vitals = NodeVitals()
+        vitals.loopLagSeconds = max(0, Double((NIODeadline.now() - due).nanoseconds) / 1e9)
+        vitals.droppedLogLines = ProcessLog.droppedLines
+        vitals.diskWrites = disk.writes
+        vitals.diskWriteSeconds = Double(disk.total.nanoseconds) / 1e9
+        vitals.diskPendingSeconds = Double(disk.pending(at: Clocks.monotonic()).nanoseconds) / 1e9
+        return vitals
+    }
+
+    private func beat() {
+        store.probeIfIdle()
+        let delay = store.meter.delay(at: Clocks.monotonic())
+        let former = state.withLock { state in
+            defer { (state.beatAt, state.diskDelay) = (.now(), delay) }
+            return state.diskDelay
+        }
+        if delay != former { mailbox.post(.diskDelay(delay)) }
+    }
+}
