@@ -105,6 +105,11 @@ extension Node {
             now: now)
         var datagram = datagram(to: address, in: &outbox)
         datagram.append(ping(challenge, low: target.low), in: &outbox)
+        // Every other dial of a dead member is small, so that it also passes a path that drops large datagrams.
+        if let position, !table[position].record.state.isLiving, challenge.isMultiple(of: 2) {
+            datagram.append(.member(table[position].record), in: &outbox)
+            return finishGossip(datagram, in: &outbox)
+        }
         datagram.append(.member(own), in: &outbox)
         if let position {
             if table[position].record.state.isLiving {
