@@ -126,7 +126,7 @@ def grow_and_shrink(drill: Drill) -> None:
         for node, voters in zip(others, (3, 3, 1, 1), strict=True):
             shards.drain(node)
             if node is others[-1]:
-                node.stop()
+                node.terminate()
                 drill.run_for(75)
                 node.start()
                 drill.run_for(5)

@@ -7,7 +7,7 @@ struct LeaveCommand: AsyncParsableCommand {
         abstract: "Let the local node leave the mesh and stop.",
         discussion: """
             A voter first hands over its vote. If the other nodes need it and none can take it, nothing changes. \
-            Its clusters keep their numbers. Start the node again to rejoin.
+            Its clusters keep their numbers. To rejoin, delete the file `left` in its state directory, and start it.
             """)
 
     @OptionGroup var client: ClientOptions
