@@ -1550,6 +1550,10 @@ components:
         shards_up: {type: integer, description: Discord shards of living clusters that are connected.}
         shards_total: {type: integer}
         rollup: {$ref: "#/components/schemas/Metrics"}
+        unreported: {$ref: "#/components/schemas/MetricNames", description: The metrics that no living cluster reports.}
+    MetricNames:
+      type: array
+      items: {type: string, description: A key of `Metrics`.}
     WithoutMajority:
       type: string
       enum: [stop, run]
@@ -1674,6 +1678,8 @@ components:
         generated_at: {type: string, format: date-time}
         node: {type: string, description: The node that answers.}
         cluster: {$ref: "#/components/schemas/Cluster"}
+        from_prometheus: {$ref: "#/components/schemas/MetricNames", description: The metrics whose values are from Prometheus.}
+        unreported: {$ref: "#/components/schemas/MetricNames", description: "The metrics that nobody reports, and that read as 0."}
         home_state: {oneOf: [{$ref: "#/components/schemas/NodeState"}, {type: "null"}]}
         home_http: {type: [string, "null"]}
         has_majority: {type: boolean}
@@ -1898,7 +1904,7 @@ components:
         properties:
           kind:
             enum: [bot down, cluster down, cluster pending, cluster disconnected, shared identity, node
-              dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, limit, quarrel, pool
+              dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, limit, prometheus, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync,
               shard disconnected, shard starting, crash loop, bot token, not known, webhook]

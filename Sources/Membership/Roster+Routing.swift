@@ -92,6 +92,8 @@ extension Roster {
             withShards(.request(id, request, fresh: fresh), at: now)
         case .discord(let application, let word?): withShards(.discord(application, word), at: now)
         case .discord(_, nil): break
+        case .scraped(let values): distribute(scraped: values, at: now)
+        case .prometheus(let status): noticeBoard.change(prometheus: status, into: &effects)
         case .tokenRefused(let application): withShards(.tokenRefused(application), at: now)
         case .look(let id, let subject):
             let voters = otherVoters
@@ -363,6 +365,11 @@ extension Roster {
             // A home reports only its own clusters.
             case .reports(let rows):
                 reports.take(rows.filter { $0.version.claim.writer == sender }, into: &effects)
+            case .scraped(let rows):
+                guard let member = node.member(sender),
+                    noticeBoard.notices.notice(of: member.record)?.prometheus != nil
+                else { return }
+                reports.take(scraped: rows, clusters, at: now)
             case .history(let subject): reports.sendHistory(of: subject, to: sender, into: &effects)
             case .part(let part):
                 guard let points = subscription.take(part, from: sender) else { return }

@@ -17,6 +17,9 @@ public enum RosterInput {
     case shard(RequestID, ShardRequest, fresh: SessionID)
     /// Discord's answer after `Change.discordIsDue`; nil if there was none.
     case discord(ApplicationID, GatewayInfo?)
+    /// Values that this node read from Prometheus. An empty report withdraws the former ones.
+    case scraped([(identity: String, report: ClusterReport)])
+    case prometheus(PrometheusStatus)
     /// Discord refused the bot token.
     case tokenRefused(ApplicationID)
     /// Somebody looks at metrics, and perhaps at the history of a subject.

@@ -30,6 +30,8 @@ public struct Settings: Hashable, Sendable {
     public var moveAfter = PoolConditions().moveAfter
     /// Whether this node can send notifications.
     public var notifies = false
+    /// Whether this node has the address of a Prometheus.
+    public var readsPrometheus = false
     /// The host that founds the voters if there are none; nil if `--bootstrap-expect` says who does.
     public var founder: String?
     /// The version of the program, which this node tells the others; nil tells nothing.

@@ -5,7 +5,7 @@ import * as places from "./places.js";
 import { badge, event, fleetLink, graded, named, numbered, sign, since, until } from "./parts.js";
 import { shardStates } from "./pools.js";
 import { h } from "./tree.js";
-import { count, latency, metrics, plural } from "./words.js";
+import { count, latency, metrics, onlyReported, plural } from "./words.js";
 
 // Why a cluster has no number yet, by the node's `pending_reason`.
 const reasonsToWait = {
@@ -36,7 +36,7 @@ export function clusterPage(feed) {
     h("section", { "aria-labelledby": "figures", class: isDown ? "stale-figures" : null },
       h("h2", { id: "figures" }, isDown ? ["Last known values, from ", since(Date.parse(cluster.last_seen))] : "Metrics"),
       isDown ? h("p", { class: "quiet" }, "Not included in the totals.") : null,
-      tiles(cluster.metrics, known.history, isDown)),
+      tiles(onlyReported(cluster.metrics, known.unreported), known.history, isDown)),
     h("section", { "aria-labelledby": "shards" },
       h("h2", { id: "shards" }, shardsTitle(cluster, isDown)), shards(cluster, isDown), leases(known.pool_shards, cluster)),
     h("div", { class: "columns" },
@@ -68,7 +68,8 @@ function tiles(values, columns, isOver) {
   return h("dl", { class: "cards tall" }, metrics.map((metric) => h("div", { class: "card", key: metric.key },
     h("dt", {}, metric.name, metric.note ? h("small", {}, metric.note) : null),
     h("dd", {}, h("b", { class: "value" }, isOver ? metric.tell(values[metric.key]) : graded(metric.key, values[metric.key], metric.tell)),
-      chart(metric.name, pointsOf(columns, metric.key), metric.tell, { axes: true, isOver })))));
+      values[metric.key] === undefined ? h("p", { class: "chart-empty" }, "Unknown.")
+        : chart(metric.name, pointsOf(columns, metric.key), metric.tell, { axes: true, isOver })))));
 }
 
 function shardsTitle(cluster, isDown) {
@@ -108,6 +109,14 @@ function history(known) {
   return h("ul", { class: "events" }, known.events.map((it) => event(it, { withCluster: false })), before);
 }
 
+// Where the values come from.
+function source({ cluster, from_prometheus: scraped = [], unreported }) {
+  const values = onlyReported(cluster.metrics, unreported);
+  const pushed = metrics.filter(({ key }) => key in values && !scraped.includes(key));
+  if (scraped.length === 0) return pushed.length === 0 ? "none" : "the bot's heartbeats";
+  return pushed.length === 0 ? "Prometheus" : `Prometheus; from the bot's heartbeats: ${pushed.map((it) => it.name).join(", ")}`;
+}
+
 function facts(known) {
   const { cluster } = known;
   const entry = (name, ...value) => h("div", { key: name }, h("dt", {}, name), h("dd", {}, value));
@@ -119,6 +128,7 @@ function facts(known) {
     entry("Node", h("a", { href: places.network }, home), known.home_state && known.home_state !== "alive" ? ` (${known.home_state})` : ""),
     known.home_http ? entry("View of that node", h("a", { href: places.elsewhere(known.home_http), rel: "noreferrer" }, known.home_http)) : null,
     entry("Version", cluster.version || "unknown"),
+    entry("Source of the values", source(known)),
     entry("Scrape target", cluster.scrape_target || "unknown"),
     entry(cluster.status === "up" ? "Up since" : "Down since", since(Date.parse(cluster.since))),
     entry("Last seen", since(Date.parse(cluster.last_seen))));

@@ -3,7 +3,7 @@
 import * as places from "./places.js";
 import { bar, cards, cell, clusterLink, graded, legend, named, sentence, sign, since, stateWords, table, worst } from "./parts.js";
 import { h } from "./tree.js";
-import { causeOf, count, latency, percent, plural, rate, short } from "./words.js";
+import { causeOf, count, latency, onlyReported, percent, plural, rate, short } from "./words.js";
 
 // How many rows are drawn at first. Larger fleets show fewer, so that the page is drawn within a second; the map shows all
 // clusters.
@@ -62,7 +62,7 @@ export function fleetPage(feed, again) {
           `${count(fleet.shards_up)} of ${plural(fleet.shards_total, "shard", "shards")} connected`)))),
     h("section", { "aria-label": "Map of the clusters", class: "map-section" }, map(all)),
     h("details", { class: "rollup", open: all.length < 50 || null },
-      h("summary", {}, "Totals of the clusters that are up"), cards(fleet.rollup, fleet.trend)),
+      h("summary", {}, "Totals of the clusters that are up"), cards(onlyReported(fleet.rollup, fleet.unreported), fleet.trend)),
     h("section", { "aria-labelledby": "clusters" },
       h("h2", { id: "clusters" }, "Clusters"),
       tools(feed.place, all, found),
@@ -170,7 +170,7 @@ function describe(it) {
     cell(columns[2], h("span", { class: "identity" }, named(it.identity))),
     cell(columns[3], reported(short(it.guilds))),
     cell(columns[4], reported(grade("latency_seconds", latency))),
-    cell(columns[5], reported(it.shards_up === it.shards_total ? count(it.shards_up)
+    cell(columns[5], reported(it.shards_up === it.shards_total ? count(it.shards_total ? it.shards_up : null)
       : h("span", { class: isDown ? null : "told suspect" }, isDown ? null : sign("suspect"), `${count(it.shards_up)} of ${count(it.shards_total)}`))),
     cell(columns[6], reported(rate(it.interactions_rate))),
     cell(columns[7], reported(grade("error_rate", percent))),

@@ -4,7 +4,7 @@ import { bar, cards, cell, condensed, event, fleetLink, graded, legend, sign, st
 import * as places from "./places.js";
 import { phrase, problemList } from "./problems.js";
 import { h } from "./tree.js";
-import { count, latency, percent, plural, rate, short } from "./words.js";
+import { count, latency, onlyReported, percent, plural, rate, short } from "./words.js";
 
 const columns = [
   { key: "name", name: "Fleet", sort: (it) => it.name },
@@ -40,7 +40,7 @@ export function globalPage(feed, again) {
         : problemList(problems)),
     hasClusters && h("section", { key: "together", "aria-labelledby": "together" },
       h("h2", { id: "together" }, "Totals of the clusters that are up"),
-      cards(overview.global.rollup, overview.global.trend)),
+      cards(totals(overview.global), overview.global.trend)),
     hasClusters && h("section", { key: "fleets", "aria-labelledby": "fleets" },
       h("h2", { id: "fleets" }, plural(overview.fleets.length, "Fleet", "Fleets")),
       fleets(overview.fleets, again)),
@@ -91,11 +91,13 @@ function fleets(list, again) {
     h("th", { scope: "row" }, fleetLink(fleet.name)),
     cell(columns[1], h("div", { class: "health-cell" }, bar(fleet.states, { slim: true }), h("span", {}, inWords(fleet.states)))),
     cell(columns[2], fleet.shards_up === fleet.shards_total ? count(fleet.shards_up) : `${count(fleet.shards_up)} of ${count(fleet.shards_total)}`),
-    cell(columns[3], short(fleet.rollup.guilds)),
-    cell(columns[4], ofLiving(fleet, graded("latency_seconds", fleet.rollup.latency_seconds, latency))),
-    cell(columns[5], ofLiving(fleet, rate(fleet.rollup.interactions_rate))),
-    cell(columns[6], ofLiving(fleet, graded("error_rate", fleet.rollup.error_rate, percent))))), { sort, onSort });
+    cell(columns[3], short(totals(fleet).guilds)),
+    cell(columns[4], ofLiving(fleet, graded("latency_seconds", totals(fleet).latency_seconds, latency))),
+    cell(columns[5], ofLiving(fleet, rate(totals(fleet).interactions_rate))),
+    cell(columns[6], ofLiving(fleet, graded("error_rate", totals(fleet).error_rate, percent))))), { sort, onSort });
 }
+
+const totals = (group) => onlyReported(group.rollup, group.unreported);
 
 // A dash if all clusters are down: then there is no latency, which is not the same as 0 ms.
 const ofLiving = ({ states }, text) => (states.down === total(states) ? "\u2013" : text);

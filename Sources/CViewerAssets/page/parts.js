@@ -84,7 +84,7 @@ export function cards(rollup, trend, { more = [] } = {}) {
     h("dd", {},
       // The rate limits of many clusters add up, so only those of a single one can be high.
       h("b", { class: "value" }, metric.key === "ratelimits_rate" ? metric.tell(metric.value) : graded(metric.key, metric.value, metric.tell)),
-      metric.steady ? null : chart(metric.name, pointsOf(trend, metric.key), metric.tell)))));
+      metric.steady || metric.value === undefined ? null : chart(metric.name, pointsOf(trend, metric.key), metric.tell)))));
 }
 
 // A table. Columns are { key, name, isFigure, isWide, isRoomy, sort }. Wide columns are hidden in a narrow window, roomy

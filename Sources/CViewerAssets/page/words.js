@@ -7,6 +7,9 @@ const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignif
 // Shows an unknown value as a dash, never as a zero.
 const known = (format) => (value) => (value === null || value === undefined ? "\u2013" : format(value));
 
+// The values without those that nobody reported, which the node sends as 0.
+export const onlyReported = (values, unreported = []) => Object.fromEntries(Object.entries(values).filter(([key]) => !unreported.includes(key)));
+
 export const count = known((value) => whole.format(value));
 // Short form of large numbers: 383k.
 export const short = known((value) => (Math.abs(value) < 10000 ? whole.format(value) : compact.format(value)));

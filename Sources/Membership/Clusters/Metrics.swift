@@ -25,11 +25,27 @@ public struct SnapshotDigest: Hashable, Sendable {
     public var commandErrorsTotal: Double = 0
     public var commandsTotal: Double = 0
     var durations = BucketSums()
+    /// The metrics with a sample of zero, as opposed to none.
+    var zeros: MetricSet = []
     public var shards: [DiscordShard] = []
 
     public init() {}
 
     public var durationP95Seconds: Double { durations.quantile(0.95) }
+
+    /// The metrics without a sample. Argus has none for a counter before its first event, so beside an uptime, those are zero.
+    var unreported: MetricSet {
+        var known = zeros
+        if latencySeconds != 0 { known.insert(.latency) }
+        if shardsUp != 0 { known.insert(.shardsUp) }
+        if guilds != 0 { known.insert(.guilds) }
+        if cachedUsers != 0 { known.insert(.cachedUsers) }
+        if interactionsTotal != 0 { known.insert(.interactionsRate) }
+        if ratelimitsTotal != 0 { known.insert(.ratelimitsRate) }
+        if commandsTotal != 0 { known.insert(.errorRate) }
+        if uptimeSeconds != 0 { known.formUnion([.uptime, .interactionsRate, .ratelimitsRate, .errorRate]) }
+        return MetricSet.all.subtracting(known)
+    }
 }
 
 /// One Discord gateway shard of a cluster, as its snapshot tells.

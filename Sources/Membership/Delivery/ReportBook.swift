@@ -92,7 +92,7 @@ private struct KnownReport: Sendable {
         if let summary = page.summary, !summary.isMeasured, let report, report.isMeasured {
             // The cluster moved, and its bot has sent no snapshot to the new home yet. The former figures
             // still count.
-            return replace(by: report.seen(at: summary.lastSeen), row)
+            return replace(by: report.pushedOnly.seen(at: summary.lastSeen), row)
         }
         pages.removeAll { other in
             other.index == page.index

@@ -7,6 +7,7 @@ import GossipCore
 /// 32 reports   row ... to the end (ReportRow.swift)
 /// 33 history   subject (HistoryPart.swift)
 /// 34 part      of a history (HistoryPart.swift)
+/// 35 scraped   as 32
 /// ```
 enum ReportMessage: Hashable, Sendable {
     /// From a home to a voter: the newest of some of its clusters.
@@ -15,11 +16,15 @@ enum ReportMessage: Hashable, Sendable {
     case history(of: HistorySubject)
     /// From a voter: a part of that history.
     case part(HistoryPart)
+    /// To a home: what Prometheus says of its clusters.
+    case scraped([ReportRow])
 
     static func owns(_ message: [UInt8]) -> Bool { message.first.map { 32...47 ~= $0 } ?? false }
 
     /// Packs rows into messages, as many into each as fit.
-    static func packed(_ rows: [ReportRow]) -> [ReportMessage] {
+    static func packed(_ rows: [ReportRow], as kind: ([ReportRow]) -> ReportMessage = reports)
+        -> [ReportMessage]
+    {
         var messages: [[ReportRow]] = []
         var room = 0
         for row in rows {
@@ -30,7 +35,7 @@ enum ReportMessage: Hashable, Sendable {
             messages[messages.count - 1].append(row)
             room -= row.bytesAtMost
         }
-        return messages.map { .reports($0) }
+        return messages.map(kind)
     }
 
     var encoded: [UInt8] {
@@ -39,6 +44,7 @@ enum ReportMessage: Hashable, Sendable {
             var writer = PayloadWriter(kind: 32)
             for row in rows { row.write(to: &writer) }
             return writer.bytes
+        case .scraped(let rows): return [35] + Self.reports(rows).encoded.dropFirst()
         case .history(let subject):
             var writer = PayloadWriter(kind: 33)
             subject.write(to: &writer)
@@ -54,10 +60,10 @@ enum ReportMessage: Hashable, Sendable {
     init?(decoding message: [UInt8]) {
         var reader = PayloadReader(message)
         switch reader.byte() {
-        case 32:
+        case 32, 35:
             var rows: [ReportRow] = []
             while reader.remaining > 0, let row = ReportRow(from: &reader) { rows.append(row) }
-            self = .reports(rows)
+            self = message.first == 32 ? .reports(rows) : .scraped(rows)
         case 33:
             guard let subject = HistorySubject(from: &reader) else { return nil }
             self = .history(of: subject)

@@ -6,10 +6,12 @@ struct Reporter: Sendable {
     private var pace = ReportPace()
     /// Reports made in this run.
     private var sequence: UInt64 = 0
-    /// The newest report, where it waits for its turn.
-    private var waiting: ClusterReport?
-
-    var isWaiting: Bool { waiting != nil }
+    /// What the bot pushed last.
+    private var pushed: ClusterReport?
+    /// The pages of what Prometheus said last, and until when each counts.
+    private var scraped: [(page: ReportPage, until: Instant)] = []
+    /// Whether news waits for its turn.
+    private(set) var isWaiting = false
 
     /// The earliest instant at which the next report may leave.
     func due(interval: Instant.Span) -> Instant { pace.due(interval: interval) }
@@ -18,11 +20,18 @@ struct Reporter: Sendable {
     /// - Parameter published: the newest report that left.
     mutating func take(_ digest: SnapshotDigest?, published: ClusterReport?, at moment: Moment) {
         if let digest {
-            waiting = meter.report(of: digest, at: moment.now, lastSeen: moment.wall)
+            pushed = meter.report(of: digest, at: moment.now, lastSeen: moment.wall)
         } else {
-            let former = waiting ?? published
-            waiting = former?.seen(at: moment.wall) ?? ClusterReport(unmeasuredAt: moment.wall)
+            let former = pushed.flatMap { $0.isMeasured ? $0 : nil } ?? published?.pushedOnly
+            pushed = former?.seen(at: moment.wall) ?? ClusterReport(unmeasuredAt: moment.wall)
         }
+        isWaiting = true
+    }
+
+    /// Takes values from Prometheus. Before the first heartbeat, they wait for it.
+    mutating func take(scraped page: ReportPage, until end: Instant) {
+        scraped = scraped.filter { $0.page.index != page.index } + [(page, end)]
+        isWaiting = pushed != nil
     }
 
     /// The report that waits, which leaves now.
@@ -30,8 +39,10 @@ struct Reporter: Sendable {
     mutating func publish(
         _ cluster: ClusterIdentity, _ claim: Stamp, at now: Instant, interval: Instant.Span
     ) -> [ReportRow] {
-        guard let report = waiting else { return [] }
-        waiting = nil
+        guard isWaiting, let pushed else { return [] }
+        isWaiting = false
+        scraped.removeAll { $0.until < now }
+        let report = ClusterReport(pages: scraped.map(\.page)).map(pushed.overlaid) ?? pushed
         pace.published(at: now, interval: interval)
         return rows(of: report, cluster, claim)
     }

@@ -51,6 +51,17 @@ struct Reports: Sendable {
         reporters[cluster] = reporter
     }
 
+    /// Takes values from Prometheus for clusters of this home. They count for three readings, so one or two may be lost.
+    mutating func take(scraped rows: [ReportRow], _ clusters: Clusters, at now: Instant) {
+        for row in rows where clusters.claim(of: row.identity) != nil {
+            guard let page = try? ClusterReport.decode(page: row.page), var reporter = reporters[row.identity]
+            else { continue }
+            if !reporter.isWaiting { turns.add(row.identity, at: max(now, reporter.due(interval: interval))) }
+            reporter.take(scraped: page, until: now + interval.asPrometheusPeriod * 3)
+            reporters[row.identity] = reporter
+        }
+    }
+
     /// A cluster registered, and its bot has said nothing yet. Voters that know no figures of it show zeros
     /// from now on, and the others what they know.
     mutating func reportRegistration(

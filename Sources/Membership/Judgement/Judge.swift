@@ -86,7 +86,7 @@ struct Judge: Sendable {
         {
             return known.found
         }
-        let found = SetupProblems.find(evidence)
+        let found = SetupProblems.find(evidence) + PrometheusProblems.find(evidence)
         setupProblems = (version, evidence.now, found)
         return found
     }

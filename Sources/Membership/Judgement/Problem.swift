@@ -39,6 +39,7 @@ public struct Problem: Hashable, Sendable {
         case voters
         case oldCopy = "old copy"
         case limit
+        case prometheus
         case quarrel
         case poolSize = "pool size"
         case resize

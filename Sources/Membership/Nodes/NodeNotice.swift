@@ -7,7 +7,7 @@ public import GossipCore
 /// ```
 /// format 1         1
 /// boot tag 4
-/// flags 1          1 can send notifications, 2 renews leases without a majority
+/// flags 1          1 can send notifications, 2 renews leases without a majority, 4 can read Prometheus
 /// version          varint length, ASCII
 /// keys             varint count, as many hints of 4; the first one seals
 /// promise, grace   varint, milliseconds
@@ -15,6 +15,7 @@ public import GossipCore
 /// level 1          the feature level; this and the rest are absent at level 1
 /// commit           varint length, ASCII
 /// identifies       varint for each application, 0 if not set
+/// prometheus       with flag 4 (`PrometheusStatus`)
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -34,6 +35,8 @@ public struct NodeNotice: Hashable, Sendable {
     public var keys: [KeyHint]
     /// Whether the node can send notifications.
     public var notifies = false
+    /// nil unless the node can read Prometheus.
+    var prometheus: PrometheusStatus?
     /// What the node promises to the bots that hold shards.
     public var terms = ShardTerms()
     /// The applications whose shards the node gives out.
@@ -74,6 +77,7 @@ public struct NodeNotice: Hashable, Sendable {
     init(of own: MemberRecord, _ settings: Settings, keys: [KeyHint]) {
         self.init(bootTag: own.bootTag, version: settings.version, keys: keys)
         notifies = settings.notifies
+        prometheus = settings.readsPrometheus ? PrometheusStatus() : nil
         (level, commit) = (settings.featureLevel, settings.commit)
         terms = settings.shardTerms
         applications = settings.applications.prefix(Self.applicationsMax).map {
@@ -91,7 +95,7 @@ extension NodeNotice {
         var writer = PayloadWriter()
         writer.byte(Self.format)
         writer.word32(bootTag)
-        writer.byte((notifies ? 1 : 0) | (terms.runsWithoutMajority ? 2 : 0))
+        writer.byte((notifies ? 1 : 0) | (terms.runsWithoutMajority ? 2 : 0) | (prometheus == nil ? 0 : 4))
         writer.text(version?.text ?? "", max: AgentVersion.bytesMax)
         writer.varint(UInt64(keys.count))
         for key in keys { writer.word32(key.rawValue) }
@@ -112,6 +116,7 @@ extension NodeNotice {
             writer.byte(level.number)
             writer.text(commit?.text ?? "", max: AgentVersion.bytesMax)
             for application in applications { writer.varint(UInt64(application.identifies ?? 0)) }
+            prometheus?.write(to: &writer)
         }
         return writer.bytes
     }
@@ -146,6 +151,7 @@ extension NodeNotice {
             self.applications[place].identifies = Self.number(
                 &reader, max: ShardApplication.identifiesRange.upperBound)
         }
+        if flags & 4 != 0 { prometheus = PrometheusStatus(from: &reader) }
     }
 
     private static func application(_ reader: inout PayloadReader) -> Application? {

@@ -32,6 +32,12 @@ struct NoticeBoard: Sendable {
         write(into: &effects)
     }
 
+    mutating func change(prometheus status: PrometheusStatus, into effects: inout Effects) {
+        guard status != own.prometheus else { return }
+        (own.prometheus, writes) = (status, 0)
+        write(into: &effects)
+    }
+
     /// Takes a notice from the map. It may be about this node itself.
     mutating func take(_ entry: Entry, into effects: inout Effects) {
         let sender = entry.stamp.writer

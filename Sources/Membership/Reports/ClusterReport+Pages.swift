@@ -12,9 +12,13 @@ import GossipCore
 //             bit 3 the id is a number | bits 4-7 zero
 //   id        a number: varint under 2^32; else length 1 (0 to 64) | UTF-8
 //
+// Page 0 may begin with a shard whose id is one NUL, which older releases skip. Its "latency" has the sources: 16 bits for
+// the unreported metrics, and above them those from Prometheus.
+//
 // A cluster of 16 shards takes about 230 bytes.
 extension ClusterReport {
     static let pageVersion: UInt8 = 1
+    private static let sourcesID = "\0"
 
     /// The report's pages, page 0 first: one for up to some fifty shards.
     public func encode() -> [[UInt8]] {
@@ -26,6 +30,11 @@ extension ClusterReport {
             metrics.uptimeSeconds, commandErrors, commands,
         ]
         pages[0] += [UInt8].packed(values, flag: !isMeasured)
+        if isMeasured, sources != MetricSources() {
+            let bits = UInt32(sources.prometheus.rawValue) << 16 | UInt32(sources.unreported.rawValue)
+            Self.encode(
+                DiscordShard(id: Self.sourcesID, isUp: true, latencySeconds: Double(bits)), into: &pages[0])
+        }
         var encoded: [UInt8] = []
         for shard in shards.prefix(ShardList.countMax) {
             encoded.removeAll(keepingCapacity: true)
@@ -52,6 +61,12 @@ extension ClusterReport {
         var page = ReportPage(index: index, count: count, summary: nil, shards: [])
         if index == 0 { page.summary = try decodeSummary(&cursor) }
         while !cursor.isAtEnd { page.shards.append(try decodeShard(&cursor)) }
+        if page.shards.first?.id == sourcesID,
+            let bits = page.shards.removeFirst().latencySeconds.flatMap(UInt32.init(exactly:))
+        {
+            page.summary?.sources.prometheus = MetricSet(rawValue: UInt16(bits >> 16))
+            page.summary?.sources.unreported = MetricSet(rawValue: UInt16(truncatingIfNeeded: bits))
+        }
         return page
     }
 

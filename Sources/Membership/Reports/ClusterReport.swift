@@ -15,6 +15,7 @@ public struct ClusterReport: Hashable, Sendable {
     /// False where the bot has sent no snapshot to this home yet. Then all is zero, unless another home knew
     /// more.
     let isMeasured: Bool
+    public internal(set) var sources = MetricSources()
 
     /// Of a bot that only showed that it is there.
     init(unmeasuredAt lastSeen: WallTime) {
@@ -43,5 +44,6 @@ public struct ClusterReport: Hashable, Sendable {
         self.shards = shards
         self.lastSeen = lastSeen
         self.isMeasured = isMeasured
+        if !isMeasured { sources.unreported = .all }
     }
 }

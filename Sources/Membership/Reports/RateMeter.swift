@@ -52,10 +52,13 @@ public struct RateMeter: Hashable, Sendable {
             ((digest.interactionsTotal - first.digest.interactionsTotal) / seconds).clamped
         metrics.ratelimitsRate = ((digest.ratelimitsTotal - first.digest.ratelimitsTotal) / seconds).clamped
         metrics.durationP95Seconds = digest.durations.since(former.durations).quantile(0.95)
-        return ClusterReport(
+        var report = ClusterReport(
             metrics: metrics, commandErrors: (digest.commandErrorsTotal - former.commandErrorsTotal).clamped,
             commands: (digest.commandsTotal - former.commandsTotal).clamped, shards: digest.shards,
             lastSeen: lastSeen)
+        report.sources.unreported = digest.unreported.subtracting(
+            metrics.durationP95Seconds == 0 ? [] : .durationP95)
+        return report
     }
 
     /// - Returns: the counts that the next report begins with.

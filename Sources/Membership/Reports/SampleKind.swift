@@ -3,6 +3,21 @@ enum SampleKind {
     case shardLatency, shardUp, guilds, cachedUsers, interactions, ratelimits, commandErrors
     case appCommands, commands, durationBucket, uptime
 
+    /// The metric that a sample of zero makes known. Empty buckets give no percentile.
+    var metric: MetricSet {
+        switch self {
+        case .shardLatency: .latency
+        case .shardUp: .shardsUp
+        case .guilds: .guilds
+        case .cachedUsers: .cachedUsers
+        case .interactions: .interactionsRate
+        case .ratelimits: .ratelimitsRate
+        case .commandErrors, .appCommands, .commands: .errorRate
+        case .durationBucket: []
+        case .uptime: .uptime
+        }
+    }
+
     /// Bytes of the longest name, without its namespace.
     static let nameBytesMax = 35
 

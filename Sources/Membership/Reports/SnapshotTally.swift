@@ -21,6 +21,7 @@ struct SnapshotTally {
     ///   - scanner: holds the bytes of the labels.
     @inline(__always)
     mutating func add(_ value: Double, kind: SampleKind, labels: SampleLabels, _ scanner: JSONScanner) {
+        if value == 0 { sums.zeros.formUnion(kind.metric) }
         switch kind {
         case .shardLatency:
             latency = max(latency ?? value, value)

@@ -78,6 +78,7 @@ struct FleetPainter: Sendable {
             down: state.downReason, since: since,
             lastSeen: max(entry.lastSeen, report?.lastSeen ?? entry.lastSeen), home: record.home,
             version: entry.version, scrapeTarget: entry.scrapeTarget, metrics: report?.metrics,
-            shards: report?.shards ?? [], history: reports.history(of: record.identity), isUp: state == .up)
+            shards: report?.shards ?? [], history: reports.history(of: record.identity), isUp: state == .up,
+            sources: report?.sources ?? MetricSources())
     }
 }

@@ -20,6 +20,7 @@ extension FleetPicture {
         public let scrapeTarget: String
         /// nil where nobody told this node (`FleetPicture.freshness`); then there are no shards either.
         public let metrics: Metrics?
+        public let sources: MetricSources
         public let shards: [DiscordShard]
         /// Up to `History.pointsMax` points, oldest first.
         public let history: History
@@ -30,7 +31,8 @@ extension FleetPicture {
         public init(
             identity: String, fleet: String, number: ClusterNumber?, down: DownReason?, since: WallTime,
             lastSeen: WallTime, home: NodeID, version: String, scrapeTarget: String, metrics: Metrics?,
-            shards: [DiscordShard], history: History, isUp: Bool? = nil
+            shards: [DiscordShard], history: History, isUp: Bool? = nil,
+            sources: MetricSources = MetricSources()
         ) {
             self.identity = identity
             self.fleet = fleet
@@ -43,6 +45,7 @@ extension FleetPicture {
             self.version = version
             self.scrapeTarget = scrapeTarget
             self.metrics = metrics
+            self.sources = sources
             self.shards = shards
             self.history = history
         }

@@ -27,6 +27,7 @@ enum FleetDocument {
             json.states(states)
             json.key("rollup")
             json.metrics(fleet.rollup)
+            json.unreported(in: [fleet])
             json.key("trend")
             json.trend(fleet.trend)
             rows(fleet, ages, picture, since: known, suspects, &json)
@@ -82,9 +83,12 @@ enum FleetDocument {
         }
         json.number(cluster.shards.count { $0.isUp })
         json.number(cluster.shards.count)
-        json.figure(metrics.guilds)
-        json.figure(metrics.latencySeconds)
-        json.figure(metrics.interactionsRate)
-        json.figure(metrics.errorRate)
+        func figure(_ value: Double, _ metric: MetricSet) {
+            if cluster.sources.unreported.contains(metric) { json.null() } else { json.figure(value) }
+        }
+        figure(metrics.guilds, .guilds)
+        figure(metrics.latencySeconds, .latency)
+        figure(metrics.interactionsRate, .interactionsRate)
+        figure(metrics.errorRate, .errorRate)
     }
 }

@@ -25,6 +25,23 @@ extension JSONWriter {
         }
     }
 
+    mutating func field(_ name: StaticString, metrics: MetricSet) {
+        key(name)
+        array { json in
+            for name in metrics.names { json.string(name) }
+        }
+    }
+
+    /// `unreported`: the metrics of a rollup to which no cluster adds a value.
+    mutating func unreported(in fleets: [FleetPicture.Fleet]) {
+        var unreported = MetricSet.all
+        for cluster in fleets.lazy.flatMap(\.clusters) where cluster.down == nil && cluster.metrics != nil {
+            unreported.formIntersection(cluster.sources.unreported)
+            if unreported.isEmpty { break }
+        }
+        field("unreported", metrics: unreported)
+    }
+
     /// `metrics_live`, and `metrics_as_of` if the metrics are an old copy.
     mutating func freshness(_ freshness: FleetPicture.Freshness) {
         field("metrics_live", freshness.isLive)

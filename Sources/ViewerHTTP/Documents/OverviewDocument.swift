@@ -33,6 +33,7 @@ enum OverviewDocument {
                         json.states(states)
                         json.key("rollup")
                         json.metrics(fleet.rollup)
+                        json.unreported(in: [fleet])
                     }
                 }
             }
@@ -41,6 +42,7 @@ enum OverviewDocument {
                 json.states(all)
                 json.key("rollup")
                 json.metrics(picture.global)
+                json.unreported(in: picture.fleets)
                 json.key("trend")
                 json.trend(picture.trend)
             }

@@ -2,7 +2,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 
-/// A persistent connection to an HTTP server, for commands, sample bots and `WebClient`.
+/// A persistent connection to an HTTP server, for commands and sample bots.
 struct HTTPConnection: Sendable {
     private let channel: any Channel
     private let host: String

@@ -1,55 +1,83 @@
+import AsyncHTTPClient
+import FoundationEssentials
 import NIOCore
+import NIOHTTP1
 import NIOSSL
-import Synchronization
 
-/// An HTTP/1.1 client for other services, with TLS for `https://`. It opens a connection for each request, since
-/// requests are minutes apart. It does not follow redirects, and limits the time and size of answers.
-final class WebClient: Sendable {
-    private let group: any EventLoopGroup
-    private let trust: NIOSSLTrustRoots
-    /// Created at the first request with TLS, because it reads some 140 certificates.
-    private let security = Mutex<TransportSecurity?>(nil)
-
-    static let connectTimeout = TimeAmount.seconds(5)
-    static let answerTimeout = TimeAmount.seconds(10)
-    /// The largest answer. Discord's have at most 1 KB.
-    static let answerBytesMax = 64 << 10
-
-    /// - Parameter trust: the trusted root certificates; only tests use others than the system's.
-    init(group: any EventLoopGroup, trust: NIOSSLTrustRoots = .default) {
-        self.group = group
-        self.trust = trust
+/// Requests to other services: Discord, webhooks and Prometheus. It honours `HTTPS_PROXY`, `NO_PROXY` and `SSL_CERT_FILE`,
+/// follows no redirects, and limits the time and size of answers.
+struct WebClient: Sendable {
+    /// Its text shows neither a path nor headers, which may be secret.
+    struct Trouble: Error, CustomStringConvertible {
+        let description: String
     }
 
-    /// Sends a request and waits for the answer.
-    /// - Parameter request: its path is replaced by the one of `address`.
-    /// - Throws: if no complete answer came. The error shows neither the path nor headers, which may be secret.
+    /// Sends a request to an address, whose path replaces that of the request.
+    typealias Send = @Sendable (HTTPRequest, WebAddress) async throws -> HTTPResponse
+
+    let group: any EventLoopGroup
+    /// Only tests use others than the system's.
+    var trust = NIOSSLTrustRoots.default
+    var environment = ProcessInfo.processInfo.environment
+    /// A file with further root certificates.
+    var authorityFile: String?
+    /// Discord's answers have at most 1 KB.
+    var answerBytesMax = 64 << 10
+
+    private static let connectTimeout = TimeAmount.seconds(5)
+    private static let answerTimeout = TimeAmount.seconds(10)
+
+    /// - Throws: if no complete answer came.
     func send(_ request: HTTPRequest, to address: WebAddress) async throws -> HTTPResponse {
-        var request = request
-        request.path = address.path.isEmpty ? "/" : address.path
-        let security = address.isSecure ? try protection() : nil
-        let connection = try await HTTPConnection.connect(
-            host: address.host, port: address.port, authority: address.authority, on: group,
-            within: Self.connectTimeout, answerBytesMax: Self.answerBytesMax
-        ) { pipeline in
-            try security?.protect(pipeline, to: address.host)
-        }
-        do {
-            let answer = try await connection.send(request, within: Self.answerTimeout)
-            await connection.close()
-            return answer
-        } catch {
-            await connection.close()
-            throw error
+        try await withConnection(to: address) { send in try await send(request, address) }
+    }
+
+    /// Lets several requests to one origin share a connection. None is kept in between, so renewed certificates count at once.
+    func withConnection<Result: Sendable>(to origin: WebAddress, _ body: (Send) async throws -> Result)
+        async throws -> Result
+    {
+        var tls = TLSConfiguration.makeClientConfiguration()
+        (tls.trustRoots, tls.minimumTLSVersion) = (trust, .tlsv12)
+        // As in OpenSSL, a variable that names no file is ignored.
+        let inherited = environment["SSL_CERT_FILE"].flatMap { FileAccess.exists($0) ? $0 : nil }
+        tls.additionalTrustRoots = [inherited, authorityFile].compactMap { $0.map { .file($0) } }
+        let proxy = try OutboundProxy(environment).proxy(for: origin)
+        var configuration = HTTPClient.Configuration(
+            tlsConfiguration: tls, redirectConfiguration: .disallow,
+            timeout: .init(connect: Self.connectTimeout), proxy: proxy)
+        configuration.connectionPool.retryConnectionEstablishment = false
+        configuration.httpVersion = .http1Only
+        let way = proxy.map { ", through the proxy \($0.host):\($0.port)" } ?? ""
+        return try await HTTPClient.withHTTPClient(eventLoopGroup: group, configuration: configuration) {
+            client in
+            try await body { request, address in
+                do {
+                    return try await exchange(request, address, client)
+                } catch let error as HTTPClientError {
+                    throw Trouble(description: error.shortDescription + way)
+                } catch {
+                    throw Trouble(description: "\(error)\(way)")
+                }
+            }
         }
     }
 
-    private func protection() throws -> TransportSecurity {
-        try security.withLock { security in
-            if let security { return security }
-            let made = try TransportSecurity(trust: trust)
-            security = made
-            return made
+    private func exchange(_ request: HTTPRequest, _ address: WebAddress, _ client: HTTPClient) async throws
+        -> HTTPResponse
+    {
+        var outgoing = try HTTPClient.Request(
+            url: "\(address)\(address.path)", method: request.method, headers: request.headers)
+        if !request.body.isEmpty {
+            outgoing.headers.add(name: "Content-Type", value: "application/json")
+            outgoing.body = .bytes(request.body)
         }
+        // Unlike that of the async interface, this deadline covers the body too.
+        let task = client.execute(
+            request: outgoing, delegate: ResponseAccumulator(request: outgoing, maxBodySize: answerBytesMax),
+            deadline: .now() + Self.answerTimeout)
+        let answer = try await task.get()
+        return HTTPResponse(
+            status: Int(answer.status.code), headers: answer.headers,
+            body: answer.body.map { Array(buffer: $0) } ?? [])
     }
 }

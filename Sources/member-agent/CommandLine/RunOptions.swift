@@ -106,6 +106,9 @@ struct RunOptions: ParsableArguments {
     @OptionGroup(title: "Notifications")
     var notices: NoticeOptions
 
+    @OptionGroup(title: "Prometheus")
+    var prometheus: PrometheusOptions
+
     /// The values of the flags that were given.
     var values: [Setting: String] {
         var values: [Setting: String] = [:]
@@ -126,6 +129,7 @@ struct RunOptions: ParsableArguments {
         values.merge(clusters.values) { $1 }
         values.merge(shards.values) { $1 }
         values.merge(notices.values) { $1 }
+        values.merge(prometheus.values) { $1 }
         return values
     }
 

@@ -152,6 +152,10 @@ final class GossipDriver {
             handle(.discord(application, info))
         case .tokenRefused(let application):
             handle(.tokenRefused(application))
+        case .scraped(let values):
+            handle(.scraped(values))
+        case .prometheus(let status):
+            handle(.prometheus(status))
         case .refusals(let refusals):
             reporter.report(refusals)
             handle(.refusals(refusals))

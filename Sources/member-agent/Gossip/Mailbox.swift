@@ -19,6 +19,8 @@ final class Mailbox: Sendable {
         case look(at: HistorySubject?, Reply<Answer.Look>?)
         case discord(ApplicationID, GatewayInfo?)
         case tokenRefused(ApplicationID)
+        case scraped([(identity: String, report: ClusterReport)])
+        case prometheus(PrometheusStatus)
         case refusals([Findings.Refusal])
         case weakSecrets([Findings.WeakSecret])
         case diskError(String?)

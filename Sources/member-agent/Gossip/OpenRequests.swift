@@ -59,7 +59,8 @@ extension Mailbox.Letter {
         case .look(_, let reply): reply?.resume(returning: nil)
         case .rotateKey(_, let reply): reply.resume(returning: nil)
         case .admit(_, let reply), .beAdmitted(_, let reply): reply.resume(returning: nil)
-        case .persisted, .seeds, .leave, .discord, .tokenRefused, .refusals, .weakSecrets, .diskError, .drain,
+        case .scraped, .prometheus, .persisted, .seeds, .leave, .discord, .tokenRefused, .refusals,
+            .weakSecrets, .diskError, .drain,
             .keyring,
             .webhookFailures, .diskDelay, .advertise:
             break

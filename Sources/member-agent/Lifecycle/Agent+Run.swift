@@ -44,6 +44,7 @@ extension Agent {
                 agent: agent, http: http, hangups: hangups, readSettings: readSettings, disk: loops.disk,
                 terminate: { ending.begin() }, log: log),
         ]
+        if let prometheus = PrometheusService(agent, log: log) { services.append(prometheus) }
         if let certificate = agent.certificate { services.append(certificate) }
         if let notices = agent.noticeService(on: loops, log: log) { services.append(notices) }
         do {

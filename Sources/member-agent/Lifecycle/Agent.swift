@@ -122,6 +122,7 @@ extension RunSettings {
         settings.moveAfter = .seconds(shards.moveAfter)
         settings.founder = founder?.description
         settings.notifies = !notices.isEmpty
+        settings.readsPrometheus = prometheus != nil
         settings.version = AgentVersion(MemberAgent.version)
         settings.commit = AgentVersion(buildCommit())
         return settings

@@ -44,12 +44,15 @@ extension RunSettings {
         log = LogSettings(
             format: try reader.choice(.logFormat, default: .text),
             level: try reader.choice(.logLevel, default: .info))
+        prometheus = try PrometheusSettings(reader, namespace: namespace)
         access = try AccessSettings(reader)
         shards = try ShardSettings(reader)
         notices = try NoticeSettings(reader)
         warnings = Self.warnings(reader) + shards.warnings(reader) + notices.warnings(reader)
-        secretFiles = Setting.allCases.filter { $0.namesFile && $0 != .tlsCertificateFile }
-            .compactMap { reader[$0]?.text }
+        secretFiles = Setting.allCases.filter {
+            $0.namesFile && $0 != .tlsCertificateFile && $0 != .prometheusCAFile
+        }
+        .compactMap { reader[$0]?.text }
         given = reader.given
     }
 

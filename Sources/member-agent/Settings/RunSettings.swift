@@ -35,6 +35,7 @@ struct RunSettings: Sendable {
     var requireLease: Bool
     var shards = ShardSettings()
     var notices = NoticeSettings()
+    var prometheus: PrometheusSettings?
     var namespace: String
     var log: LogSettings
     /// The files that have secrets.

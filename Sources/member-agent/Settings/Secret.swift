@@ -4,6 +4,8 @@ struct Secret: Hashable, Sendable, CustomStringConvertible, CustomDebugStringCon
 
     init(_ text: String) { self.text = text }
 
+    var base64: String { String(decoding: Base64.encode(Array(text.utf8)), as: UTF8.self) }
+
     var description: String { "(secret)" }
     var debugDescription: String { description }
     var customMirror: Mirror { Mirror(self, children: []) }

@@ -56,6 +56,10 @@ enum Setting: String, CaseIterable, Sendable {
     case webhookContent = "webhook-content"
     case webhookURL = "webhook-url"
     case webhookURLFile = "webhook-url-file"
+    case prometheusURL = "prometheus-url"
+    case prometheusBasicFile = "prometheus-basic-file"
+    case prometheusBearerFile = "prometheus-bearer-file"
+    case prometheusCAFile = "prometheus-ca-file"
     case namespace
     case logFormat = "log-format"
     case logLevel = "log-level"
@@ -127,6 +131,7 @@ enum Setting: String, CaseIterable, Sendable {
         case .botTokenFile: ["BOT_TOKEN_FILE"]
         case .discordWebhook: ["WEBHOOK_URL"]
         case .discordWebhookFile: ["WEBHOOK_URL_FILE"]
+        case .prometheusURL: ["ARGUS_FLEET_PROMETHEUS_URL"]
         case .webhookContent: ["WEBHOOK_CONTENT"]
         default: []
         }

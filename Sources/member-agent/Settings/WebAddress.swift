@@ -29,6 +29,14 @@ struct WebAddress: Hashable, Sendable, CustomStringConvertible, CustomDebugStrin
         self.path = path
     }
 
+    /// Reads a URL that may have a `user:password@`.
+    static func withLogin(_ text: String) -> (address: WebAddress, login: Secret?)? {
+        guard var parts = URLComponents(string: text) else { return nil }
+        let login = parts.user.map { Secret("\($0):\(parts.password ?? "")") }
+        (parts.user, parts.password) = (nil, nil)
+        return parts.string.flatMap { WebAddress($0) }.map { ($0, login) }
+    }
+
     private init(host: String, path: String) {
         isSecure = true
         self.host = host

@@ -1,0 +1,26 @@
+/// What a node with `--prometheus-url` says about it in its notice. The texts contain no secret.
+public struct PrometheusStatus: Hashable, Sendable {
+    static let textBytesMax = 100
+
+    /// Why it gives no values; empty if it does.
+    package var failure = ""
+    /// Some values of the label `cluster` that match no identity.
+    package var unmatched = ""
+    /// Whether a running cluster has no values there meanwhile, so that one of these labels is probably meant for it.
+    package var isMismatch = false
+
+    package init() {}
+
+    /// `failure, unmatched: varint length, UTF-8 | 1 for a mismatch`
+    func write(to writer: inout PayloadWriter) {
+        for text in [failure, unmatched] { writer.text(text, max: Self.textBytesMax) }
+        writer.byte(isMismatch ? 1 : 0)
+    }
+
+    init?(from reader: inout PayloadReader) {
+        guard let failure = reader.text(max: Self.textBytesMax),
+            let unmatched = reader.text(max: Self.textBytesMax), let flags = reader.byte()
+        else { return nil }
+        (self.failure, self.unmatched, isMismatch) = (failure, unmatched, flags & 1 != 0)
+    }
+}

@@ -1,0 +1,36 @@
+import ArgumentParser
+
+/// The flags of `run` for Prometheus as a source of values.
+struct PrometheusOptions: ParsableArguments {
+    @Option(
+        name: .customLong("prometheus-url"),
+        help: .init(
+            """
+            Prometheus that scrapes the bots. It supplies the values of the view, and heartbeats fill the gaps. Set this on \
+            two nodes or more: one of them asks. [ROLLCALL_PROMETHEUS_URL, ARGUS_FLEET_PROMETHEUS_URL]
+            """, valueName: "url"))
+    var url: String?
+
+    @Option(
+        help: .init("File with USER:PASSWORD for it. [ROLLCALL_PROMETHEUS_BASIC_FILE]", valueName: "path"))
+    var prometheusBasicFile: String?
+
+    @Option(
+        help: .init("File with a bearer token for it. [ROLLCALL_PROMETHEUS_BEARER_FILE]", valueName: "path"))
+    var prometheusBearerFile: String?
+
+    @Option(
+        help: .init(
+            "File with the root certificate of its HTTPS, in PEM. [ROLLCALL_PROMETHEUS_CA_FILE]",
+            valueName: "path"))
+    var prometheusCaFile: String?
+
+    var values: [Setting: String] {
+        var values: [Setting: String] = [:]
+        values[.prometheusURL] = url
+        values[.prometheusBasicFile] = prometheusBasicFile
+        values[.prometheusBearerFile] = prometheusBearerFile
+        values[.prometheusCAFile] = prometheusCaFile
+        return values
+    }
+}
