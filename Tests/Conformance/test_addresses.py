@@ -66,6 +66,14 @@ def wait_addresses(pair, *hosts: str) -> None:
     pair.wait_whole()
 
 
+def test_init_without_any_ipv6_address(pair):
+    for number in range(2):
+        pair._ip("netns", "exec", pair.space(number), "sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6")
+    for host in set_up(pair):
+        host.start()
+    wait_addresses(pair, *(host.ipv4 for host in pair.nodes))
+
+
 @pytest.mark.parametrize("gossip", [{}, {"gossip": "0.0.0.0:9189"}])
 def test_init_on_ipv6(pair, gossip):
     for host in pair.nodes:

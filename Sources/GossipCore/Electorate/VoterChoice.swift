@@ -81,7 +81,11 @@ struct VoterChoice: Sendable {
             case .waiting: return nil
             case .nobody: break
             }
-            let isForGood = gone.contains { $0.id == leaving || mesh.record(of: $0.id)?.state == .forgotten }
+            let isForGood = gone.contains {
+                $0.id == leaving
+                    || mesh.record(of: $0.id)?.state == .forgotten
+                        && mesh.now - mesh.since($0.id) >= Self.replacementPatience
+            }
             if isForGood { return shrunk(set, voting: voting) }
             // Two of five are gone, and no candidate can replace them. A set of the other three can lose one
             // more.
@@ -158,6 +162,9 @@ struct VoterChoice: Sendable {
         /// There are too few candidates.
         case nobody
     }
+
+    /// After `forget`, an operator has this long to admit a replacement before the voters shrink.
+    private static let replacementPatience = Instant.Span.seconds(120)
 
     /// How many members are called at a time: those that would be chosen, and more in case they decline.
     private static let callsAtOnce = 8

@@ -50,7 +50,8 @@ enum NodeProblems {
                     ? "Start it again, or let UDP through. If it is gone for good: \(command: Phrase.command("forget", [name]))"
                     : """
                     Look at its host. If that is up, check its network and the node. Else start it, and its bots. If there \
-                    are spare bots, they get its shards within \(evidence.takeoverSeconds) s.
+                    are spare bots, they get its shards within \(evidence.takeoverSeconds) s. If it is gone for good: \
+                    \(command: Phrase.command("forget", [name]))
                     """,
                 consequences: losses)
         case .left:

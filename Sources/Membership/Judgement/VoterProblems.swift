@@ -71,6 +71,11 @@ enum VoterProblems {
             missing.contains($0.record.id) && $0.record.state != .forgotten && !evidence.isReplaced($0)
         }
         let names = off.map { evidence.name(of: $0.record.id) }
+        // A host that lost its state is listed twice, and `admit` takes no ambiguous name.
+        let replaced = evidence.picture.members.filter { $0.record.state.isGone && evidence.isReplaced($0) }
+            .map(\.record.name)
+        let forget: Phrase =
+            replaced.isEmpty ? "" : "First run \(command: Phrase.command("forget", replaced)). "
         let start: Phrase = off.isEmpty ? "" : "Of these, start your own again: \(.list(names)). "
         return [
             Problem(
@@ -78,7 +83,8 @@ enum VoterProblems {
                 "Only \(.count(livingAdmitted, "living node can be a voter", "living nodes can be voters"))",
                 why: "If one more is lost, bots may get no shards.",
                 remedy:
-                    "\(start)For other hosts of yours, run \(command: "member-agent admit NAME") at a voter.")
+                    "\(forget)\(start)For other hosts of yours, run \(command: "member-agent admit NAME") at a voter."
+            )
         ]
     }
 
@@ -119,7 +125,8 @@ enum VoterProblems {
         let isUsed = !evidence.usedPools.isEmpty || evidence.findings.isAskedForShards
         let effect: Phrase =
             if !isUsed {
-                ""
+                evidence.picture.pools.isEmpty || terms.runsWithoutMajority
+                    ? "" : " Without a majority, bots that hold shards stop too."
             } else if terms.runsWithoutMajority {
                 " Bots run on, but no new one gets a shard, and new clusters get no number."
             } else {
@@ -186,13 +193,14 @@ enum VoterProblems {
                     ? "The bots of this mesh are stopping: it met another one"
                     : "The bots of another mesh are stopping",
                 why: """
-                    Node \(name) at \(address) has the same group key, but was started as a mesh of its own. Bots of both \
+                    Node \(name) at \(address) has the same group key, but belongs to another mesh. Bots of both \
                     would run the same shards, so \(isOurs ? "this" : "the other") one gives out none. Its lineage is \
                     \(quarrel.lineage.description), this one's \(voting.lineage?.description ?? "unknown").
                     """,
                 remedy: """
                     Choose the mesh that keeps its numbers. In the other one, do this on most of its voters: stop the node, run \
-                    \(command: "member-agent adopt LINEAGE") with the lineage of the mesh that you keep, and start the node.
+                    \(command: "member-agent adopt LINEAGE") with the lineage of the mesh that you keep, and start the node. \
+                    If those voters are lost, as after recover-voters, do it on each node that is left of that mesh.
                     """)
         ]
     }

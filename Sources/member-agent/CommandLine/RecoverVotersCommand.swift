@@ -76,6 +76,7 @@ struct RecoverVotersCommand: ParsableCommand {
         print("Done: lineage \(lineage). Start this node as before. On every other node: stop it, run")
         print("    member-agent adopt \(lineage)")
         print("and start it with --join and an address of this one.")
+        print("Where a configuration has `lineage`, also on this host, change it to the new one.")
         if recovery.isClosed {
             print(
                 "Then run this here, with the names of your other nodes, so that they can become voters again:"

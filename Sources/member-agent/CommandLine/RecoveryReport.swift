@@ -68,7 +68,8 @@ struct RecoveryReport {
         if numbers.otherRegisters > 0 {
             lines.append(
                 "  \(numbers.otherRegisters) other decisions (leases): their last changes. Bots may still use leases "
-                    + "from the lost voters: wait until these have ended before you start the node.")
+                    + "from the lost voters: the node waits until these have ended before it gives out their shards."
+            )
         }
         return lines
     }

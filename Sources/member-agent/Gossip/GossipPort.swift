@@ -12,7 +12,7 @@ enum GossipPort {
     static let kernelBytes: Int32 = 1 << 20
 
     static func bind(_ address: Address, on loop: any EventLoop) -> EventLoopFuture<any Channel> {
-        DatagramBootstrap(group: loop)
+        let bootstrap = DatagramBootstrap(group: loop)
             .channelOption(.datagramVectorReadMessageCount, value: readBatch)
             .channelOption(
                 .recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: readBatch * slotBytes)
@@ -23,6 +23,11 @@ enum GossipPort {
                     try channel.pipeline.syncOperations.addHandler(GossipSocket())
                 }
             }
-            .bind(host: address.host, port: Int(address.port))
+        // Not by name: the resolver refuses `::` while the host has no IPv6 address.
+        do {
+            return bootstrap.bind(to: try SocketAddress(ipAddress: address.host, port: Int(address.port)))
+        } catch {
+            return loop.makeFailedFuture(error)
+        }
     }
 }

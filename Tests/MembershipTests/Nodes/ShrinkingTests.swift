@@ -73,7 +73,9 @@ struct ShrinkingTests {
         world.run(for: .seconds(30))
         #expect(world.hosts[0].voting.voters.count == 3)
         #expect(world.forget(0, "host-2") == .forget(.forgotten))
-        world.run(for: .seconds(5))
+        world.run(for: .seconds(115))
+        #expect(world.hosts[0].voting.voters.count == 3)
+        world.run(for: .seconds(10))
         #expect(world.hosts[0].voting.voters.count == 1)
     }
 

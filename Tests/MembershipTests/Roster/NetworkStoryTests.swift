@@ -13,12 +13,14 @@ struct NetworkStoryTests {
     }
 
     /// Hosts 3 and 4 have missed many registrations, and return behind a tunnel. They agree with each other.
-    private func tunnel(in inward: Int, out outward: Int, identityBytes: Int = 1) -> World {
+    private func tunnel(in inward: Int, out outward: Int, identityBytes: Int = 1, cutSeconds: Double = 10)
+        -> World
+    {
         var world = World(5)
         world.cut([3, 4])
-        world.run(for: .seconds(5))
+        world.run(for: .seconds(cutSeconds / 2))
         for number in 0..<60 { world.register(0, String(repeating: "b", count: identityBytes) + "\(number)") }
-        world.run(for: .seconds(5))
+        world.run(for: .seconds(cutSeconds / 2))
         world.heal()
         for host in 0..<5 {
             world.hosts[host].side = host < 3 ? 0 : 1
@@ -61,7 +63,7 @@ struct NetworkStoryTests {
 
     @Test("A node that cannot catch up says so, until it has")
     func outOfSync() {
-        var world = tunnel(in: 400, out: .max, identityBytes: 250)
+        var world = tunnel(in: 400, out: .max, identityBytes: 250, cutSeconds: 1.5)
         world.run(for: .seconds(150))
         #expect(problems(world, 4).contains { $0.kind == .outOfSync })
         for host in [3, 4] { world.hosts[host].datagramBytesMax = .max }
