@@ -292,7 +292,7 @@ def test_writes_allow_only_post(plane, path, method):
 
 
 def test_an_unknown_path_is_not_found(plane):
-    for path in ("/nope", "/api/fleet/nope", "/fleet", "/api/config/", "/fleet/register/x", "/%00", "/../etc/passwd"):
+    for path in ("/nope", "/api/fleet/nope", "/fleet", "/api/config/x", "/fleet/register/x", "/%00", "/../etc/passwd"):
         assert plane.get(path).status_code == 404, path
 
 

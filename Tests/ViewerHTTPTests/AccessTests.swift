@@ -33,8 +33,9 @@ struct AccessTests {
         arguments: [
             ("Bearer a-token", "wrong", 200), ("Bearer wrong", "a-token", 401),
             ("Basic eA==", "a-token", 200),
-            ("bearer a-token", nil, 401), ("bearer wrong", "a-token", 200),
-            ("Bearer  a-token", "a-token", 401),
+            ("bearer a-token", nil, 200), ("bearer wrong", "a-token", 200),
+            ("Bearer  a-token", "wrong", 200), ("BEARER\ta-token ", nil, 200), ("bearer wrong", nil, 401),
+            ("Bearera-token", nil, 401),
             ("Bearer ", nil, 401), (nil, "a-token", 200), (nil, "a%2Dtoken", 200), (nil, "", 401),
             (nil, "wrong", 401),
         ] as [(String?, String?, Int)])
@@ -115,9 +116,9 @@ struct AccessTests {
         try await TestServer.run(FakeNode(), { $0.viewerTokens = ["s p;c"] }) { server in
             let trade = try await server.get("/?a=1&token=s%20p;c&b=2", token: nil)
             #expect(trade.status == 303)
-            #expect(trade["location"] == "/?a=1&b=2")
+            #expect(trade["location"] == "./?a=1&b=2")
             let cookie = try #require(trade["set-cookie"])
-            #expect(cookie.hasSuffix("; Path=/; HttpOnly; SameSite=Strict"))
+            #expect(cookie.hasSuffix("; HttpOnly; SameSite=Strict") && !cookie.contains("Path="))
             #expect(!cookie.contains("s%20p") && !cookie.contains("s p"))
             #expect(trade["cache-control"] == "no-store")
             let header = "Cookie: other=1; \(cookie.prefix { $0 != ";" }); last=2"

@@ -59,7 +59,7 @@ struct MethodTests {
     @Test(
         "Unknown paths are not found",
         arguments: [
-            "/nope", "/api/config/", "/fleet/register/x", "/%00", "/../../etc/passwd", "/assets/../main.js",
+            "/nope", "/api/config/x", "/fleet/register/x", "/%00", "/../../etc/passwd", "/assets/../main.js",
             "/assets/index.html", "/v1/members//forget", "/v1/members/a/b/forget", "/v1/members/forget",
             "/healthz%20",
         ])

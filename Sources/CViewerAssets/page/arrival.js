@@ -14,7 +14,7 @@ function tryAgain() {
 }
 
 async function again() {
-  const answer = await fetch("/healthz", { cache: "no-store", signal: AbortSignal.timeout(late) }).catch(() => null);
+  const answer = await fetch("healthz", { cache: "no-store", signal: AbortSignal.timeout(late) }).catch(() => null);
   if (answer?.ok) location.reload();
   else setTimeout(again, pause);
 }

@@ -64,7 +64,7 @@ export class Feed {
 
   #open() {
     this.#close();
-    const stream = new EventSource("/v1/events?kinds=picture");
+    const stream = new EventSource("v1/events?kinds=picture");
     this.#stream = stream;
     stream.onopen = () => {
       this.isLive = true;
@@ -137,7 +137,7 @@ export class Feed {
       if (this.#stream === null) this.#open();
     } catch (error) {
       if (error instanceof Refusal) {
-        if (error.status === 401) return location.replace(`/?again${location.hash}`);
+        if (error.status === 401) return location.replace(`./?again${location.hash}`);
         if (error.status === 429) pause = Math.max(slowPause, error.retryAfter * 1000);
       }
       if (!(error instanceof Refusal && error.status === 429)) {
@@ -170,7 +170,7 @@ export class Feed {
   }
 
   async #askOverview() {
-    this.overview = await get("/v1/overview");
+    this.overview = await get("v1/overview");
     this.#learn(this.overview);
     this.#overviewAt = Date.now();
   }
@@ -179,7 +179,7 @@ export class Feed {
     const known = this.fleet?.name === place.name ? this.fleet : null;
     const query = new URLSearchParams({ name: place.name });
     if (known) query.set("since", known.cursor);
-    const answer = await get(`/v1/fleet?${query}`, true);
+    const answer = await get(`v1/fleet?${query}`, true);
     if (this.place.page !== "fleet" || this.place.name !== place.name) return;
     this.isMissing = answer === null;
     this.fleet = answer && merged(answer, known);
@@ -187,7 +187,7 @@ export class Feed {
   }
 
   async #askCluster(place) {
-    const answer = await get(`/v1/cluster?${new URLSearchParams({ identity: place.identity })}`, true);
+    const answer = await get(`v1/cluster?${new URLSearchParams({ identity: place.identity })}`, true);
     if (this.place.page !== "cluster" || this.place.identity !== place.identity) return;
     this.isMissing = answer === null;
     this.cluster = answer;
@@ -202,13 +202,13 @@ export class Feed {
 
   async #askShards() {
     const query = this.shards?.cursor ? `?${new URLSearchParams({ since: this.shards.cursor })}` : "";
-    const answer = await get(`/v1/shards${query}`);
+    const answer = await get(`v1/shards${query}`);
     this.shards = mergedPools(answer, this.shards);
     learnClock(answer.generated_at);
   }
 
   async #askNodes() {
-    const [status, members] = await Promise.all([get("/v1/status"), get("/v1/members")]);
+    const [status, members] = await Promise.all([get("v1/status"), get("v1/members")]);
     const former = this.nodes;
     this.nodes = { status, members, at: Date.now(), former: former && { status: former.status, at: former.at } };
   }

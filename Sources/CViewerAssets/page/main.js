@@ -138,7 +138,7 @@ function settle() {
 }
 
 // Left over from the sign-in page (see sign-in.js).
-if (location.search === "?again") history.replaceState(null, "", `/${location.hash}`);
+if (location.search === "?again") history.replaceState(null, "", `./${location.hash}`);
 window.addEventListener("hashchange", move);
 // The part after `#` is the place, so the link to the content must not change it.
 document.querySelector(".skip").addEventListener("click", (event) => {

@@ -42,3 +42,6 @@ function query(options = {}) {
 
 // The address of this place at another node.
 export const elsewhere = (http) => `${location.protocol}//${http}/${location.hash}`;
+
+// The URL of this node, with the path prefix of a reverse proxy and without a final slash.
+export const base = location.origin + location.pathname.replace(/\/+$/, "");

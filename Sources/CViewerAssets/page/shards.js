@@ -231,8 +231,8 @@ function howTo(pool) {
     h("h2", { id: sized ? "how" : "connect" }, "Connect a bot"),
     h("p", {}, "A bot connects to any node, with the shard secret. It gets the lowest free shard and keeps it as long as it sends beats. If a beat is answered with 404, the bot must stop that shard at once."),
     h("pre", { tabindex: "0" }, [
-      `curl -H 'Authorization: SECRET' ${location.origin}/connect`,
-      `curl -H 'Authorization: SECRET' ${location.origin}/beat -d session_id=ID -d guild_count=120`,
+      `curl -H 'Authorization: SECRET' ${places.base}/connect`,
+      `curl -H 'Authorization: SECRET' ${places.base}/beat -d session_id=ID -d guild_count=120`,
     ].join("\n")),
     h("p", { class: "quiet" }, "The shard appears here within seconds."));
 }

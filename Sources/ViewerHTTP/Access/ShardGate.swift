@@ -34,11 +34,11 @@ struct ShardGate: Sendable {
         }
         if applications.isEmpty { return .open }
         // Compare with all secrets, so that the time does not reveal which application matched.
+        let (bare, bearer) = (Credentials.trimmed(header[...].utf8), Credentials.bearerToken(in: header))
         var found: ApplicationID?
         for (tokens, application) in applications {
-            let isBare = tokens.accept(header)
-            let isBearer =
-                header.utf8.starts(with: "Bearer ".utf8) && tokens.accept(String(header.dropFirst(7)))
+            let isBare = tokens.accept(bare)
+            let isBearer = bearer.map { tokens.accept($0) } ?? false
             if found == nil, isBare || isBearer { found = application }
         }
         if let found { return .application(found) }

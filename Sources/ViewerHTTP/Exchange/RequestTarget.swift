@@ -1,7 +1,7 @@
 /// The path and query of a request (RFC 9112, section 3.2).
 struct RequestTarget {
     /// The path, not decoded. Several slashes at the start count as one: clients that are configured with
-    /// `http://host:9190/` request `//fleet/register`.
+    /// `http://host:9190/` request `//fleet/register`. Slashes at the end are dropped.
     var path: Substring
     /// The query without the question mark; nil if there is none.
     var query: Substring?
@@ -19,6 +19,7 @@ struct RequestTarget {
         }
         let slash = UInt8(ascii: "/")
         while rest.utf8.starts(with: [slash, slash]) { rest = rest.dropFirst() }
+        while rest.last == "/" { rest = rest.dropLast() }
         path = rest.isEmpty ? "/" : rest
     }
 

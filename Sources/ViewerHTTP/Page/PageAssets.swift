@@ -20,10 +20,12 @@ struct PageAssets: Sendable {
     /// - Parameter isSecure: whether the node has HTTPS.
     func shell(_ call: Call, _ gate: Gate, isSecure: Bool) -> Reply {
         if let token = call.target.first("token"), gate.isViewerToken(token) {
+            let isSecure = isSecure || call.head.headers.first(name: "x-forwarded-proto") == "https"
             return Reply(
                 status: .seeOther,
                 headers: SecurityHeaders.live + [
-                    ("Location", call.target.without("token")),
+                    // Relative, so that it keeps the prefix of a reverse proxy.
+                    ("Location", "." + call.target.without("token")),
                     ("Set-Cookie", Credentials.setCookie(token, isSecure: isSecure)),
                 ],
                 body: ByteBuffer())
