@@ -41,6 +41,13 @@ paths:
       security: &ingest
         - ingestToken: []
         - queryToken: []
+      parameters:
+        - name: reserve
+          in: query
+          description: >-
+            Only claim a number, as `import-numbers` does. A new cluster is down and unleased until its bot arrives. A known
+            one is left unchanged.
+          schema: {enum: ["yes"]}
       requestBody:
         required: true
         description: JSON, whatever `Content-Type` says. Numbers are taken as text.
@@ -966,7 +973,7 @@ paths:
         "303":
           description: The address had a valid `?token=`. The node sets it as a cookie, and leads to the address without it.
           headers:
-            Location: {required: true, schema: {type: string}, example: /}
+            Location: {required: true, schema: {type: string}, example: ./}
             Set-Cookie: {required: true, schema: {type: string, pattern: "^rollcall_token=.*; HttpOnly; SameSite=Strict$"}}
         "304": {$ref: "#/components/responses/NotModified"}
         "401":
@@ -1903,8 +1910,9 @@ components:
         required: [kind, subject, severity, since, what, why, remedy, consequences]
         properties:
           kind:
-            enum: [bot down, cluster down, cluster pending, cluster disconnected, shared identity, node
-              dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, limit, prometheus, quarrel, pool
+            enum: [bot down, cluster down, cluster pending, cluster disconnected, shared identity, similar fleets, node
+              dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, limit,
+              prometheus, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync,
               shard disconnected, shard starting, crash loop, bot token, not known, webhook]

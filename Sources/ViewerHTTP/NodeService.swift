@@ -5,6 +5,9 @@ public import Membership
 /// An answer is nil if the node stops before it has one. The client then gets 503 and can retry.
 public protocol NodeService: Sendable {
     func register(_ registration: Registration) async -> Answer.Register?
+    /// Waits a few seconds if the node is importing numbers, which a registration could take away.
+    /// - Returns: false if the import is still running.
+    func waitForImport() async -> Bool
     /// Accepts the heartbeat of a known cluster without waiting for the node. Called on an event loop, so it must not
     /// block.
     /// - Returns: false if the node must decide, or if too many heartbeats are waiting. Then call `heartbeat`.
@@ -44,6 +47,8 @@ public protocol NodeService: Sendable {
 
 extension NodeService {
     public var vitals: NodeVitals { NodeVitals() }
+
+    public func waitForImport() async -> Bool { true }
 }
 
 extension NodeService {

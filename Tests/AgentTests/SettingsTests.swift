@@ -195,9 +195,9 @@ struct SettingsTests {
     func secretsInFlags() throws {
         #expect(try settings(flags: [.token: "t"]).warnings.contains { $0.contains("secret in --token") })
         #expect(try settings(environment: ["ROLLCALL_TOKEN": "t"]).warnings.isEmpty)
-        let argus = ["ARGUS_FLEET_STATE": "x", "ARGUS_FLEET_TTL_FACTOR": "3", "ARGUS_FLEET_URL": "x"]
+        let argus = ["ARGUS_FLEET_AUDIT_LOG": "x", "ARGUS_FLEET_TTL_FACTOR": "3", "ARGUS_FLEET_URL": "x"]
         let warnings = try settings(environment: argus).warnings
-        #expect(warnings.count == 1 && warnings[0].hasPrefix("ARGUS_FLEET_STATE has no effect"))
+        #expect(warnings.count == 1 && warnings[0].hasPrefix("ARGUS_FLEET_AUDIT_LOG has no effect"))
     }
 
     @Test("The state directory follows XDG, else HOME; without either, the error asks for the flag")

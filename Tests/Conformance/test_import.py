@@ -31,5 +31,6 @@ def test_numbers_are_taken_over(new_mesh, tmp_path):
     assert "3 clusters keep their numbers" in done.stdout and "e gets a new number" in done.stdout
     expected = {identity: before[identity] for identity in "abc"}
     mesh.everywhere("the numbers are the same", lambda it: it.numbers() == expected)
+    assert {it["status"] for it in node.clusters().values()} == {"down"}
     assert node.register("new", "asia").ok and node.register("e", "europe").ok
     eventually("new clusters get new ones", lambda: node.numbers() == expected | {"new": ("asia", 4), "e": ("europe", 2)})

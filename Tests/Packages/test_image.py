@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -41,6 +43,50 @@ def test_it_runs_a_node_but_not_as_root(buildah, container):
     finally:
         inside.kill()
         inside.wait()
+
+
+@contextmanager
+def new_container(buildah, package, *options):
+    """Runs a node in a fresh container, and yields a function that returns its numbers."""
+    name = run(*buildah, "from", "--quiet", f"docker-archive:{package('-image-*.tar')}").stdout.strip()
+    inside = subprocess.Popen(
+        ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", 'ip link set lo up && exec "$@"',
+         "sh", *buildah, "run", "--env=ARGUS_FLEET_TOKEN=change-me", *options, name, "--", "member-agent", "run"])
+
+    def numbers():
+        fleets = json.loads(get(inside.pid, "/api/fleet/view?token=change-me"))["fleets"]
+        return {it["identity"]: it["number"] for fleet in fleets for it in fleet["clusters"]}
+    try:
+        eventually("the node is ready", lambda: get(inside.pid, "/readyz") == "ready", within=60)
+        yield numbers
+    finally:
+        inside.kill()
+        inside.wait()
+
+
+def volume(path: Path) -> Path:
+    path.mkdir()
+    os.chown(path, 10001, 10001)
+    return path
+
+
+def test_the_volume_of_argus_keeps_its_numbers(buildah, package, tmp_path):
+    data = volume(tmp_path / "data")
+    state = data / "argus-fleet-state.json"
+    state.write_text('{"counters": {"asia": 2}, "entries": [{"identity": "a", "fleet": "asia", "number": 2}]}')
+    with new_container(buildah, package, f"--volume={data}:/data"):
+        eventually("they are imported", (data / "argus-fleet-state.rollcall/argus-imported").exists)
+    state.unlink()
+    prometheus = "--env=ARGUS_FLEET_PROMETHEUS_URL=http://127.0.0.1:9090"
+    with new_container(buildah, package, f"--volume={data}:/data", prometheus) as numbers:
+        eventually("the next container has them", lambda: numbers() == {"a": 2})
+
+
+def test_a_node_stays_on_its_own_volume(buildah, package, tmp_path):
+    own, data = volume(tmp_path / "own"), volume(tmp_path / "data")
+    for more in ([], [f"--volume={data}:/data"]):
+        with new_container(buildah, package, f"--volume={own}:/var/lib/rollcall", *more):
+            assert (own / "node.key").exists() and not list(data.iterdir())
 
 
 def users(network_of: int) -> set[int]:

@@ -102,6 +102,11 @@ extension Clusters {
             return effects.append(.answer(id, .register(.capReached)))
         }
         let known = index(of: identity)
+        if registration.isReservation, let known, !table[known].entry.isForgotten {
+            // Its bot may be running already.
+            let answer = table[known].number.map { Answer.Register.numbered($0, lease: secret.text) }
+            return effects.append(.answer(id, .register(answer ?? .pending(lease: secret.text))))
+        }
         if let known {
             guard isAllowed(registration.lease, known) else {
                 return effects.append(.answer(id, .register(.leasedToAnother)))
@@ -110,7 +115,8 @@ extension Clusters {
         } else if !hasRoom(at: moment.wall) {
             return effects.append(.answer(id, .register(.capReached)))
         }
-        let entry = entry(registration, fleet, secret, known, at: moment)
+        var entry = entry(registration, fleet, secret, known, at: moment)
+        if registration.isReservation { (entry.isDown, entry.leases) = (true, nil) }
         effects.append(.register(id, identity, entry, lease: secret.text))
     }
 

@@ -139,7 +139,7 @@ struct PendingRegistrations: Sendable {
 extension RegistrationEntry {
     /// Whether two registrations that are under way at once ask for the same.
     fileprivate func isSameRegistration(as other: RegistrationEntry) -> Bool {
-        fleet == other.fleet && version.utf8.elementsEqual(other.version.utf8)
+        fleet == other.fleet && isDown == other.isDown && version.utf8.elementsEqual(other.version.utf8)
             && scrapeTarget.utf8.elementsEqual(other.scrapeTarget.utf8)
     }
 }

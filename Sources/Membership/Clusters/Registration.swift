@@ -9,6 +9,8 @@ public struct Registration: Hashable, Sendable {
     /// At most 259 bytes.
     public var scrapeTarget: String
     public var lease: String?
+    /// Whether it only claims a number for a bot that is yet to come. The cluster is down, and leased to nobody.
+    public var isReservation = false
 
     public init(identity: String, fleet: String, version: String, scrapeTarget: String, lease: String?) {
         self.identity = identity

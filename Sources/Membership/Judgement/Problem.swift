@@ -29,6 +29,7 @@ public struct Problem: Hashable, Sendable {
         case clusterPending = "cluster pending"
         case clusterDisconnected = "cluster disconnected"
         case sharedIdentity = "shared identity"
+        case similarFleets = "similar fleets"
         case nodeDead = "node dead"
         case nodeSuspect = "node suspect"
         case nodeLeft = "node left"

@@ -1,3 +1,5 @@
+import Membership
+
 /// Writes Prometheus's text format, version 0.0.4.
 struct PrometheusText {
     enum Kind: String {
@@ -38,7 +40,7 @@ struct PrometheusText {
     }
 
     private mutating func escape(_ value: String) {
-        for byte in value.utf8 {
+        for byte in VisibleText.escape(value, keeping: "\n").utf8 {
             switch byte {
             case UInt8(ascii: "\\"), UInt8(ascii: "\""):
                 bytes.append(UInt8(ascii: "\\"))

@@ -5,7 +5,7 @@ import NIOHTTP1
 /// `POST /fleet/register` and `POST /fleet/heartbeat`.
 extension Responder {
     func register(_ call: Call, _ body: ByteBuffer, _ loop: any EventLoop) -> Answering {
-        let registration: Registration
+        var registration: Registration
         do {
             registration = try RegisterBody.parse(body.readableBytesSpan)
         } catch { return .now(.text(error.sentence, status: .badRequest)) }
@@ -13,8 +13,10 @@ extension Responder {
             return .now(refusal)
         }
         let more = gate.corsHeaders(call.head)
-        return later(loop) { [service] in
-            switch await service.register(registration) {
+        registration.isReservation = call.target.first("reserve") == "yes"
+        return later(loop) { [service, registration] in
+            guard await service.waitForImport() else { return Self.importing }
+            return switch await service.register(registration) {
             case .numbered(let number, let lease): Self.registered(number, lease, more)
             case .pending(let lease): Self.registered(nil, lease, more)
             case .notDurable: Self.notDurable
@@ -58,6 +60,12 @@ extension Responder {
             case nil: Self.stopping(call)
             }
         }
+    }
+
+    private static var importing: Reply {
+        .text(
+            "this node is importing numbers: retry", status: .serviceUnavailable, more: [("Retry-After", "5")]
+        )
     }
 
     private static var notDurable: Reply {

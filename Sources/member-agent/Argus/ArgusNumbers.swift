@@ -1,4 +1,4 @@
-import FoundationEssentials
+import Membership
 
 /// The numbers that an Argus control plane has given out, from its state file or its view.
 struct ArgusNumbers: Equatable {
@@ -7,6 +7,22 @@ struct ArgusNumbers: Equatable {
         var fleet: String
         var number: Int
         var identity: String?
+        /// A running bot does not register again, so it would not send these two.
+        var version = ""
+        var scrapeTarget = ""
+
+        /// The identity to register: a placeholder if the number only has to stay taken.
+        var holder: String {
+            identity ?? "unused \(String(decoding: fleet.utf8.prefix(232), as: UTF8.self)) #\(number)"
+        }
+
+        var conflict: Failure {
+            .failed(
+                """
+                \(holder) cannot get number \(number) in \(fleet), because other clusters registered there before. \
+                Numbers can be taken over only by a new mesh.
+                """)
+        }
     }
 
     /// All numbers of a fleet from 1 on, one fleet after the other.
@@ -17,50 +33,77 @@ struct ArgusNumbers: Equatable {
     /// The most numbers that are taken over: as many as a mesh has clusters.
     static let countMax = 5_000
 
-    private struct Cluster: Decodable {
-        var identity: String
-        var fleet: String
-        var number: Int
-    }
+    /// The file has the last snapshot of every cluster.
+    private static let fileBytesMax = 1 << 30
 
-    private struct StateFile: Decodable {
-        var counters: [String: Int]
-        var entries: [Cluster]
-    }
-
-    private struct View: Decodable {
-        struct Fleet: Decodable { var clusters: [Cluster] }
-        var fleets: [Fleet]
-    }
-
-    init(_ file: [UInt8]) throws(Failure) {
-        let decoder = JSONDecoder()
-        let counters: [String: Int]
-        let clusters: [Cluster]
-        if let state = try? decoder.decode(StateFile.self, from: Data(file)) {
-            (counters, clusters) = (state.counters, state.entries)
-        } else if let view = try? decoder.decode(View.self, from: Data(file)) {
-            (counters, clusters) = ([:], view.fleets.flatMap(\.clusters))
-        } else {
-            throw .failed("This is neither the state file of an Argus control plane nor its /api/fleet/view.")
+    init(path: String) throws(Failure) {
+        let file: [UInt8]
+        do { file = try TypedText.read(path, bytesMax: Self.fileBytesMax) } catch {
+            throw .failed("Cannot read \(path): \(error).")
         }
-        var holders: [String: [Int: String]] = [:]
-        for fleet in counters.keys { holders[fleet] = [:] }
-        for cluster in clusters.sorted(by: { $0.identity < $1.identity }) where cluster.number > 0 {
-            if holders[cluster.fleet]?[cluster.number] == nil {
-                holders[cluster.fleet, default: [:]][cluster.number] = cluster.identity
+        try self.init(file, path: path)
+    }
+
+    init(_ file: [UInt8], path: String = "the file") throws(Failure) {
+        let (counters, clusters): ([FleetName: Int], [(FleetName, Slot)])
+        do { (counters, clusters) = try Self.read(TypedJSON.parse(file, skipping: ["last_snapshot"])) } catch
+        {
+            throw .failed("Cannot read \(path): \(error).")
+        }
+        var holders: [FleetName: [Int: Slot]] = counters.mapValues { _ in [:] }
+        for (fleet, cluster) in clusters.sorted(by: { $0.1.holder < $1.1.holder }) where cluster.number > 0 {
+            if holders[fleet]?[cluster.number] == nil {
+                holders[fleet, default: [:]][cluster.number] = cluster
             } else {
-                homeless.append(cluster.identity)
+                homeless.append(cluster.holder)
             }
         }
         for (fleet, holders) in holders.sorted(by: { $0.key < $1.key }) {
             let last = max(counters[fleet] ?? 0, holders.keys.max() ?? 0)
             guard last <= Self.countMax - slots.count else {
                 throw .failed(
-                    "Argus has given out over \(Self.countMax) numbers. That many cannot be taken over: let the bots get new ones."
+                    "\(path) has over \(Self.countMax) numbers. That many cannot be taken over: let the bots get new ones."
                 )
             }
-            slots += (0..<last).map { Slot(fleet: fleet, number: $0 + 1, identity: holders[$0 + 1]) }
+            slots += (0..<last).map { holders[$0 + 1] ?? Slot(fleet: fleet.text, number: $0 + 1) }
         }
+    }
+
+    private static func read(_ file: TypedJSON) throws(TypedText.Defect) -> (
+        [FleetName: Int], [(FleetName, Slot)]
+    ) {
+        guard let counts = file["counters"]?.members, let entries = file["entries"]?.items else {
+            guard let fleets = file["fleets"]?.items?.map({ $0["clusters"]?.items }),
+                fleets.allSatisfy({ $0 != nil })
+            else {
+                throw .init(
+                    cause: "it is neither the state file of an Argus control plane nor its /api/fleet/view")
+            }
+            return ([:], try fleets.flatMap { $0 ?? [] }.map(cluster))
+        }
+        var counters: [FleetName: Int] = [:]
+        for (name, value) in counts {
+            guard let fleet = FleetName(name), let count = value.integer else {
+                throw .init(
+                    line: value.line, cause: "a counter needs a fleet of 1 to 256 bytes and a whole number")
+            }
+            counters[fleet] = max(count, counters[fleet] ?? 0)
+        }
+        return (counters, try entries.map(cluster))
+    }
+
+    private static func cluster(_ entry: TypedJSON) throws(TypedText.Defect) -> (FleetName, Slot) {
+        guard let identity = entry["identity"]?.text.flatMap({ ClusterIdentity($0) }),
+            let fleet = entry["fleet"]?.text.flatMap({ FleetName($0) }), let number = entry["number"]?.integer
+        else {
+            throw .init(
+                line: entry.line,
+                cause: "a cluster needs an identity and a fleet of 1 to 256 bytes, and a whole number")
+        }
+        var slot = Slot(fleet: fleet.text, number: number, identity: identity.text)
+        // The limits of a `Registration`.
+        if let version = entry["version"]?.text, version.utf8.count <= 64 { slot.version = version }
+        if let target = entry["scrape_target"]?.text, target.utf8.count <= 259 { slot.scrapeTarget = target }
+        return (fleet, slot)
     }
 }

@@ -20,6 +20,8 @@ struct NodeClient: Sendable {
     var security = Security.none
     /// How long `get`, `post` and `change` wait for the answer.
     var patience = TimeAmount.seconds(10)
+    /// What to send if a token is refused: nodes before 0.4 take quotes for a part of it.
+    var verbatimTokens: [String: String] = [:]
 
     func get(_ path: String, allowing: Set<Int> = []) async throws(Failure) -> HTTPResponse {
         try await checked(HTTPRequest(path: path, token: token), allowing: allowing)
@@ -52,6 +54,22 @@ struct NodeClient: Sendable {
     func send(
         _ request: HTTPRequest, within limit: TimeAmount = .seconds(10)
     ) async throws(Failure) -> HTTPResponse {
+        let answer = try await sendOnce(request, within: limit)
+        guard answer.status == 403 || answer.headers.contains(name: "www-authenticate"),
+            let verbatim = (request.token ?? request.headers.first(name: "authorization")).flatMap({
+                verbatimTokens[$0]
+            })
+        else { return answer }
+        var request = request
+        request.headers.remove(name: "authorization")
+        request.token = verbatim
+        let second = try await sendOnce(request, within: limit)
+        return second.headers.contains(name: "www-authenticate") ? answer : second
+    }
+
+    private func sendOnce(_ request: HTTPRequest, within limit: TimeAmount) async throws(Failure)
+        -> HTTPResponse
+    {
         let tls = try protection()
         let connection: HTTPConnection
         do {

@@ -33,6 +33,11 @@ struct ClientOptions: ParsableArguments {
             """, valueName: "path"))
     var stateDir: String?
 
+    @Option(
+        help: .init(
+            "The node's environment file. [ROLLCALL_ENV_FILE, ARGUS_FLEET_ENV_FILE]", valueName: "path"))
+    var envFile: String?
+
     func client(environment: [String: String] = RunSettings.Host.environment) throws(Failure) -> NodeClient {
         try Self.client(reader(environment: environment), environment)
     }
@@ -41,7 +46,7 @@ struct ClientOptions: ParsableArguments {
     func hostClient(environment: [String: String] = RunSettings.Host.environment) throws(Failure)
         -> NodeClient
     {
-        let reader = reader(environment: environment)
+        let reader = try reader(environment: environment)
         let endpoint = try reader.node(.http)?.endpoint.onThisHost
         guard let local = Self.localAccess(at: endpoint, reader, environment) else {
             throw .failed("Run this on the host of the node, with sudo.")
@@ -56,12 +61,13 @@ struct ClientOptions: ParsableArguments {
         // ROLLCALL_HTTP also tells the node where to bind, and that may be a wildcard address.
         let endpoint = asked?.endpoint.onThisHost
         let token = try AccessSettings(reader).viewerTokens.first
-        if let local = localAccess(at: endpoint, reader, environment) {
-            return NodeClient(local, at: endpoint, token: token)
-        }
-        return NodeClient(
-            endpoint: endpoint ?? Endpoint(host: "127.0.0.1", port: 9190), token: token,
-            security: asked?.isSecure ?? false ? .checked : .none)
+        var client =
+            localAccess(at: endpoint, reader, environment).map { NodeClient($0, at: endpoint, token: token) }
+            ?? NodeClient(
+                endpoint: endpoint ?? Endpoint(host: "127.0.0.1", port: 9190), token: token,
+                security: asked?.isSecure ?? false ? .checked : .none)
+        client.verbatimTokens = reader.verbatimTokens
+        return client
     }
 
     /// - Returns: nil if there is no such node on this host, or this user may not read its state directory.
@@ -76,18 +82,21 @@ struct ClientOptions: ParsableArguments {
     private static func stateDirectories(_ reader: SettingsReader, _ environment: [String: String])
         -> [String]
     {
-        if let named = reader[.stateDir] { return [named.text] }
-        return ["/var/lib/rollcall", RunSettings.Host.current(environment: environment).stateDirectory]
-            .compactMap(\.self)
+        let named = reader[.stateDir]?.text
+        let usual = named ?? RunSettings.Host.current(environment: environment).stateDirectory
+        let besideArgus = ArgusSettings(reader).stateDirectory(otherwise: usual)
+        return [besideArgus, named == nil ? "/var/lib/rollcall" : nil, usual].compactMap(\.self)
     }
 
-    private func reader(environment: [String: String]) -> SettingsReader {
+    private func reader(environment: [String: String]) throws(Failure) -> SettingsReader {
         var flags: [Setting: String] = [:]
         flags[.http] = http
         flags[.viewerToken] = token
         flags[.viewerTokenFile] = tokenFile
         flags[.stateDir] = stateDir
-        return SettingsReader(flags: flags, environment: environment)
+        return SettingsReader(
+            flags: flags, environment: environment,
+            envFile: try EnvFile(flag: envFile, environment: environment))
     }
 }
 

@@ -45,7 +45,7 @@ struct ClusterOptions: ParsableArguments {
 
     @Option(
         help: .init(
-            "Format of the log on standard error: text or json. [ROLLCALL_LOG_FORMAT; default: text]",
+            "Format of the log on standard error: text or json. [ROLLCALL_LOG_FORMAT, ARGUS_FLEET_LOG_FORMAT; default: text]",
             valueName: "format"))
     var logFormat: String?
 

@@ -10,7 +10,7 @@ struct ImportNumbersCommand: AsyncParsableCommand {
             Run it once, on one host of a new mesh, before the first bot registers there. Then point the bots at the new \
             nodes: each keeps its number. If it is interrupted, run it again.
 
-            Nodes with --require-lease refuse the bots afterwards. Set that flag when all bots have registered.
+            A cluster is down until its bot sends a heartbeat.
             """)
 
     @Argument(
@@ -21,11 +21,6 @@ struct ImportNumbersCommand: AsyncParsableCommand {
 
     @OptionGroup var client: ClientOptions
 
-    private struct Registration: Encodable {
-        var identity: String
-        var fleet: String
-    }
-
     private struct Reply: Decodable { var number: Int? }
 
     /// As many as a node accepts in a minute, without `--register-limit`.
@@ -34,11 +29,7 @@ struct ImportNumbersCommand: AsyncParsableCommand {
     private static let triesMax = 5
 
     func run() async throws {
-        let file: [UInt8]
-        do { file = try FileAccess.read(path) } catch {
-            throw Failure.failed("Cannot read \(path): \(error).")
-        }
-        let numbers = try ArgusNumbers(file)
+        let numbers = try ArgusNumbers(path: path)
         let client = try client.client()
         var unused: [String] = []
         for (index, slot) in numbers.slots.enumerated() {
@@ -46,16 +37,8 @@ struct ImportNumbersCommand: AsyncParsableCommand {
                 print("\(index) of \(numbers.slots.count) numbers are taken over.")
                 StandardOutput.flush()
             }
-            let identity = slot.identity ?? "unused \(slot.fleet) #\(slot.number)"
-            if slot.identity == nil { unused.append(identity) }
-            let number = try await register(Registration(identity: identity, fleet: slot.fleet), client)
-            guard number == slot.number else {
-                throw Failure.failed(
-                    """
-                    \(identity) got number \(number) in \(slot.fleet) instead of \(slot.number), because other clusters \
-                    registered there before. Numbers can be taken over only by a new mesh.
-                    """)
-            }
+            if slot.identity == nil { unused.append(slot.holder) }
+            guard try await reserve(slot, client) == slot.number else { throw slot.conflict }
         }
         let taken = numbers.slots.count - unused.count
         print("\(Figures.plural(taken, "cluster keeps its number", "clusters keep their numbers")).")
@@ -63,19 +46,24 @@ struct ImportNumbersCommand: AsyncParsableCommand {
             print("\(identity) gets a new number: in its fleet, another cluster has the old one.")
         }
         guard !unused.isEmpty else { return }
-        print("Numbers of clusters that are gone stay unused. This takes a minute.")
+        print("Numbers of clusters that are gone stay unused.")
         StandardOutput.flush()
         for identity in unused { try await forget(identity, client) }
     }
 
     /// - Returns: the number, when it is decided.
-    private func register(_ registration: Registration, _ client: NodeClient) async throws -> Int {
+    private func reserve(_ slot: ArgusNumbers.Slot, _ client: NodeClient) async throws -> Int {
+        let registration = [
+            "identity": slot.holder, "fleet": slot.fleet, "version": slot.version,
+            "scrape_target": slot.scrapeTarget,
+        ]
         let body = try Array(JSONEncoder().encode(registration))
         var tries = 0
         while true {
-            let response = try await client.post("/fleet/register", body: body, allowing: [403, 429])
+            let response = try await client.post(
+                "/fleet/register?reserve=yes", body: body, allowing: [403, 429])
             if response.status == 403 {
-                throw Failure.failed("The node refuses \(registration.identity): \(response.text)")
+                throw Failure.failed("The node refuses \(slot.holder): \(response.text)")
             }
             if response.status == 200 {
                 if let number = try NodeClient.decode(Reply.self, from: response).number { return number }

@@ -9,6 +9,14 @@ struct RunOptions: ParsableArguments {
             valueName: "path"))
     var config: String?
 
+    @Option(
+        help: .init(
+            """
+            File with NAME=VALUE lines, such as the .env of Argus or shardman. The environment overrides it. \
+            [ROLLCALL_ENV_FILE, ARGUS_FLEET_ENV_FILE]
+            """, valueName: "path"))
+    var envFile: String?
+
     @Option(help: .init("Name of this node, unique in the mesh. [ROLLCALL_NAME; default: the host name]"))
     var name: String?
 
@@ -26,7 +34,7 @@ struct RunOptions: ParsableArguments {
 
     @Option(
         help: .init(
-            "HTTP address to bind; port 0 picks a free port and logs it. [ROLLCALL_HTTP; default: 127.0.0.1:9190]",
+            "HTTP address to bind; port 0 picks a free port and logs it. [ROLLCALL_HTTP, ARGUS_FLEET_HOST, ARGUS_FLEET_PORT; default: 127.0.0.1:9190]",
             valueName: "host:port"))
     var http: String?
 
@@ -73,7 +81,7 @@ struct RunOptions: ParsableArguments {
         help: .init(
             """
             Directory for the node's key and all that it must remember. One process at a time can use it. \
-            [ROLLCALL_STATE_DIR; default: $XDG_STATE_HOME/rollcall, else ~/.local/state/rollcall]
+            [ROLLCALL_STATE_DIR; default: beside ARGUS_FLEET_STATE, else $XDG_STATE_HOME/rollcall, else ~/.local/state/rollcall]
             """, valueName: "path"))
     var stateDir: String?
 
@@ -135,10 +143,14 @@ struct RunOptions: ParsableArguments {
 
     /// Reads the settings from the flags, the environment and the configuration file.
     func settings(environment: [String: String]) throws(Failure) -> RunSettings {
-        let path = config ?? environment["ROLLCALL_CONFIG"].flatMap { $0.isEmpty ? nil : $0 }
+        let variables = try EnvFile(flag: envFile, environment: environment)
+        let path = config ?? Variables.path(environment["ROLLCALL_CONFIG"]) ?? variables["ROLLCALL_CONFIG"]
+        let file = try path.map { path throws(Failure) in try SettingsFile(path: path) }
         let reader = SettingsReader(
-            flags: values, environment: environment, file: path,
-            fileValues: try path.map { path throws(Failure) in try SettingsFile.read(path: path) } ?? [:])
-        return try RunSettings(reader, host: .current(environment: environment))
+            flags: values, environment: environment, file: path, fileValues: file?.values ?? [:],
+            fileLines: file?.lines ?? [:], envFile: variables)
+        var settings = try RunSettings(reader, host: .current(environment: environment))
+        settings.warnings += file?.warnings ?? []
+        return settings
     }
 }

@@ -35,26 +35,6 @@ enum UnknownCommand {
     private static func suggestion(for word: String) -> String? {
         let word = word.lowercased()
         if let synonym = synonyms[word] { return synonym }
-        let nearest = commands.map { (name: $0.name, typos: typos(from: word, to: $0.name)) }
-            .min { $0.typos < $1.typos }
-        // More than two, or every second letter, is another word.
-        guard let nearest, nearest.typos <= 2, nearest.typos * 2 < word.count else { return nil }
-        return "`\(nearest.name)`"
-    }
-
-    /// The least number of letters to add, remove or replace (Levenshtein distance).
-    private static func typos(from word: String, to other: String) -> Int {
-        let other = Array(other)
-        var row = Array(0...other.count)
-        for (line, letter) in word.enumerated() {
-            var diagonal = row[0]
-            row[0] = line + 1
-            for (column, candidate) in other.enumerated() {
-                let replaced = diagonal + (letter == candidate ? 0 : 1)
-                diagonal = row[column + 1]
-                row[column + 1] = min(replaced, diagonal + 1, row[column] + 1)
-            }
-        }
-        return row[other.count]
+        return Spelling.nearest(to: word, among: commands.map(\.name)).map { "`\($0)`" }
     }
 }

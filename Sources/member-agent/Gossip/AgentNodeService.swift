@@ -6,6 +6,7 @@ struct AgentNodeService: NodeService {
     let gossip: GossipLoop
     /// Starts the graceful shutdown of the process.
     let beginLeave: @Sendable () -> Void
+    var argusImport: ArgusImport?
 
     /// A heartbeat is answered at once only while no more letters than this wait in the mailbox. Beyond that, clients
     /// wait for the loop, so the queue cannot grow without bound. The loop handles some 200,000 letters a second.
@@ -14,6 +15,8 @@ struct AgentNodeService: NodeService {
     func register(_ registration: Registration) async -> Answer.Register? {
         await ask { .register(registration, $0) }
     }
+
+    func waitForImport() async -> Bool { await argusImport?.wait() ?? true }
 
     func takeHeartbeat(_ beat: HeartbeatBody) -> Bool {
         guard let identity = ClusterIdentity(beat.identity), gossip.known.contains(identity) else {

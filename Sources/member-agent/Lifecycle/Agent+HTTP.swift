@@ -10,9 +10,10 @@ extension Agent {
     /// Makes the service for the view and the HTTP APIs.
     /// - Parameter beginLeave: called when a request asks the node to leave.
     func httpService(
-        on loops: AgentLoops, beginLeave: @escaping @Sendable () -> Void, log: Logger
+        on loops: AgentLoops, beginLeave: @escaping @Sendable () -> Void, argusImport: ArgusImport? = nil,
+        log: Logger
     ) -> ViewerServer {
-        let service = AgentNodeService(gossip: gossip, beginLeave: beginLeave)
+        let service = AgentNodeService(gossip: gossip, beginLeave: beginLeave, argusImport: argusImport)
         // The HTTP library logs the same as the line below, at level info.
         var quiet = log
         quiet.logLevel = max(log.logLevel, .notice)

@@ -24,6 +24,7 @@ extension Agent {
         let settings = try readSettings()
         prepareProcess(settings.log)
         let log = Logger(label: "member-agent")
+        let argusImport = try ArgusImport(settings, log: log)
         let loops = AgentLoops()
         let agent = try await start(settings, on: loops, log: log)
         let ending = Ending()
@@ -35,9 +36,13 @@ extension Agent {
             loops.disk.submit { _ in agent.directory.markAsLeft(log: log) }
             ending.begin()
         }
+        let importing = Task {
+            await argusImport?.run(on: AgentNodeService(gossip: agent.gossip, beginLeave: leave))
+        }
+        defer { importing.cancel() }
         // Services stop in reverse order. First the webhooks get the last changes, since another node reports the later
         // ones. Then the node says goodbye to its peers, while HTTP still answers.
-        let http = agent.httpService(on: loops, beginLeave: leave, log: log)
+        let http = agent.httpService(on: loops, beginLeave: leave, argusImport: argusImport, log: log)
         var services: [any Service] = [
             http, GossipService(gossip: agent.gossip),
             ReloadService(

@@ -21,7 +21,7 @@ struct CertificateFiles: Hashable, Sendable {
 
     private static func read(_ path: String, _ setting: Setting) throws(Failure) -> [UInt8] {
         do {
-            return try FileAccess.read(path, bytesMax: 1 << 20)
+            return try TypedText.read(path)
         } catch {
             throw .failed("\(setting.flag): cannot read \(path): \(error).")
         }

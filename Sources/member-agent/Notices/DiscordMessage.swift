@@ -85,7 +85,8 @@ struct DiscordMessage: Encodable, Equatable {
     private static func text(_ phrase: Phrase) -> String {
         phrase.parts.map { part in
             switch part {
-            case .text(let text), .shards(_, let text): text.replacing("@", with: "@\u{200B}")
+            case .text(let text), .shards(_, let text):
+                VisibleText.escape(text).replacing("@", with: "@\u{200B}")
             case .command, .node, .fleet, .cluster: quoted(part.text)
             }
         }.joined()
@@ -95,7 +96,7 @@ struct DiscordMessage: Encodable, Equatable {
         let characters = name.unicodeScalars.prefix(64).map { scalar -> Character in
             switch scalar {
             case "`": "'"
-            case _ where scalar.value < 0x20 || scalar.value == 0x7F: " "
+            case _ where VisibleText.isControl(scalar): " "
             default: Character(scalar)
             }
         }

@@ -27,6 +27,7 @@ struct NoticeDocument: Encodable {
     }
 
     init(_ batch: NoticeQueue.Batch, node: String, id: NodeID) {
+        func shown(_ phrase: Phrase) -> String { VisibleText.escape(phrase.plain) }
         self.node = node
         nodeId = id.description
         dropped = batch.dropped
@@ -35,10 +36,11 @@ struct NoticeDocument: Encodable {
             let problem = notice.problem
             return Item(
                 at: Date(timeIntervalSince1970: Double(notice.at.milliseconds) / 1_000).formatted(.iso8601),
-                headline: notice.headline.plain, isOver: notice.secondsLasted != nil,
-                kind: problem.kind.rawValue, subject: problem.subject, severity: problem.severity.rawValue,
-                what: problem.what.plain, why: problem.why.plain, remedy: problem.remedy.plain,
-                consequences: problem.consequences.map(\.plain))
+                headline: shown(notice.headline), isOver: notice.secondsLasted != nil,
+                kind: problem.kind.rawValue, subject: VisibleText.escape(problem.subject),
+                severity: problem.severity.rawValue,
+                what: shown(problem.what), why: shown(problem.why), remedy: shown(problem.remedy),
+                consequences: problem.consequences.map(shown))
         }
     }
 
@@ -47,6 +49,6 @@ struct NoticeDocument: Encodable {
         encoder.keyEncodingStrategy = .convertToSnakeCase
         encoder.outputFormatting = .sortedKeys
         guard let data = try? encoder.encode(self) else { preconditionFailure("texts are always JSON") }
-        return Array(data)
+        return Array(VisibleText.escape(json: String(decoding: data, as: UTF8.self)).utf8)
     }
 }

@@ -24,7 +24,9 @@ extension RunSettings {
         region = try reader.text(.region, default: "default", bytesMax: nameBytesMax)
         gossip = try reader.endpoint(.gossip) ?? Endpoint(host: "127.0.0.1", port: 9189)
         advertise = try reader.endpoint(.advertise)
-        http = try reader.endpoint(.http) ?? Endpoint(host: "127.0.0.1", port: 9190)
+        let argus = ArgusSettings(reader)
+        http = try argus.http(otherwise: reader.endpoint(.http) ?? Endpoint(host: "127.0.0.1", port: 9190))
+        argusStateFile = argus.stateFile
         join = try reader.endpoints(.join)
         bootstrapExpect =
             join.isEmpty || reader[.bootstrapExpect] != nil
@@ -74,6 +76,8 @@ extension RunSettings {
     }
 
     private static func stateDirectory(_ reader: SettingsReader, host: Host) throws(Failure) -> String {
+        let usual = reader[.stateDir]?.text ?? host.stateDirectory
+        if let path = ArgusSettings(reader).stateDirectory(otherwise: usual) { return path }
         if reader[.stateDir] != nil {
             let path = try reader.text(.stateDir, default: "")
             return path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
@@ -85,7 +89,7 @@ extension RunSettings {
     }
 
     private static func warnings(_ reader: SettingsReader) -> [String] {
-        var warnings = reader.foreignVariables.map { "\($0) has no effect; docs/moving.md says what to use" }
+        var warnings = Variables.warnings(reader) + ArgusSettings(reader).warnings + reader.tokenWarnings
         let secret: [Setting] = [
             .token, .ingestToken, .viewerToken, .shardSecret, .applications, .webhookURL,
         ]
@@ -106,7 +110,8 @@ extension AccessSettings {
         registerLimit = try reader.integer(.registerLimit, default: 60, in: 0...1_000_000)
         beatLimit = try reader.integer(.beatLimit, default: 60, in: 0...1_000_000)
         readLimit = try reader.integer(.readLimit, default: 120, in: 0...1_000_000)
-        corsOrigins = reader[.corsOrigins].map { SettingsReader.parts($0.text) } ?? []
+        // Browsers send an origin without a final slash.
+        corsOrigins = SettingsReader.parts(reader[.corsOrigins]?.text ?? "").map { $0.trimming { $0 == "/" } }
         allowedHosts = reader[.allowedHosts].map { SettingsReader.parts($0.text) } ?? []
         trustedProxies = try Self.trustedProxies(reader)
         certificate = try Self.certificate(reader)

@@ -22,6 +22,8 @@ struct RunSettings: Sendable {
     var mayVote: Bool
     var groupKey: GroupKeySource
     var stateDirectory: String
+    /// The state file of an Argus control plane, to import if it exists.
+    var argusStateFile: String?
     var profile: Profile
     var access: AccessSettings
     /// Seconds.

@@ -123,6 +123,7 @@ enum Setting: String, CaseIterable, Sendable {
         case .corsOrigins: ["ARGUS_FLEET_CORS_ORIGINS"]
         case .trustedProxy: ["ARGUS_FLEET_TRUSTED_PROXY"]
         case .namespace: ["ARGUS_NAMESPACE"]
+        case .logFormat: ["ARGUS_FLEET_LOG_FORMAT"]
         case .shardSecret: ["SECRET_KEY"]
         case .shardSecretFile: ["SECRET_KEY_FILE"]
         case .maxSeconds: ["MAX_SECONDS"]

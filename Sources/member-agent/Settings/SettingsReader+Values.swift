@@ -16,13 +16,21 @@ extension SettingsReader {
 
     func endpoint(_ setting: Setting) throws(Failure) -> Endpoint? {
         guard let value = self[setting] else { return nil }
-        guard let endpoint = Endpoint(value.text) else { throw notAnEndpoint(setting, value, value.text) }
+        // The node and its commands share ROLLCALL_HTTP, so both take a URL.
+        if setting == .http, let node = Endpoint.ofNode(value.text),
+            !node.isSecure || self[.tlsCertificateFile] != nil
+        {
+            return node.endpoint
+        }
+        guard let endpoint = Endpoint(TypedText.value(value.text)) else {
+            throw notAnEndpoint(setting, value, value.text)
+        }
         return endpoint
     }
 
     /// Where a command finds a node: HOST:PORT, or https://HOST:PORT.
     func node(_ setting: Setting) throws(Failure) -> (endpoint: Endpoint, isSecure: Bool)? {
-        guard let value = self[setting] else { return nil }
+        guard let value = self[setting], !ArgusSettings(self).isPreset(setting) else { return nil }
         guard let node = Endpoint.ofNode(value.text) else { throw notAnEndpoint(setting, value, value.text) }
         return node
     }
@@ -43,7 +51,7 @@ extension SettingsReader {
     func integer(_ setting: Setting, default fallback: Int, in range: ClosedRange<Int>) throws(Failure) -> Int
     {
         guard let value = self[setting] else { return fallback }
-        guard let number = Int(value.text), range.contains(number) else {
+        guard let number = Int(TypedText.value(value.text)), range.contains(number) else {
             throw wrong(
                 setting, value,
                 "must be a whole number from \(range.lowerBound) to \(range.upperBound), not '\(value.text)'")
@@ -55,7 +63,7 @@ extension SettingsReader {
         _ setting: Setting, default fallback: Double, in range: ClosedRange<Double>
     ) throws(Failure) -> Double {
         guard let value = self[setting] else { return fallback }
-        guard let number = Double(value.text), range.contains(number) else {
+        guard let number = Double(TypedText.value(value.text)), range.contains(number) else {
             throw wrong(
                 setting, value,
                 "must be a number from \(range.lowerBound) to \(range.upperBound), not '\(value.text)'")
@@ -74,7 +82,7 @@ extension SettingsReader {
 
     func bool(_ setting: Setting) throws(Failure) -> Bool {
         guard let value = self[setting] else { return false }
-        switch value.text.lowercased() {
+        switch TypedText.value(value.text).lowercased() {
         case "true", "yes", "1", "on": return true
         case "false", "no", "0", "off": return false
         default: throw wrong(setting, value, "must be true or false, not '\(value.text)'")
@@ -85,7 +93,7 @@ extension SettingsReader {
         _ setting: Setting, default fallback: Choice
     ) throws(Failure) -> Choice where Choice.RawValue == String {
         guard let value = self[setting] else { return fallback }
-        guard let choice = Choice(rawValue: value.text) else {
+        guard let choice = Choice(rawValue: TypedText.value(value.text).lowercased()) else {
             let names = Choice.allCases.map(\.rawValue).joined(separator: ", ")
             throw wrong(setting, value, "must be one of \(names), not '\(value.text)'")
         }
@@ -95,8 +103,8 @@ extension SettingsReader {
     /// Reads a list of secrets, given directly or in a file. The source with the higher precedence wins.
     /// - Returns: nil if neither is set.
     func secrets(_ direct: Setting, file: Setting) throws(Failure) -> [String]? {
-        guard let (text, origin) = try secretText(direct, file: file) else { return nil }
-        let secrets = Self.parts(text)
+        guard let (text, origin) = try verbatimSecret(direct, file: file) else { return nil }
+        let secrets = SecretText.accepted(text)
         guard !secrets.isEmpty else {
             throw .usage("\(origin) does not contain a token. A line that begins with # is a comment.")
         }
@@ -104,8 +112,13 @@ extension SettingsReader {
     }
 
     /// Reads a secret, given directly or in a file.
-    /// - Returns: the text without comments, and the name of its source for errors, which must not show the text.
+    /// - Returns: the text without comments and quotes, and the name of its source for errors, which must not show the text.
     func secretText(_ direct: Setting, file: Setting) throws(Failure) -> (text: String, origin: String)? {
+        try verbatimSecret(direct, file: file).map { (TypedText.value($0.text), $0.origin) }
+    }
+
+    /// The same with the quotes, if there are any.
+    func verbatimSecret(_ direct: Setting, file: Setting) throws(Failure) -> (text: String, origin: String)? {
         let directValue = self[direct]
         let fileValue = self[file]
         if let directValue, let fileValue, directValue.source == fileValue.source {
@@ -133,11 +146,7 @@ extension SettingsReader {
         .usage("\(name(setting, value)) \(reason).")
     }
 
-    static func parts(_ text: String) -> [String] {
-        text.split(whereSeparator: { $0 == "," || $0.isNewline })
-            .map { $0.trimming(while: \.isWhitespace) }
-            .filter { !$0.isEmpty }
-    }
+    static func parts(_ text: String) -> [String] { TypedText.list(text) }
 
     private func notAnEndpoint(_ setting: Setting, _ value: Value, _ text: String) -> Failure {
         wrong(setting, value, "must be HOST:PORT (IPv6 addresses in brackets), not '\(text)'")

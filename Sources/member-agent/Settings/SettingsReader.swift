@@ -1,6 +1,6 @@
 import Configuration
 
-/// Reads the text of settings from flags, else from the environment, else from the configuration file.
+/// Reads the text of settings from flags, the environment, the environment file or the configuration file.
 /// `RunSettings` checks them.
 struct SettingsReader {
     struct Value: Equatable {
@@ -12,8 +12,9 @@ struct SettingsReader {
     /// The variables `BOT_TOKEN_NAME` and `BOT_TOKEN_NAME_FILE`. They are not in `Setting`, because NAME is the name of
     /// an application.
     let namedBotTokens: [String: String]
-    /// Variables of an Argus control plane that no setting reads.
-    let foreignVariables: [String]
+    let environment: [String: String]
+    let envFile: EnvFile
+    private let fileLines: [Setting: Int]
     private let reader: ConfigReader
     private let recorder = SourceRecorder()
 
@@ -23,30 +24,25 @@ struct SettingsReader {
     ///   - fileValues: the content of the file.
     init(
         flags: [Setting: String], environment: [String: String], file: String? = nil,
-        fileValues: [Setting: String] = [:]
+        fileValues: [Setting: String] = [:], fileLines: [Setting: Int] = [:], envFile: EnvFile = EnvFile()
     ) {
         self.file = file
-        namedBotTokens = environment.filter { $0.key.hasPrefix("BOT_TOKEN_") && !$0.value.isEmpty }
-        let known = Set(Setting.allCases.flatMap(\.variables))
-        foreignVariables = environment.filter {
-            $0.key.hasPrefix("ARGUS_FLEET_") && !$0.value.isEmpty && !known.contains($0.key)
-                && !Self.variablesOfBots.contains($0.key)
-        }.keys.sorted()
+        self.fileLines = fileLines
+        self.environment = environment
+        self.envFile = envFile
+        namedBotTokens = envFile.assignments.mapValues(\.text).merging(environment) { $1.isEmpty ? $0 : $1 }
+            .filter { $0.key.hasPrefix("BOT_TOKEN_") }.mapValues(TypedText.value).filter { !$0.value.isEmpty }
         let variables = EnvironmentVariablesProvider(
-            environmentVariables: environment.filter { known.contains($0.key) && !$0.value.isEmpty })
+            environmentVariables: Variables.ofSettings(in: environment))
         reader = ConfigReader(
             providers: [
                 InMemoryProvider(name: "flags", values: Self.inMemory(flags)),
                 KeyMappingProvider(upstream: variables) { Self.variable(0, for: $0) },
                 KeyMappingProvider(upstream: variables) { Self.variable(1, for: $0) },
+                InMemoryProvider(name: "env-file", values: Self.inMemory(envFile.values)),
                 InMemoryProvider(name: "file", values: Self.inMemory(fileValues)),
             ], accessReporter: recorder)
     }
-
-    /// Bots and their node may have one environment.
-    private static let variablesOfBots: Set = [
-        "ARGUS_FLEET_URL", "ARGUS_FLEET_ID", "ARGUS_FLEET_SCRAPE_TARGET", "ARGUS_FLEET_STATE_DIR",
-    ]
 
     subscript(setting: Setting) -> Value? {
         guard let text = reader.string(forKey: ConfigKey([setting.rawValue]), isSecret: true) else {
@@ -68,7 +64,8 @@ struct SettingsReader {
 
     /// The flag, variable or key that set this value, for errors.
     func name(_ setting: Setting, _ value: Value) -> String {
-        value.source.name(of: setting, file: file)
+        let line = value.source == .file ? fileLines[setting].map { " (line \($0))" } : nil
+        return value.source.name(of: setting, file: file, envFile: envFile) + (line ?? "")
     }
 
     private static func inMemory(_ values: [Setting: String]) -> [AbsoluteConfigKey: ConfigValue] {

@@ -42,10 +42,11 @@ extension ShardSettings {
         if let (text, origin) = try reader.secretText(.applications, file: .applicationsFile) {
             for (position, part) in SettingsReader.parts(text).enumerated() {
                 let (name, secret) = try pair(part, position: position, origin)
+                let secrets = SecretText.accepted(secret.text).map { Secret($0) }
                 if let index = found.firstIndex(where: { $0.name == name }) {
-                    found[index].secrets.append(secret)
+                    found[index].secrets += secrets
                 } else {
-                    found.append(Application(name: name, secrets: [secret]))
+                    found.append(Application(name: name, secrets: secrets))
                 }
             }
             guard found.count <= applicationsMax else {
@@ -75,7 +76,7 @@ extension ShardSettings {
             throw .usage(
                 "\(origin) must be a list of NAME=SECRET, separated by commas; entry \(position + 1) is not.")
         }
-        let name = String(part[..<sign])
+        let name = TypedText.value(String(part[..<sign]))
         guard isName(name) else {
             throw .usage(
                 "\(origin) has an invalid name in entry \(position + 1): use 1 to \(nameBytesMax) letters, digits, "
@@ -141,7 +142,7 @@ extension ShardSettings {
 
     /// Checks a bot token. It is sent in a header, so it must be visible ASCII.
     private static func botToken(_ text: String, _ origin: String) throws(Failure) -> BotToken {
-        let token = text.trimming(while: \.isWhitespace)
+        let token = TypedText.value(text)
         guard !token.isEmpty, token.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
             throw .usage(
                 "\(origin) does not contain a bot token: it must be one word of visible ASCII characters.")

@@ -9,9 +9,8 @@ enum GroupKeyText {
     /// - Parameter name: the file or variable that an error names.
     static func parse(_ text: [UInt8], name: String) throws(Failure) -> [GroupKey] {
         var keys: [GroupKey] = []
-        for part in text.split(whereSeparator: { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: "\n") }) {
-            if part.allSatisfy({ $0 == 0x20 || $0 == 0x0D || $0 == 0x09 }) { continue }
-            guard let bytes = Base64.decode(part) else {
+        for part in TypedText.list(String(decoding: text, as: UTF8.self)) {
+            guard let bytes = Base64.decode(Array(part.utf8)[...]) else {
                 throw .failed("The group key in \(name) is not base64; it must be \(shape).")
             }
             guard let key = GroupKey(bytes: bytes) else {

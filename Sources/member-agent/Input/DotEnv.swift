@@ -1,0 +1,96 @@
+/// The syntax of `.env` files: `NAME=VALUE` with `export`, comments, quotes and `${NAME}`.
+enum DotEnv {
+    struct Assignment {
+        var text: String
+        var line: Int
+        /// Why the value is unusable. That matters only if the variable is ours: other programs share the file.
+        var defect: String?
+    }
+
+    /// - Returns: the last assignment of each variable.
+    static func parse(_ bytes: [UInt8], environment: [String: String]) throws(TypedText.Defect) -> [String:
+        Assignment]
+    {
+        let all = String(decoding: TypedText.utf8(bytes), as: UTF8.self).split(
+            separator: "\n", omittingEmptySubsequences: false)
+        var lines = all[...]
+        var found: [String: Assignment] = [:]
+        while var rest = lines.popFirst()?.drop(while: TypedText.isBlank) {
+            let line = lines.startIndex
+            if rest.contains("\0") { throw .init(line: line, cause: TypedText.notUTF8) }
+            if rest.isEmpty || ["#", ";", "//"].contains(where: { rest.hasPrefix($0) }) { continue }
+            if rest.hasPrefix("export ") || rest.hasPrefix("export\t") {
+                rest = rest.dropFirst(7).drop(while: TypedText.isBlank)
+            }
+            let name = rest.prefix { $0.isASCII && ($0.isLetter || $0.isNumber || "_.-".contains($0)) }
+            rest = rest[name.endIndex...].drop(while: TypedText.isBlank)
+            // For Docker, a bare name passes the variable through.
+            if rest.isEmpty, name == name.uppercased() { continue }
+            guard !name.isEmpty, rest.popFirst() == "=" else {
+                throw .init(line: line, cause: "expected NAME=VALUE")
+            }
+            var assignment = Assignment(text: try value(rest, &lines), line: line)
+            if rest.drop(while: TypedText.isBlank).first != "'" {
+                expand(&assignment) { environment[$0] ?? found[$0]?.text }
+            }
+            if assignment.text.contains("\u{FFFD}") { assignment.defect = TypedText.notUTF8 }
+            found[String(name)] = assignment
+        }
+        return found
+    }
+
+    /// - Parameter lines: the following lines, over which a quoted value may continue.
+    private static func value(_ text: Substring, _ lines: inout ArraySlice<Substring>) throws(TypedText
+        .Defect) -> String
+    {
+        var rest = text.drop(while: TypedText.isBlank)
+        guard let closing = rest.popFirst().flatMap({ TypedText.closingQuotes[$0] }) else {
+            let comment = zip(text.indices, text.dropFirst()).first { text[$0].isWhitespace && $1 == "#" }
+            return text[..<(comment?.0 ?? text.endIndex)].trimming(while: TypedText.isBlank)
+        }
+        let line = lines.startIndex
+        var escapes: [Character: Character] = ["\\": "\\", closing: closing]
+        if closing == "\"" { escapes.merge(["n": "\n", "r": "\r", "t": "\t", "'": "'"]) { $1 } }
+        var value = ""
+        while rest.first != closing {
+            if let character = rest.popFirst() {
+                let escaped = character == "\\" ? rest.first.flatMap { escapes[$0] } : nil
+                if escaped != nil { rest.removeFirst() }
+                value.append(escaped ?? character)
+            } else if let next = lines.popFirst() {
+                value.append("\n")
+                rest = next
+            } else {
+                throw .init(line: line, cause: "the closing quote is missing")
+            }
+        }
+        rest = rest.dropFirst().drop(while: TypedText.isBlank)
+        guard rest.isEmpty || rest.first == "#" else {
+            throw .init(line: line, cause: "the quotes must enclose the whole value")
+        }
+        return value
+    }
+
+    /// Replaces `${NAME}` and `${NAME:-DEFAULT}`.
+    private static func expand(_ assignment: inout Assignment, _ lookUp: (String) -> String?) {
+        var rest = assignment.text[...]
+        var text = ""
+        while let open = rest.firstRange(of: "${"), let close = rest[open.upperBound...].firstIndex(of: "}") {
+            let reference = rest[open.upperBound..<close]
+            let sign = reference.firstRange(of: ":-")
+            let name = String(reference[..<(sign?.lowerBound ?? close)])
+            guard let value = lookUp(name) ?? sign.map({ String(reference[$0.upperBound...]) }) else {
+                assignment.defect =
+                    "${...} names a variable that is not set; use single quotes for literal text"
+                return
+            }
+            guard text.utf8.count + value.utf8.count <= 1 << 20 else {
+                assignment.defect = "the value is larger than 1 MiB"
+                return
+            }
+            text += rest[..<open.lowerBound] + value
+            rest = rest[close...].dropFirst()
+        }
+        assignment.text = text + rest
+    }
+}

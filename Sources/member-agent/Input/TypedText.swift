@@ -1,0 +1,80 @@
+/// Text as people type it and editors save it. Every file and variable from an operator passes through here
+/// (docs/settings.md).
+enum TypedText {
+    /// Why a file cannot be read. It never quotes the content, which may be a secret.
+    struct Defect: Error, Equatable, CustomStringConvertible {
+        var line: Int?
+        var cause: String
+
+        var description: String { (line.map { "line \($0): " } ?? "") + cause }
+    }
+
+    static let notUTF8 = "the text is not UTF-8; save the file as UTF-8"
+
+    /// Reads a whole file as UTF-8.
+    static func read(_ path: String, bytesMax: Int = 1 << 20) throws(Defect) -> [UInt8] {
+        let bytes: [UInt8]
+        do { bytes = try FileAccess.read(path, bytesMax: bytesMax + 1) } catch {
+            throw Defect(cause: error.description)
+        }
+        guard bytes.count <= bytesMax else { throw Defect(cause: "it is larger than \(bytesMax >> 20) MiB") }
+        return utf8(bytes)
+    }
+
+    /// Converts UTF-16 and UTF-32, drops byte order marks and a DOS end-of-file mark, and ends lines with LF.
+    /// Invalid UTF-8 stays, because it does no harm in a comment.
+    static func utf8(_ bytes: [UInt8]) -> [UInt8] {
+        var text = transcoded(bytes)[...]
+        while text.starts(with: [0xEF, 0xBB, 0xBF]) { text = text.dropFirst(3) }
+        if text.last == 0x1A { text = text.dropLast() }
+        guard text.contains(0x0D) else { return Array(text) }
+        var previous: UInt8 = 0
+        return text.compactMap { byte in
+            defer { previous = byte }
+            return byte == 0x0D ? 0x0A : byte == 0x0A && previous == 0x0D ? nil : byte
+        }
+    }
+
+    /// Without a byte order mark, the zero bytes of the first character give the encoding away.
+    private static func transcoded(_ bytes: [UInt8]) -> [UInt8] {
+        guard bytes.count >= 2 else { return bytes }
+        let isBigEndian = bytes[0] == 0 || bytes.starts(with: [0xFE, 0xFF])
+        guard isBigEndian || bytes[1] == 0 || bytes.starts(with: [0xFF, 0xFE]) else { return bytes }
+        let width = bytes.dropFirst(isBigEndian ? 0 : 2).starts(with: [0, 0]) ? 4 : 2
+        let units = stride(from: 0, through: bytes.count - width, by: width).map { start in
+            (0..<width).reduce(UInt32(0)) { unit, offset in
+                unit << 8 | UInt32(bytes[start + (isBigEndian ? offset : width - 1 - offset)])
+            }
+        }
+        if width == 4 { return Array(String(decoding: units, as: UTF32.self).utf8) }
+        return Array(String(decoding: units.map { UInt16($0) }, as: UTF16.self).utf8)
+    }
+
+    /// Whether it is white space, or one of the invisible characters that copying and pasting adds.
+    static func isBlank(_ character: Character) -> Bool {
+        character.isWhitespace || "\u{FEFF}\u{200B}\u{200E}\u{200F}\u{2060}".contains(character)
+    }
+
+    static let closingQuotes: [Character: Character] = [
+        "\"": "\"", "'": "'", "\u{201C}": "\u{201D}", "\u{2018}": "\u{2019}", "\u{201E}": "\u{201C}",
+    ]
+
+    /// A value without the blanks and the pair of quotes around it.
+    static func value(_ text: String) -> String {
+        let text = text.trimming(while: isBlank)
+        let inner = text.dropFirst().dropLast()
+        guard text.count >= 2, let closing = text.first.flatMap({ closingQuotes[$0] }), text.last == closing,
+            !inner.contains(closing)
+        else { return text }
+        return inner.trimming(while: isBlank)
+    }
+
+    /// The values of `a,b`, `"a,b"`, `"a", "b"` or `["a", "b"]`. A line break separates like a comma.
+    static func list(_ text: String) -> [String] {
+        var text = value(text)[...]
+        if text.first == "[", text.last == "]", text.contains(where: { closingQuotes[$0] != nil }) {
+            text = text.dropFirst().dropLast()
+        }
+        return text.split { $0 == "," || $0.isNewline }.map { value(String($0)) }.filter { !$0.isEmpty }
+    }
+}
