@@ -46,7 +46,7 @@ paths:
           in: query
           description: >-
             Only claim a number, as `import-numbers` does. A new cluster is down and unleased until its bot arrives. A known
-            one is left unchanged.
+            one is left unchanged. The `lease` of the answer is empty.
           schema: {enum: ["yes"]}
       requestBody:
         required: true
@@ -1201,7 +1201,7 @@ components:
       required: [number, lease, settled]
       properties:
         number: {type: [integer, "null"], minimum: 1, description: The cluster's number in its fleet. It never changes.}
-        lease: {type: string, pattern: "^[A-Za-z0-9_-]{43}$", description: A new secret. Send it with the next request.}
+        lease: {type: string, pattern: "^([A-Za-z0-9_-]{43})?$", description: A new secret. Send it with the next request.}
         settled:
           type: boolean
           description: Whether the cluster has its number. If not, it gets one later, and the next registration tells it.

@@ -14,7 +14,7 @@ class Successor(AgentPlane):
     """A node with the environment of an Argus control plane."""
 
     def command(self):
-        return [str(agent_binary()), "run", "--gossip", self.gossip, *self.arguments]
+        return [str(agent_binary()), "run", "--gossip", self.gossip, "--read-limit", "0", *self.arguments]
 
     def environment(self):
         return clean_environment({"XDG_STATE_HOME": str(self.directory), "ARGUS_FLEET_TOKEN": TOKEN,

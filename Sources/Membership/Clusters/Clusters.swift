@@ -104,8 +104,8 @@ extension Clusters {
         let known = index(of: identity)
         if registration.isReservation, let known, !table[known].entry.isForgotten {
             // Its bot may be running already.
-            let answer = table[known].number.map { Answer.Register.numbered($0, lease: secret.text) }
-            return effects.append(.answer(id, .register(answer ?? .pending(lease: secret.text))))
+            let answer = table[known].number.map { Answer.Register.numbered($0, lease: "") }
+            return effects.append(.answer(id, .register(answer ?? .pending(lease: ""))))
         }
         if let known {
             guard isAllowed(registration.lease, known) else {
@@ -117,7 +117,7 @@ extension Clusters {
         }
         var entry = entry(registration, fleet, secret, known, at: moment)
         if registration.isReservation { (entry.isDown, entry.leases) = (true, nil) }
-        effects.append(.register(id, identity, entry, lease: secret.text))
+        effects.append(.register(id, identity, entry, lease: entry.isReservation ? "" : secret.text))
     }
 
     private func entry(
@@ -294,7 +294,7 @@ extension Clusters {
             if table[index].keeping == nil { keep(index, since: moment.now, lastSeen: moment.wall) }
             tellNumber(index, into: &effects)
         } else if let keeping = table[index].keeping {
-            if registration.isDown, former?.entry.run == run,
+            if registration.isDown, former?.entry.run == run, former?.entry.isReservation == false,
                 moment.now - keeping.lastBeat < settings.timeToLive
             {
                 // A former home, cut off when the cluster moved here, calls it down. But it sends heartbeats

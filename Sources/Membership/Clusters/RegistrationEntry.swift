@@ -39,6 +39,9 @@ struct RegistrationEntry: Hashable, Sendable {
     private var unknownFlags: UInt8 = 0
     private var tail: [UInt8] = []
 
+    /// Whether it only holds a number for a bot that has not registered (`Registration.isReservation`).
+    var isReservation: Bool { isDown && leases == nil && !isForgotten }
+
     /// This entry with the fields of `former` that this release does not know.
     func keepingUnknownFields(of former: RegistrationEntry?) -> RegistrationEntry {
         guard let former else { return self }

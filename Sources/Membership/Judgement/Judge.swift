@@ -15,6 +15,7 @@ struct Judge: Sendable {
     /// The problems with the setup, and the picture that has them. Comparing all nodes is the most expensive check, and only
     /// a new version of the picture can change its result.
     private var setupProblems: (version: UInt64, at: WallTime, found: [Problem])?
+    private var similarFleets = SimilarFleets()
     /// Where each shard ran last, to say where to look for a bot that is gone.
     private var lastHomes: [ApplicationID: [Int: NodeID]] = [:]
     /// The last answer from when this node knew which shards run.
@@ -36,7 +37,7 @@ struct Judge: Sendable {
         let found =
             VoterProblems.find(evidence) + findPoolProblems(evidence) + NodeProblems.find(evidence)
             + ClusterProblems.find(evidence) + OwnProblems.find(evidence) + findSetupProblems(evidence)
-            + ConnectionProblems.unknown(evidence)
+            + ConnectionProblems.unknown(evidence) + similarFleets.find(evidence)
         let isOld = lastAnswer.map { evidence.age(of: $0.at) > Self.newsSeconds } ?? true
         let startedAgo = evidence.age(of: picture.status.startedAt)
         var seen: [Problem.Key: Seen] = [:]

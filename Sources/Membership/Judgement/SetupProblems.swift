@@ -5,7 +5,6 @@ import GossipCore
 enum SetupProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
         names(evidence) + settings(evidence) + keys(evidence) + UpgradeProblems.find(evidence)
-            + SimilarFleets.find(evidence)
     }
 
     private static func names(_ evidence: Evidence) -> [Problem] {

@@ -1,7 +1,17 @@
 /// Fleets that were probably meant to be one, such as `asia`, `Asia` and `asia `. They stay distinct, as in Argus.
-enum SimilarFleets {
-    static func find(_ evidence: Evidence) -> [Problem] {
-        let groups = Dictionary(grouping: evidence.picture.fleets.map(\.name), by: folded)
+struct SimilarFleets: Sendable {
+    private var names: [String] = []
+    private var problems: [Problem] = []
+
+    /// Compares the names only when they have changed.
+    mutating func find(_ evidence: Evidence) -> [Problem] {
+        let current = evidence.picture.fleets.map(\.name)
+        if current != names { (names, problems) = (current, Self.compare(current)) }
+        return problems
+    }
+
+    private static func compare(_ names: [String]) -> [Problem] {
+        let groups = Dictionary(grouping: names, by: folded)
         return groups.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }.map { key, names in
             Problem(
                 .similarFleets, key, .notice,

@@ -234,6 +234,8 @@ final class GossipDriver {
             }
             reply?.resume(returning: answer)
         case (.register(let reply), .register(let answer)):
+            // Only a reservation has no lease. An import makes thousands in a row, and reads no view.
+            if case .numbered(_, lease: "") = answer { return reply.resume(returning: answer) }
             answersAwaitingPicture.append { reply.resume(returning: answer) }
         case (.shard(let reply), .shard(let answer)):
             reply.resume(returning: answer)

@@ -34,7 +34,7 @@ struct JoinCode: Codable, Equatable {
     }
 
     init(text: String) throws(Failure) {
-        guard let bytes = Base64.decode(text.utf8), bytes.count > Self.checksumBytes,
+        guard let bytes = Base64.decode(TypedText.value(text).utf8), bytes.count > Self.checksumBytes,
             Self.checksum(Array(bytes.dropFirst(Self.checksumBytes)))
                 == Array(bytes.prefix(Self.checksumBytes)),
             let code = try? JSONDecoder().decode(
