@@ -54,7 +54,7 @@ def wait_doctor(node, text):
 
 
 def test_all_nodes_show_what_a_real_prometheus_has_scraped(world, stack, tmp_path):
-    """`twice` is in both jobs, `static` only in one that adds no label, and `odd` has another identity. None pushes values."""
+    """`twice` is in both jobs, `static` only in one that adds no label, and `odd` has another identity."""
     address = f"127.0.0.1:{free_port()}"
     world.settings["namespace"] = "shop"
     world.grow(3)
@@ -148,7 +148,8 @@ def test_one_node_asks_however_many_read_and_another_takes_over(world, stack):
     world.wait_voters(3)
     first, second, _ = sorted(world.nodes, key=lambda node: node.status()["node_id"])
     for reader in (first, second):
-        eventually("only the reader asks", lambda reader=reader: [path[1] for path in paths[-33:]] == [reader.name] * 33, within=40)
+        eventually("only the reader asks",
+                   lambda reader=reader: [path[1] for path in paths[-33:]] == [reader.name] * 33, within=40)
         began, count = time.monotonic(), len(paths)
         for _ in range(100):
             second.view()

@@ -28,10 +28,14 @@ struct Reporter: Sendable {
         isWaiting = true
     }
 
-    /// Takes values from Prometheus. Before the first heartbeat, they wait for it.
+    /// A registration is the first sign of life, so values from Prometheus need not wait for a heartbeat.
+    mutating func onRegistration(published: ClusterReport?, at wall: WallTime) {
+        pushed = (pushed ?? published?.pushedOnly)?.seen(at: wall) ?? ClusterReport(unmeasuredAt: wall)
+    }
+
     mutating func take(scraped page: ReportPage, until end: Instant) {
         scraped = scraped.filter { $0.page.index != page.index } + [(page, end)]
-        isWaiting = pushed != nil
+        isWaiting = true
     }
 
     /// The report that waits, which leaves now.

@@ -68,6 +68,7 @@ struct Reports: Sendable {
         of cluster: ClusterIdentity, _ claim: Stamp, at wall: WallTime, into effects: inout Effects
     ) {
         let report = ClusterReport(unmeasuredAt: wall)
+        reporters[cluster, default: Reporter()].onRegistration(published: book.report(of: cluster), at: wall)
         let rows = reporters[cluster, default: Reporter()].rows(of: report, cluster, claim)
         publish(rows, into: &effects)
     }

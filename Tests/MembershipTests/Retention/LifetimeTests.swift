@@ -63,6 +63,19 @@ struct LifetimeTests {
         #expect(["a", "b", "d", "c"].map { number(&world, $0, at: 2) } == [4, 2, 5, 3])
     }
 
+    @Test("A forgotten node takes its admission with it, and brings it back")
+    func admission() {
+        var world = world(keeping: 0)
+        world.request(at: 0) { .admit($0, names: []) }
+        world.run(for: .seconds(5))
+        world.perform(.leave(2))
+        skip(&world, days: 31, times: 4)
+        #expect(world.hosts[0].voting.admitted?.count == 2)
+        world.start(2)
+        world.run(for: .seconds(90))
+        #expect(world.hosts.allSatisfy { $0.voting.admitted?.count == 3 && $0.voting.isVoter })
+    }
+
     @Test("A recovery keeps retired numbers taken")
     func recovery() throws {
         var world = world(keeping: 0)

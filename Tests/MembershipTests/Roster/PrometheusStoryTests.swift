@@ -23,7 +23,7 @@ struct PrometheusStoryTests {
     @Test("They reach every node, and end when no more come", arguments: [5, nil] as [Double?])
     func expiry(pushed: Double?) throws {
         var world = world()
-        world.beat(6, "bot", guilds: pushed)
+        if let pushed { world.beat(6, "bot", guilds: pushed) }
         world.input(.scraped([("bot", scraped), ("stranger", scraped)]), to: 0)
         world.run(for: .seconds(16))
         for host in 0..<7 {
