@@ -49,6 +49,8 @@ def test_it_runs_a_node_but_not_as_root(buildah, container):
 def new_container(buildah, package, *options):
     """Runs a node in a fresh container, and yields a function that returns its numbers."""
     name = run(*buildah, "from", "--quiet", f"docker-archive:{package('-image-*.tar')}").stdout.strip()
+    # With several mounts, buildah sometimes prefers a declared volume to the one that is mounted at its path.
+    run(*buildah, "config", "--volume=/var/lib/rollcall-", name)
     inside = subprocess.Popen(
         ["unshare", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", 'ip link set lo up && exec "$@"',
          "sh", *buildah, "run", "--env=ARGUS_FLEET_TOKEN=change-me", *options, name, "--", "member-agent", "run"])

@@ -90,7 +90,7 @@ struct DocumentTests {
                 ("/assets/main.js", "text/javascript; charset=utf-8"),
             ]
             for (path, type) in files {
-                #expect(page.text.contains(path))
+                #expect(page.text.contains("\"\(path.dropFirst())\""))
                 // Open: the sign-in page needs them.
                 let file = try await server.get(path, token: nil)
                 #expect((file.status, file["content-type"]) == (200, type))
