@@ -155,7 +155,7 @@ def test_a_lost_majority_is_shown_with_missing_voters_and_pending_clusters(new_m
     view.follow("Network")
     view.sees("1 of 3 voters alive: new clusters get no number")
     others[0].start()
-    view.sees(re.compile("^2 of 3 voters alive$"))
+    view.sees(re.compile("^2 of 3 voters alive, no voter's host may fail$"))
 
 
 def test_the_page_of_a_killed_node_says_so_and_links_to_others(new_mesh, open_view):

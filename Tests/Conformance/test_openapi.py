@@ -185,6 +185,14 @@ class Bench:
         return node
 
     @cached_property
+    def needed(self) -> AgentPlane:
+        """The only voter, beside a node that may not vote."""
+        node = self.start("needed")
+        self.start("dependent", join=node, no_vote=True)
+        eventually("they met", lambda: node.members()["dependent"] == "alive")
+        return node
+
+    @cached_property
     def bereaved(self) -> AgentPlane:
         """A node after the death of another one, at which the examples' cluster and a bot with a shard were."""
         node = self.start("bereaved", max_shards=2, max_concurrency=2)
@@ -349,9 +357,11 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
         400: lambda b: ask(b.node, "GET /v1/events", kinds="unknown"),
         503: crowded},
     "POST /v1/leave": {
-        204: lambda b: ask(b.start("leaving"), "POST /v1/leave")},
+        204: lambda b: ask(b.start("leaving"), "POST /v1/leave"),
+        409: lambda b: b.needed.post("/v1/leave", None, token="reader", timeout=60)},
     "POST /v1/drain": {
-        204: lambda b: ask(b.drained, "POST /v1/drain")},
+        204: lambda b: ask(b.drained, "POST /v1/drain"),
+        409: lambda b: b.needed.post("/v1/drain?strict=true", None, token="reader", timeout=60)},
     "POST /v1/rotate-key": {
         200: rotated,
         404: lambda b: ask(b.node, "POST /v1/rotate-key", without="unknown"),

@@ -120,13 +120,13 @@ function emptyPage(overview) {
       h("p", {}, `${plural(overview.members.alive, "node is", "nodes are")} ready. To add a bot that uses `,
         h("code", {}, "argus-dpy"), ", set these variables, on any host that can reach a node:")),
     h("pre", { tabindex: "0" }, [
-      `ARGUS_FLEET_URL=${location.origin}`,
+      `ARGUS_FLEET_URL=${places.base}`,
       overview.ingest_token_needed ? "ARGUS_FLEET_TOKEN=the ingest token of this node" : null,
       "ARGUS_FLEET_GROUP=asia                # the fleet it belongs to",
       "python bot.py",
     ].filter(Boolean).join("\n")),
     h("p", {}, "To try it without a bot:"),
-    h("pre", { tabindex: "0" }, `curl -X POST ${location.origin}/fleet/register ${overview.ingest_token_needed ? "-H 'Authorization: Bearer TOKEN' " : ""}\\\n  -d '{"identity": "my-first-bot", "fleet": "asia"}'`),
+    h("pre", { tabindex: "0" }, `curl -X POST ${places.base}/fleet/register ${overview.ingest_token_needed ? "-H 'Authorization: Bearer TOKEN' " : ""}\\\n  -d '{"identity": "my-first-bot", "fleet": "asia"}'`),
     h("p", { class: "quiet" }, "The cluster appears here within a second."),
   ];
 }
