@@ -1592,6 +1592,7 @@ components:
         home_id: {$ref: "#/components/schemas/NodeID"}
         version: {type: string}
         scrape_target: {type: string}
+        unreported: {$ref: "#/components/schemas/MetricNames", description: "The metrics that nobody reports, and that read as 0."}
         metrics: {$ref: "#/components/schemas/Metrics"}
         shards: {type: array, items: {$ref: "#/components/schemas/DiscordShard"}}
       additionalProperties: false
@@ -1686,7 +1687,6 @@ components:
         node: {type: string, description: The node that answers.}
         cluster: {$ref: "#/components/schemas/Cluster"}
         from_prometheus: {$ref: "#/components/schemas/MetricNames", description: The metrics whose values are from Prometheus.}
-        unreported: {$ref: "#/components/schemas/MetricNames", description: "The metrics that nobody reports, and that read as 0."}
         home_state: {oneOf: [{$ref: "#/components/schemas/NodeState"}, {type: "null"}]}
         home_http: {type: [string, "null"]}
         has_majority: {type: boolean}

@@ -107,7 +107,9 @@ def test_all_nodes_show_what_a_real_prometheus_has_scraped(world, stack, tmp_pat
         return set(shown["from_prometheus"]) == set(expected)
 
     world.everywhere("the values agree", lambda node: agrees(node, "twice") and agrees(node, "static"), within=90)
-    assert len(page(home, "even")["unreported"]) == 9
+    assert len(page(home, "even")["cluster"]["unreported"]) == 9
+    [row] = [line for line in shards.operate(home, "view").stdout.splitlines() if " even " in line]
+    assert "0.0 ms" not in row and "%" not in row
     eventually("it is a warning", lambda: ("prometheus", "warning") in
                [(problem["kind"], problem["severity"]) for problem in home.native("/v1/overview")["problems"]])
     wait_doctor(home, "not shown: odd.")

@@ -36,7 +36,7 @@ export function clusterPage(feed) {
     h("section", { "aria-labelledby": "figures", class: isDown ? "stale-figures" : null },
       h("h2", { id: "figures" }, isDown ? ["Last known values, from ", since(Date.parse(cluster.last_seen))] : "Metrics"),
       isDown ? h("p", { class: "quiet" }, "Not included in the totals.") : null,
-      tiles(onlyReported(cluster.metrics, known.unreported), known.history, isDown)),
+      tiles(onlyReported(cluster.metrics, cluster.unreported), known.history, isDown)),
     h("section", { "aria-labelledby": "shards" },
       h("h2", { id: "shards" }, shardsTitle(cluster, isDown)), shards(cluster, isDown), leases(known.pool_shards, cluster)),
     h("div", { class: "columns" },
@@ -110,8 +110,8 @@ function history(known) {
 }
 
 // Where the values come from.
-function source({ cluster, from_prometheus: scraped = [], unreported }) {
-  const values = onlyReported(cluster.metrics, unreported);
+function source({ cluster, from_prometheus: scraped = [] }) {
+  const values = onlyReported(cluster.metrics, cluster.unreported);
   const pushed = metrics.filter(({ key }) => key in values && !scraped.includes(key));
   if (scraped.length === 0) return pushed.length === 0 ? "none" : "the bot's heartbeats";
   return pushed.length === 0 ? "Prometheus" : `Prometheus; from the bot's heartbeats: ${pushed.map((it) => it.name).join(", ")}`;

@@ -9,9 +9,9 @@ enum PrometheusProblems {
             problems.append(
                 Problem(
                     .prometheus, "", .warning, "Node \(node: node.name) cannot get values from Prometheus",
-                    why: "\(status.failure). The view shows what the bots push.",
+                    why: "\(status.failure). The view has only pushed values.",
                     remedy:
-                        "Check Prometheus, and that node's --prometheus-url, secret and --namespace. Its log has details."
+                        "Check Prometheus, and that node's --prometheus-url, secret and --namespace.  Its log has the error."
                 ))
         }
         if !status.unmatched.isEmpty {

@@ -20,7 +20,6 @@ enum ClusterDocument {
             json.key("cluster")
             FleetsDocument.cluster(cluster, homes, picture.status.pendingReason, &json)
             json.field("from_prometheus", metrics: cluster.sources.prometheus)
-            json.field("unreported", metrics: cluster.sources.unreported)
             json.field("home_state", home?.state.label)
             json.field("home_http", home?.http?.description)
             json.field("has_majority", picture.status.hasMajority)

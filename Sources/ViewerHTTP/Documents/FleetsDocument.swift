@@ -68,6 +68,7 @@ enum FleetsDocument {
             json.field("scrape_target", cluster.scrapeTarget)
             json.key("metrics")
             json.metrics(cluster.metrics)
+            json.field("unreported", metrics: cluster.sources.unreported)
             json.key("shards")
             json.array { json in
                 for shard in cluster.shards {

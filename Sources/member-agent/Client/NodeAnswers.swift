@@ -103,6 +103,12 @@ struct ClusterAnswer: Decodable {
     var home: String? = nil
     var metrics: ClusterMetricsAnswer
     var shards: [DiscordShardAnswer]? = nil
+    var unreported: [String]? = nil
+
+    /// - Returns: nil if nobody reports the metric with this name.
+    func known<Value>(_ name: String, _ value: Value?) -> Value? {
+        unreported?.contains(name) == true ? nil : value
+    }
 
     /// Why a cluster is down, in words for people.
     /// - Parameter reason: as in `down_reason`.

@@ -106,10 +106,13 @@ struct ClusterScreen {
             TerminalText("\(row.fleet) " + (cluster.number.map { "#\($0)" } ?? "(none)"), .strong),
             TerminalText(word, tone), TerminalText(moment.age(of: cluster.since)),
             TerminalText(cluster.identity), TerminalText(cluster.home ?? "-"),
-            reported(cluster.metrics.latencySeconds.map { Figures.duration($0) }),
-            reported(shardsUp == shards.count ? "\(shardsUp)" : "\(shardsUp)/\(shards.count)"),
-            reported(cluster.metrics.guilds.map { Figures.count($0) }),
-            reported(cluster.metrics.errorRate.map { Figures.percent($0) }),
+            reported(
+                cluster.known("latency_seconds", cluster.metrics.latencySeconds).map { Figures.duration($0) }),
+            reported(
+                cluster.known(
+                    "shards_up", shardsUp == shards.count ? "\(shardsUp)" : "\(shardsUp)/\(shards.count)")),
+            reported(cluster.known("guilds", cluster.metrics.guilds).map { Figures.count($0) }),
+            reported(cluster.known("error_rate", cluster.metrics.errorRate).map { Figures.percent($0) }),
             TerminalText(moment.age(of: cluster.lastSeen)),
         ]
     }

@@ -53,7 +53,7 @@ struct Checkup {
         if let count = status.hostsThatMayFail, status.hasMajority == true {
             notes.append(
                 count == 0
-                    ? "No host with a voter may fail: all bots would stop. With voters on three hosts, one may."
+                    ? "No host with a voter may fail: bots would lose their shards. With voters on three hosts, one may."
                     : "\(Figures.plural(count, "host", "hosts")) may fail without stopping the bots of the others."
             )
         }

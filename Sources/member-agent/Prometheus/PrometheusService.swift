@@ -52,6 +52,7 @@ struct PrometheusService: Service {
                 gossip.mailbox.post(.prometheus(PrometheusStatus()))
                 continue
             }
+            var reason: String?
             var (reports, status) = ([ClusterIdentity: ClusterReport](), PrometheusStatus())
             do {
                 reports = try await read().reports
@@ -59,11 +60,14 @@ struct PrometheusService: Service {
             } catch {
                 status.failure =
                     (error as? PrometheusReading.Refusal)?.description ?? "The request fails or times out"
-                if status.failure != lastFailure {
-                    log.warning(
-                        "cannot read Prometheus",
-                        metadata: ["address": "\(settings.address)", "reason": "\(error)"])
-                }
+                reason = "\(error)"
+            }
+            if status.failure != lastFailure, status.failure.isEmpty {
+                log.notice("Prometheus supplies values again")
+            } else if status.failure != lastFailure {
+                log.warning(
+                    "cannot read Prometheus",
+                    metadata: ["address": "\(settings.address)", "reason": "\(reason ?? status.failure)"])
             }
             lastFailure = status.failure
             gossip.mailbox.post(.prometheus(status))
