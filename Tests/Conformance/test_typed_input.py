@@ -32,7 +32,7 @@ def test_commands_fall_back_to_the_quoted_token(new_mesh):
 def test_similar_fleets_stay_distinct_and_doctor_names_them(agent):
     for fleet in ("asia", "Asia", "asia "):
         assert eventually("a number", lambda fleet=fleet: agent.register(fleet + "1", fleet).json()["number"]) == 1
-    eventually("doctor names them", lambda: '"Asia", "asia" and "asia "' in command(agent, "doctor").stdout)
+    assert '"Asia", "asia" and "asia "' in command(agent, "doctor").stdout
 
 
 def test_labels_of_metrics_are_printable_and_distinct(agent):

@@ -8,8 +8,10 @@ import NIOHTTP1
 extension Responder {
     func overview(_ call: Call, _ loop: any EventLoop) -> Answering {
         looking(at: .all, call, loop) {
-            rendered(call, loop) { [chronicle, configuration, gate] in
-                OverviewDocument.render(
+            rendered(call, loop) { [chronicle, configuration, gate, service] in
+                // So `doctor` sees a change that was answered just before.
+                chronicle.observe(service.picture)
+                return OverviewDocument.render(
                     chronicle, configuration, isIngestTokenNeeded: gate.isIngestGated)
             }
         }
