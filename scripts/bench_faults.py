@@ -234,6 +234,8 @@ def fatal_code(drill: Drill) -> None:
         assert drill.names("4011"), "the code is not named"
         drill.wait("the webhook names the code", lambda: "4011" in "".join(hook.messages))
         drill.fake.control("set", json={"required_shards": 1})
+        # An alarm that is still open would rightly not be repeated in the next round.
+        drill.wait("the webhook gets the all-clear", hook.outage_seconds, 240)
 
 
 @row(dark_max=None)
@@ -322,7 +324,8 @@ def stale_token(drill: Drill) -> None:
     drill.bots[0].environment["DISCORD_TOKEN"] = "new"
     drill.fake.control("reset_token", token="new")
     drill.run_for(2)
-    drill.wait_replies(within=180)
+    # A minute each at most: the rest of the day, the refill's margin, the mesh's clock in whole minutes, and Retry-After.
+    drill.wait_replies(within=4 * 60 + 10)
     assert any(event["event"] == "new_day" for event in drill.events), "the reserve was spent"
     drill.wait("the token is named", lambda: drill.names("", "bot token"))
 
