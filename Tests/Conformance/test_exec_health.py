@@ -137,8 +137,10 @@ def test_a_permit_that_arrived_during_a_pause_is_not_used(sidecar, start, tmp_pa
     process = start(IDLE)
 
     def pause_and_permit(shards: list[int]) -> int:
-        sidecar.on_identify = lambda shards: 503
         process.send_signal(signal.SIGSTOP)
+        # On a busy machine, other threads run on until one of them has handled the signal.
+        os.waitid(os.P_PID, process.pid, os.WSTOPPED)
+        sidecar.on_identify = lambda shards: 503
         return 204
     sidecar.on_identify = pause_and_permit
     eventually("it has a permit", lambda: sidecar.on_identify is not pause_and_permit)
