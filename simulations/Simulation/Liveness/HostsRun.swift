@@ -64,7 +64,8 @@ extension LivenessWorld {
         }
         for host in meshHosts { mesh?.hosts[host].commitMilliseconds = nil }
         mesh?.perform(.conditions(NetworkConditions()))
-        stayUp(seconds: fault == .hungDisk ? 160 : 45)
+        // A hung write ends meanwhile, and the back-off forgets the refused identifies before the next ones.
+        stayUp(seconds: 220)
     }
 
     private mutating func restartCoordinator() {
