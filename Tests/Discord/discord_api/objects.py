@@ -22,6 +22,13 @@ def channel_object(guild: int) -> dict[str, Any]:
             "permission_overwrites": [], "nsfw": False, "parent_id": None, "topic": None, "last_message_id": None}
 
 
+def thread_object(guild: int) -> dict[str, Any]:
+    return {"id": str((guild << 22) + 2), "type": 11, "guild_id": str(guild << 22), "name": "thread", "owner_id": "7",
+            "parent_id": channel_object(guild)["id"], "message_count": 0, "member_count": 1,
+            "thread_metadata": {"archived": False, "auto_archive_duration": 60,
+                                "archive_timestamp": "2026-01-01T00:00:00+00:00"}}
+
+
 def snowflake(number: int) -> str:
     milliseconds = int(time.time() * 1000) - 1_420_070_400_000  # Since Discord's epoch.
     return str((milliseconds << 22) + number % (1 << 22))

@@ -7,13 +7,14 @@ import math
 import time
 import zlib
 from collections import defaultdict
+from collections.abc import Callable
 from typing import Any
 
 from aiohttp import web
 from aiohttp.typedefs import Handler
 
 from .limits import Window
-from .objects import APPLICATION, USER, channel_object, guild_object, message_object
+from .objects import APPLICATION, USER, channel_object, guild_object, member_object, message_object, thread_object
 from .state import State
 
 ACKNOWLEDGE_SECONDS = 3
@@ -48,8 +49,12 @@ class Rest:
             ("GET", "/oauth2/applications/@me", constant(APPLICATION)),
             ("GET", "/applications/@me", constant(APPLICATION)),
             ("GET", "/users/@me/guilds", self.guild_list),
-            ("GET", "/guilds/{id}", self.guild),
-            ("GET", "/guilds/{id}/channels", self.channels),
+            ("GET", "/guilds/{id}", self.of_guild(self.guild)),
+            ("GET", "/guilds/{id}/channels", self.of_guild(lambda guild: [channel_object(guild)])),
+            ("GET", "/guilds/{id}/members/" + USER["id"], self.of_guild(lambda _: member_object(0))),
+            ("GET", "/guilds/{id}/threads/active",
+             self.of_guild(lambda guild: {"threads": [thread_object(guild)], "members": []})),
+            ("PUT", "/applications/{application}/commands", constant([])),
             ("GET", "/gateway/bot", self.gateway_bot),
             ("POST", "/channels/{id}/messages", self.create_message)]
         routes = [(method, path, self.limited(method + path, handler)) for method, path, handler in with_token] + [
@@ -103,7 +108,10 @@ class Rest:
     async def create_message(self, request: web.Request) -> web.Response:
         guild, content = int(request.match_info["id"]) >> 22, (await request.json()).get("content")
         self.state.log("reply", guild=guild, content=content)
-        return answer(message_object(guild, 0) | {"author": USER, "content": content})
+        message = message_object(guild, 0) | {"author": USER, "content": content}
+        if components := (await request.json()).get("components"):
+            message = self.state.message_with_button = message | {"components": components}
+        return answer(message)
 
     async def acknowledge(self, request: web.Request) -> web.Response:
         """Assumed, here and in `follow_up`: which status and error code go with which mistake."""
@@ -133,11 +141,17 @@ class Rest:
         known = [guild for guild in range(self.settings.guilds) if guild << 22 > after]
         return answer([guild_object(guild) for guild in known[:int(request.query.get("limit", "200"))]])
 
-    async def guild(self, request: web.Request) -> web.Response:
-        return answer(guild_object(int(request.match_info["id"]) >> 22))
+    def of_guild(self, body: Callable[[int], Any]) -> Handler:
+        async def handler(request: web.Request) -> web.Response:
+            guild, status = int(request.match_info["id"]) >> 22, self.settings.guild_status
+            self.state.log("guild_read", guild=guild)
+            return answer(body(guild)) if status == 200 else error(status, 10004 if status == 404 else 0, "No guild")
+        return handler
 
-    async def channels(self, request: web.Request) -> web.Response:
-        return answer([channel_object(int(request.match_info["id"]) >> 22)])
+    def guild(self, guild: int) -> dict[str, Any]:
+        body = guild_object(guild) | {"approximate_member_count": self.settings.members}
+        del body["member_count"]  # Only the gateway sends it.
+        return body
 
     async def gateway_url(self, request: web.Request) -> web.Response:
         return answer({"url": f"ws://{request.host}/gateway-socket"})

@@ -52,6 +52,10 @@ class Settings:
     """So many answers with 401, 403 or 429 in ten minutes ban an address."""
     zero_reset_after: int = 0
     """With 1, `GET /gateway/bot` says `reset_after: 0`. Assumed to be possible."""
+    guild_status: int = 200
+    """The status of the routes that read a guild. With 404, the guild is unknown."""
+    message_prefix: str = ""
+    """Comes before the number in each message, to make it a command."""
 
 
 @dataclass(eq=False)
@@ -138,6 +142,8 @@ class State:
         self.day_ends: float | None = None
         self.interactions: dict[str, Interaction] = {}
         """By their tokens."""
+        self.message_with_button: dict[str, Any] = {}
+        """The last one that a bot sent."""
         self.member_requests: dict[int, Window] = defaultdict(lambda: Window(30))
 
     def log(self, event: str, connection: Connection | None = None, **more: Any) -> None:

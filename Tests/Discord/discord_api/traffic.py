@@ -7,7 +7,7 @@ import time
 from itertools import count
 from typing import Any
 
-from .objects import direct_message_object, interaction_object, member_object, message_object
+from .objects import direct_message_object, interaction_object, member_object, message_object, thread_object
 from .protocol import DIRECT_MESSAGES, GUILD_MEMBERS, GUILD_MESSAGES
 from .state import Interaction, Session, State
 
@@ -40,16 +40,29 @@ class Traffic:
         match kind:
             case "message":
                 event, intent, data = "MESSAGE_CREATE", GUILD_MESSAGES, message_object(guild, number)
+            case "thread_message":
+                event, intent = "MESSAGE_CREATE", GUILD_MESSAGES
+                data = message_object(guild, number) | {"channel_id": thread_object(guild)["id"]}
+            case "reaction":
+                event, intent = "MESSAGE_REACTION_ADD", 1 << 10
+                data = {"guild_id": str(guild << 22), "channel_id": str((guild << 22) + 1), "message_id": str(number),
+                        "user_id": "7", "emoji": {"id": None, "name": "+"}, "burst": False, "type": 0}
             case "direct_message":
                 event, intent, data, guild = "MESSAGE_CREATE", DIRECT_MESSAGES, direct_message_object(number), None
             case "member":
                 event, intent = "GUILD_MEMBER_ADD", GUILD_MEMBERS
                 data = member_object(self.state.settings.members + number) | {"guild_id": str(guild << 22)}
-            case "interaction":
+            case "interaction" | "button":
                 event, intent, data = "INTERACTION_CREATE", 0, interaction_object(guild, number)
                 self.state.interactions[data["token"]] = Interaction(number, guild)
+                if kind == "button":
+                    message = self.state.message_with_button
+                    data |= {"type": 3, "message": message, "data": {
+                        "component_type": 2, "custom_id": message["components"][0]["components"][0]["custom_id"]}}
             case _:
                 raise ValueError(f"unknown kind of event: {kind}")
+        if event == "MESSAGE_CREATE":
+            data["content"] = self.state.settings.message_prefix + data["content"]
         self.state.expire_sessions()
         heard = [each for each in self.state.sessions.values() if each.has(guild) and each.intents & intent == intent]
         self.state.log(kind, id=number, guild=guild, sessions=len(heard))
