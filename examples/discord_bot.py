@@ -1,4 +1,4 @@
-"""A discord.py bot that runs the one shard that Rollcall gives it.
+"""A discord.py bot that runs the shard that Rollcall gives it.
 
     pip install ./clients/python        # in Rollcall's repository
     DISCORD_TOKEN=... SECRET_KEY=... python discord_bot.py
@@ -28,4 +28,4 @@ class Bot(rollcall_discord.Client):
 
 
 if __name__ == "__main__":
-    rollcall_discord.run(Bot)
+    rollcall_discord.run(Bot())

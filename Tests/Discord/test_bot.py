@@ -109,8 +109,8 @@ def test_a_bot_that_was_paused_beyond_its_promise_handles_no_late_events(world, 
 def test_a_204_that_is_read_after_the_promise_does_not_bring_the_shard_back(world, tmp_path):
     # The bot is blocked between a beat and its answer until its promise is over. Then it first handles its events.
     bot = world.add_bot(program=changed(
-        tmp_path, ("import math\nimport os\n", "import math\nimport os\nimport time\n"),
-        ("        if answer.status == 204:\n", f"""\
+        tmp_path, ("import logging\nimport math\n", "import logging\nimport math\nimport time\n"),
+        ("\n        if answer.status == 204:\n", f"""
         is_regular = seconds_left < {MAX_SECONDS * 0.7}  # Not the early beat that reports the connection
         if is_regular and math.isfinite(latency or math.inf) and not os.environ.get("WAS_BLOCKED"):  # It has identified.
             os.environ["WAS_BLOCKED"] = "once"

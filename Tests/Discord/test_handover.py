@@ -32,7 +32,7 @@ def stage(tmp_path):
     stage.close()
 
 
-def test_a_bot_that_took_over_a_session_knows_its_guilds_again(stage):
+def test_a_bot_that_took_over_a_session_still_reports_its_guild_count(stage):
     def guilds() -> int:
         return shards.board(stage.mesh.nodes[0])[0]["guild_count"]
     first = stage.add_bot(ROLLCALL_HANDOVER="1")

@@ -146,15 +146,16 @@ def clock(monkeypatch):
 
 def test_two_bots_share_the_events_while_the_number_of_shards_changes(clock):
     handled: list[str] = []
-    former, following = events.Events(are_held=False), events.Events(are_held=True)
+    former, following = events.Window(has_begun=True), events.Window(has_begun=False)
 
     def arrive(name: str, event: str, data: dict[str, str], bots=(former, following)) -> None:
         for bot in bots:
-            bot.read(event, lambda _: bot.handle(lambda: handled.append(name)), data)
+            if bot.contains(bot.stamp(event, data)):
+                handled.append(name)
 
     arrive("before", "MESSAGE_CREATE", clock.message())
     former.end = clock.seconds * 1000 + 10_000
-    following.begin_at(former.end)
+    following.begin = former.end
     clock.seconds += 10.5
     arrive("late", "MESSAGE_CREATE", clock.message(ago=1))
     arrive("quiet", "GUILD_MEMBER_ADD", {})
@@ -164,20 +165,21 @@ def test_two_bots_share_the_events_while_the_number_of_shards_changes(clock):
 
 
 def test_without_any_message_the_next_bot_soon_handles_all_events(clock):
-    bot = events.Events(are_held=True)
-    bot.begin_at(clock.seconds * 1000 + 10_000)
+    bot = events.Window(has_begun=False)
+    bot.begin = clock.seconds * 1000 + 10_000
     handled: list[float] = []
     for _ in range(60):
         clock.seconds += 1
-        bot.read("GUILD_MEMBER_ADD", lambda _: bot.handle(lambda: handled.append(clock.seconds)), {})
+        if bot.contains(bot.stamp("GUILD_MEMBER_ADD", {})):
+            handled.append(clock.seconds)
     assert handled[0] == 1_800_000_000 + 10 + events.LATE_SECONDS and len(handled) == 36
 
 
 def test_a_corrected_clock_of_the_host_does_not_move_the_change(clock, monkeypatch):
-    bot = events.Events(are_held=False)
+    bot = events.Window(has_begun=True)
     uptime = Clock()
     monkeypatch.setattr(events, "now", uptime.time)
-    bot.read("MESSAGE_CREATE", lambda _: None, clock.message())
+    bot.stamp("MESSAGE_CREATE", clock.message())
     right = bot.clock()
     clock.seconds += 3600
     assert abs(bot.clock() - right) < 1000
@@ -213,9 +215,9 @@ def test_errors_name_the_remedy(monkeypatch):
     with pytest.raises(RuntimeError, match="SECRET_KEY is not set"):
         rollcall_discord.run(Bot, "token")
     with pytest.raises(ValueError, match="must begin with http://"):
-        Sidecar("SECRET", "localhost:9190")
-    with pytest.raises(TypeError, match="Pass the class of your bot"):
-        rollcall_discord.run(Bot(), "token", Sidecar("SECRET"))  # type: ignore[arg-type]
+        Sidecar("SECRET", "ftp://localhost:9190")
+    with pytest.raises(TypeError, match="Create your bot with rollcall_discord.Bot"):
+        rollcall_discord.run(discord.Client(intents=discord.Intents.none()), "token", Sidecar("SECRET"))
     with pytest.raises(RuntimeError, match="Start it with `rollcall_discord.run`"):
         Bot().run("token")
 

@@ -1,6 +1,6 @@
-"""Runs a discord.py bot on the shard that Rollcall gives it.
+"""Runs a discord.py bot on the shards that Rollcall gives it.
 
-Derive your bot from `Client` or `Bot`, and start it with `run`. With another library than discord.py, use `Sidecar`.
+Create your bot with `Client` or `Bot`, and start it with `run`. With another library than discord.py, use `Sidecar`.
 """
 
 from .client import Bot, Client

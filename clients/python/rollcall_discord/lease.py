@@ -37,6 +37,8 @@ class Lease:
     """Whether the bot may handle no events yet, because another one still does."""
     order: str = ""
     """What the last answer to a beat told the bot to do, while the number of shards changes."""
+    hold_seconds: float = 0.0
+    """For so long after `ends_at`, a short lease has only lapsed, and a beat can still renew it. 0 for other leases."""
 
     def __post_init__(self) -> None:
         self.gateway_state: GatewayState | None = None
@@ -70,10 +72,14 @@ class Lease:
         """Whether another bot may run the shard. Check this before you handle an event."""
         return self.seconds_left() <= 0
 
+    def is_lost(self) -> bool:
+        """Whether it is over for good. If it is over but not lost, it has lapsed: hold the events, and stay connected."""
+        return self.seconds_left() + self.hold_seconds <= 0
+
     def extend(self, ends_at: float) -> None:
-        """Does nothing if the lease is over: the bot may have dropped events, so it must start anew."""
+        """Does nothing if the lease is lost: the bot may have dropped events, so it must start anew."""
         with _ending:
-            if not self.is_over():
+            if not self.is_lost():
                 self.ends_at = ends_at
 
     def end(self) -> None:

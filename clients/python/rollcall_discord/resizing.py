@@ -7,30 +7,33 @@ import enum
 from collections.abc import Callable, Coroutine
 from typing import Any
 
-from .client import Client, finish_handlers
+from .connection import Connection, Role
+from .draining import finish_handlers, leave_voice
 from .events import LATE_SECONDS
+from .inbox import Inbox
 from .lease import Lease, now
-from .sidecar import Sidecar, log
+from .shard_table import ShardTable
+from .sidecar import log
 
 CHANGE_SECONDS = 10
 """From the order to change until the change. Meanwhile the standbys hear of it."""
 FAILURE_SECONDS = 60
-"""Before another try to prepare a bot. Each one costs an identify."""
+"""Before another try to prepare a connection. Each one costs an identify."""
 ORDER_SECONDS = 60
-"""A prepared bot is closed after this time without orders. Then the resize was turned back."""
+"""A prepared connection is closed after this time without orders. Then the resize was turned back."""
 
 
 class State(enum.Enum):
     STANDING_BY = enum.auto()
-    """The only bot runs a new shard, and holds its events until it is told when to begin."""
+    """The only connection runs a new shard, and holds its events until it is told when to begin."""
     STEADY = enum.auto()
-    """The only bot handles all events."""
+    """The only connection handles all events."""
     PREPARING = enum.auto()
-    """A second bot connects with the next number of shards, and holds its events."""
+    """A second connection has the next number of shards, and handles no events."""
     RETIRING = enum.auto()
-    """The prepared bot has taken over. The former one still handles late events."""
+    """The prepared connection has taken over. The former one still handles late events."""
     DISCARDING = enum.auto()
-    """The prepared bot has failed or is not needed, and is being closed."""
+    """The prepared connection has failed or is not needed, and is being closed."""
     BACKING_OFF = enum.auto()
     """Preparing has failed, and orders are ignored for `FAILURE_SECONDS`."""
     CLOSED = enum.auto()
@@ -39,7 +42,7 @@ class State(enum.Enum):
 
 TRANSITIONS = {
     State.STANDING_BY: {State.STEADY},
-    State.STEADY: {State.PREPARING, State.BACKING_OFF},
+    State.STEADY: {State.PREPARING},
     State.PREPARING: {State.RETIRING, State.DISCARDING},
     State.RETIRING: {State.STEADY},
     State.DISCARDING: {State.STEADY, State.BACKING_OFF},
@@ -47,35 +50,34 @@ TRANSITIONS = {
     State.CLOSED: set(),
 }
 """Every state may also go to CLOSED."""
-WITH_SECOND_BOT = {State.PREPARING, State.RETIRING, State.DISCARDING}
+WITH_SECOND = {State.PREPARING, State.RETIRING, State.DISCARDING}
 
 
 class LiveResize:
-    """The bots of one lease, through any number of resizes.
+    """The connections of one lease, through any number of resizes.
 
     An order that does not fit the state is ignored. The coordinator repeats it with each beat.
     """
 
-    def __init__(self, create_bot: Callable[[], Client], token: str, sidecar: Sidecar, lease: Lease, bot: Client) -> None:
-        """`bot` has been started."""
-        self._create_bot, self._token, self._sidecar, self._lease = create_bot, token, sidecar, lease
+    def __init__(self, table: ShardTable, inbox: Inbox, lease: Lease, connect: Callable[[int, Role], Connection]) -> None:
+        """`connect` starts a connection under a number of shards."""
+        self._table, self._inbox, self._lease, self._connect = table, inbox, lease, connect
         self.state = State.STANDING_BY if lease.stands_by else State.STEADY
-        self.ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        """Done when `bot` has ended."""
-        self._second: Client | None = None
+        self.connection = connect(lease.shard_count, Role.STANDBY if lease.stands_by else Role.ACTIVE)
+        """The one that beats describe."""
+        self._second: Connection | None = None
         self._work: asyncio.Task[None] | None = None
         """The task of the present state. It never outlives that state."""
         self._switched_at = 0
         self._ordered_at = 0.0
-        self._put_in_charge(bot)
 
     def progress(self) -> dict[str, int]:
         """The fields of a beat that describe the resize."""
-        newest = self._second if self.state is State.PREPARING else self.bot
+        newest = self._second if self.state is State.PREPARING else self.connection
         assert newest is not None
-        is_ready = newest.is_ready() and newest._gateway_watch.state == "connected"
+        is_ready = newest.is_ready and newest.state == "connected"
         return {"max_shards": 0 if self._lease.stands_by else self._lease.shard_count,
-                "ready_for": (newest.shard_count or 0) if is_ready else 0, "switched_at": self._switched_at}
+                "ready_for": newest.shard_count if is_ready else 0, "switched_at": self._switched_at}
 
     def follow(self, order: str) -> None:
         """Does what the answer to a beat says: `prepare 16`, `now`, `at 1800000000000`, or nothing."""
@@ -83,9 +85,10 @@ class LiveResize:
         if word:
             self._ordered_at = now()
         if self.state is State.STANDING_BY and word in ("now", "at"):
-            self._begin_at(int(number or self.bot._events.clock()))
-        elif self.state is State.STEADY and word == "prepare":
-            self._prepare(int(number))
+            self._begin_at(int(number or self.connection.window.clock()))
+        elif self.state is State.STEADY and word == "prepare" and int(number) != self.connection.shard_count:
+            log.info("Preparing for %s shards", number)
+            self._enter(State.PREPARING, self._connect(int(number), Role.PREPARED))
         elif self.state is State.PREPARING:
             assert self._second is not None
             is_outdated = word == "prepare" and int(number) != self._second.shard_count
@@ -94,89 +97,74 @@ class LiveResize:
             elif is_outdated or now() - self._ordered_at > ORDER_SECONDS:
                 self._enter(State.DISCARDING, self._second, self._close_second())
 
+    def on_second_failed(self, failure: Exception) -> None:
+        if self.state is State.PREPARING:
+            self._enter(State.DISCARDING, self._second, self._close_second(failure))
+
     def shut_sockets(self) -> None:
-        """Disconnects both bots from Discord. Any thread may call this."""
-        for bot in (self._second, self.bot):
-            if bot is not None and hasattr(bot, "_gateway_watch"):  # The second one may not have started yet.
-                bot._gateway_watch.shut_socket()
+        """Disconnects from Discord. Any thread may call this."""
+        for connection in self._connections():
+            connection.shut()
 
-    async def close(self) -> None:
-        """Stops following orders, and closes the second bot. The caller closes `bot`."""
+    def close(self) -> list[Connection]:
+        """Stops following orders. Returns the connections, which the caller closes."""
         self._enter(State.CLOSED, self._second)
-        await self._leave_second()
+        return self._connections()
 
-    def _enter(self, state: State, second: Client | None = None, work: Coroutine[Any, Any, None] | None = None) -> None:
+    def _connections(self) -> list[Connection]:
+        return [each for each in (self._second, self.connection) if each is not None]
+
+    def _enter(self, state: State, second: Connection | None = None, work: Coroutine[Any, Any, None] | None = None) -> None:
         if state is not State.CLOSED:
             assert state in TRANSITIONS[self.state], f"{self.state} cannot go to {state}"
-            assert (second is not None) == (state in WITH_SECOND_BOT)
-            assert not self._lease.stands_by and self.bot.shard_count == self._lease.shard_count
+            assert (second is not None) == (state in WITH_SECOND)
+            assert self.connection.role is Role.ACTIVE and self.connection.shard_count == self._lease.shard_count
         if self._work is not None and self._work is not asyncio.current_task():
             self._work.cancel()
         self.state, self._second = state, second
         self._work = None if work is None else asyncio.create_task(work)
 
-    def _put_in_charge(self, bot: Client) -> None:
-        def on_ended(_: object) -> None:
-            if bot is self.bot and not self.ended.done():
-                self.ended.set_result(None)
-        self.bot: Client = bot
-        bot._gateway_watch.start_reporting()
-        bot._running.add_done_callback(on_ended)
+    def _activate(self, connection: Connection, milliseconds: int) -> None:
+        self.connection, connection.role = connection, Role.ACTIVE
+        self._switched_at = connection.window.begin = milliseconds
+        self._lease.stands_by, self._lease.shard_count = False, connection.shard_count
+        self._lease.report(connection.state, connection.close_code)
+        self._table.publish()
 
     def _begin_at(self, milliseconds: int) -> None:
-        self._lease.stands_by, self._switched_at = False, milliseconds
+        self._activate(self.connection, milliseconds)
         self._enter(State.STEADY)
-        self.bot._events.begin_at(milliseconds)
+        self._inbox.begin(self.connection)
         log.info("Shard %d of %d begins", self._lease.shard_id, self._lease.shard_count)
 
-    def _prepare(self, shard_count: int) -> None:
-        log.info("Preparing for %d shards", shard_count)
-        try:
-            bot = self._create_bot()
-        except Exception as error:
-            self._enter(State.BACKING_OFF, work=self._back_off(error))
-        else:
-            self._enter(State.PREPARING, bot, self._run_prepared(bot, shard_count))
-
-    async def _run_prepared(self, bot: Client, shard_count: int) -> None:
-        failure = None
-        try:
-            await bot._begin(self._token, self._sidecar, self._lease, shard_count, stands_by=True)
-            await asyncio.shield(bot._running)  # A takeover cancels this task, and the bot runs on.
-        except Exception as error:
-            failure = error
-        self._enter(State.DISCARDING, bot, self._close_second(failure))
-
-    def _take_over(self, prepared: Client) -> None:
-        former = self.bot
-        self._switched_at = former._events.clock() + CHANGE_SECONDS * 1000
-        former._events.end = self._switched_at
-        former._gateway_watch.stop_reporting()
-        self._lease.shard_count = prepared.shard_count or 0
-        self._put_in_charge(prepared)
-        self._enter(State.RETIRING, former, self._retire())
-        prepared._events.begin_at(self._switched_at)
+    def _take_over(self, prepared: Connection) -> None:
+        former = self.connection
+        # The prepared connection has dropped its messages so far, and may be ahead of the former one.
+        change_at = max(former.window.clock() + CHANGE_SECONDS * 1000, prepared.window.last_time + 1)
+        former.role, former.window.end = Role.RETIRING, change_at
+        self._activate(prepared, change_at)
+        self._enter(State.RETIRING, former, self._retire(former))
+        if not former.is_ready and prepared.is_ready:  # The bot still waits for `on_ready`.
+            self._inbox.announce(prepared, "shard_ready", prepared.id)
         log.info("Shard %d goes from %d to %d shards", self._lease.shard_id, former.shard_count, prepared.shard_count)
 
-    async def _retire(self) -> None:
+    async def _retire(self, former: Connection) -> None:
         await asyncio.sleep(CHANGE_SECONDS + LATE_SECONDS)
-        await finish_handlers()
+        await finish_handlers(self._inbox.held_count)
+        await leave_voice(self._table.bot, former)
         await self._close_second()
 
     async def _close_second(self, failure: Exception | None = None) -> None:
-        await asyncio.shield(self._leave_second())  # `close` may cancel this task, and waits for the same.
+        assert self._second is not None
+        await self._second.close()
+        while self._inbox.held_count():  # Held events still need its guilds.
+            await asyncio.sleep(0.05)
+        self._inbox.forget(self._second)
+        self._table.remove(self._second)
         if failure is None:
             self._enter(State.STEADY)
         else:
             self._enter(State.BACKING_OFF, work=self._back_off(failure))
-
-    async def _leave_second(self) -> None:
-        if (bot := self._second) is not None and hasattr(bot, "_running"):
-            try:
-                await bot._leave(hands_over=False)
-            except Exception:
-                bot._gateway_watch.shut_socket()
-                log.exception("The bot for %s shards did not close cleanly", bot.shard_count)
 
     async def _back_off(self, failure: Exception) -> None:
         log.error("Cannot prepare for more shards. Trying again in %d s", FAILURE_SECONDS, exc_info=failure)

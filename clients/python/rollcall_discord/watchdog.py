@@ -14,13 +14,14 @@ from .sidecar import Answer, Sidecar, log
 
 PROBE_SECONDS = 1.0
 MISSED_PROBES = 4
-"""So a hang is reported within 5 s. The last beat is then at most 10 s old, and a shard is silent after 12 s."""
+"""So a hang is reported within 5 s. The last beat is then at most 10 s old, and a shard is silent after 12 s.
+A short lease has 3 s left by then."""
 
 
 class QuietSidecar(Sidecar):
     """Never logs, because the event loop may be blocked while it holds the lock of a log handler."""
 
-    def _log_change(self, answer: Answer) -> None:
+    def _log_change(self, answer: Answer, url: str, path: str) -> None:
         pass
 
 
@@ -33,6 +34,7 @@ class Watchdog:
     def __init__(self, sidecar: Sidecar, lease: Lease, details: Callable[[], Mapping[str, Any]],
                  shut_sockets: Callable[[], None]) -> None:
         self._sidecar = QuietSidecar(sidecar._headers["Authorization"], sidecar.url)
+        self._sidecar._addresses = sidecar._addresses
         self._lease, self._details, self._shut_sockets = lease, details, shut_sockets
         self._loop = asyncio.get_running_loop()
         self._answered, self._stopped = threading.Event(), threading.Event()
@@ -67,7 +69,7 @@ class Watchdog:
         async with self._sidecar as sidecar:
             while True:
                 await sidecar.beat(copy, **self._details(), hung_seconds=int(now() - since))
-                if copy.is_over() or self._lease.is_over():
+                if copy.is_lost() or self._lease.is_lost():
                     break
                 if self._loop_responds():
                     return

@@ -1,0 +1,108 @@
+"""The life of one bot in one process: set-up, any number of leases, and shutdown."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TYPE_CHECKING, Any
+
+import discord
+
+from .guilds import GUILDS_A_SECOND, Pace
+from .shard_run import ShardRun
+from .shard_table import ShardTable
+from .sidecar import Sidecar
+
+if TYPE_CHECKING:
+    from .client import Client
+
+AUTHENTICATION_FAILED = 4004
+REPORT_SECONDS = 4.0
+"""How long a bot with a refused token asks for a shard. Only a beat can tell Rollcall the cause."""
+
+
+class Runner:
+    """Has `place_count` places, each of which runs one shard after the other."""
+
+    def __init__(self, bot: Client, sidecar: Sidecar, place_count: int) -> None:
+        self._bot, self._sidecar, self._place_count = bot, sidecar, place_count
+        self.table = ShardTable(bot)
+        self._fetch_pace = Pace(GUILDS_A_SECOND, burst=2)
+        self._places: list[asyncio.Task[None]] = []
+        self._runs: set[ShardRun] = set()
+        loop = asyncio.get_running_loop()
+        self._granted: asyncio.Future[None] = loop.create_future()
+        self._ended: asyncio.Future[Exception | None] = loop.create_future()
+
+    async def run(self, token: str, *, early_setup: bool) -> None:
+        """Returns when the bot is closed."""
+        # In its own task, so that a subclass's `start` keeps its resources until the handlers are done.
+        life = asyncio.create_task(self._live(token, early_setup))
+        try:
+            await asyncio.shield(life)
+        finally:
+            try:
+                await self.leave()
+                life.cancel()
+                await asyncio.wait({life})
+                # Before the release: the bot may save state that the next one loads.
+                await (self._bot._closing_task or self._bot.close())
+            finally:
+                life.cancel()
+                await asyncio.gather(*(run.release() for run in self._runs))
+
+    async def serve(self) -> None:
+        """Connects shards until the bot is closed. The bot has logged in."""
+        self.table.logged_in.set()
+        self._ask_for_shards()
+        if error := await asyncio.shield(self._ended):
+            raise error
+
+    async def leave(self) -> None:
+        """Stops asking for shards, and closes all connections."""
+        for place in self._places:
+            place.cancel()
+        await asyncio.gather(*(run.leave() for run in self._runs))
+
+    def end(self, error: Exception | None = None) -> None:
+        if not self._ended.done():
+            self._ended.set_result(error)
+
+    async def report_failed_start(self, error: Exception) -> None:
+        if self.table.logged_in.is_set():  # The connection has reported it.
+            return
+        if is_refused := isinstance(error, discord.LoginFailure):
+            await self._wait_for_shard(REPORT_SECONDS)
+        for run in self._runs:
+            run.lease.report("disconnected", AUTHENTICATION_FAILED if is_refused else None)
+
+    async def _live(self, token: str, early_setup: bool) -> None:
+        if not early_setup:
+            await self._wait_for_shard()
+        if not self._ended.done():
+            await self._bot.start(token)
+        elif error := self._ended.result():
+            raise error
+
+    async def _wait_for_shard(self, seconds: float | None = None) -> None:
+        self._ask_for_shards()
+        outcomes: set[asyncio.Future[Any]] = {self._granted, self._ended}
+        await asyncio.wait(outcomes, timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
+
+    def _ask_for_shards(self) -> None:
+        if not self._places and not self._ended.done():
+            self._places = [asyncio.create_task(self._fill(place)) for place in range(self._place_count)]
+
+    async def _fill(self, place: int) -> None:
+        options = {"place": place} if place else {}  # A subclass of `Sidecar` need not know places.
+        try:
+            while True:
+                lease = await self._sidecar.connect(can_stand_by=True, **options)
+                self._runs.add(run := ShardRun(self.table, self._sidecar, lease, self._fetch_pace, self.end))
+                if not self._granted.done():
+                    self._granted.set_result(None)
+                await asyncio.shield(run.beats)
+                await run.leave()
+                await run.release()
+                self._runs.remove(run)
+        except Exception as error:
+            self.end(error)
