@@ -31,6 +31,7 @@ class Commands(commands.Cog):
 
     @commands.command()
     async def block(self, context, seconds: float, number):
+        print("blocked")
         time.sleep(seconds)
         await context.send(number)
 
