@@ -18,6 +18,7 @@ from aiohttp import web
 from aiohttp.test_utils import TestServer
 from rollcall_discord import Lease, ShardLost, Sidecar, events, now
 from rollcall_discord import sidecar as requests
+from rollcall_discord.duplicates import Duplicates
 
 from stage import Stage
 from waiting import eventually
@@ -162,6 +163,15 @@ def test_two_bots_share_the_events_while_the_number_of_shards_changes(clock):
     arrive("after", "MESSAGE_CREATE", clock.message())
     arrive("busy", "GUILD_MEMBER_ADD", {})
     assert handled == ["before", "late", "quiet", "after", "busy"]
+
+
+def test_two_connections_of_a_process_handle_each_repetition_of_an_event_once():
+    duplicates, event = Duplicates(), events.Event("MESSAGE_REACTION_ADD", {"guild_id": "1"}, 0, 0)
+
+    def admit(source: int, may_handle: bool = True) -> bool:
+        return duplicates.admit(event, source, may_handle=may_handle, expects_copy=True)
+    assert [admit(2, may_handle=False), admit(1)] == [False, True]
+    assert [admit(source) for source in (1, 1, 2, 2, 2, 1)] == [True, True, False, False, True, False]
 
 
 def test_without_any_message_the_next_bot_soon_handles_all_events(clock):
