@@ -1,0 +1,119 @@
+"""Holds back a shard's IDENTIFY until its turn, and reports the shard's connection.
+
+All libraries use aiohttp's WebSocket, so this is done there. While a hook waits, they read nothing,
+time out, send no heartbeats, or keep other shards from resuming. Here they only see a READY that comes late.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+from collections import deque
+from collections.abc import Callable
+from typing import Any
+
+from .program import Program
+
+HEARTBEAT, IDENTIFY, RESUME = 1, 2, 6
+CONNECTED_EVENTS = ("READY", "RESUMED")
+HELD_COMMANDS_MAX = 30
+"""They are sent at once after the identify, and Discord allows 120 payloads a minute."""
+
+
+class Shard:
+    """One shard, across its connections."""
+
+    def __init__(self, shard_id: int, program: Program, is_stopping: Callable[[], bool]) -> None:
+        self._id, self._program, self._is_stopping = shard_id, program, is_stopping
+        self._socket: GatedSocket | None = None
+        self._identify: str | bytes | None = None
+        self._commands: deque[str | bytes] = deque(maxlen=HELD_COMMANDS_MAX)
+        self._waiting: asyncio.Task[None] | None = None
+
+    @property
+    def is_open(self) -> bool:
+        return self._socket is not None
+
+    def wrap(self, socket: Any) -> GatedSocket:
+        """Returns what the library must use in place of its WebSocket."""
+        if isinstance(socket, GatedSocket):
+            return socket
+        if self.is_open:  # After a timeout, some libraries drop a socket without closing it.
+            self.on_disconnected()
+        self._program.feed_watchdog()
+        self._socket = GatedSocket(socket, self)
+        return self._socket
+
+    def on_connected(self) -> None:
+        if self.is_open:  # Libraries that handle READY in another task may have seen the close first.
+            self._program.notify("READY=1", f"X_SHARD={self._id}")
+
+    def on_disconnected(self, close_code: int = 0) -> None:
+        self._socket = None
+        if self._waiting is not None:
+            self._waiting.cancel()
+        if not self._is_stopping():
+            self._program.notify(f"X_DISCONNECTED={close_code}", f"X_SHARD={self._id}")
+
+    def on_closed(self, socket: GatedSocket, close_code: int = 0) -> None:
+        if socket is self._socket:
+            self.on_disconnected(close_code)
+
+    async def send(self, socket: GatedSocket, payload: str | bytes) -> None:
+        op = json.loads(payload)["op"]
+        if op == IDENTIFY:
+            self._identify = payload
+        if self._identify is None or op == HEARTBEAT:
+            await socket.write(payload)
+        elif op not in (IDENTIFY, RESUME):
+            self._commands.append(payload)  # Before the identify, Discord would close the connection with 4003.
+        elif socket is self._socket:
+            # A library that loses its connection while it waits tries to resume a session that never began.
+            self._waiting = asyncio.create_task(self._identify_in_turn(socket, self._identify))
+
+    async def _identify_in_turn(self, socket: GatedSocket, identify: str | bytes) -> None:
+        await self._program.wait_for_turn(self._id)
+        with contextlib.suppress(OSError):  # The library's reader notices a broken connection.
+            await socket.write(identify)
+            self._identify = None
+            while self._commands:
+                await socket.write(self._commands.popleft())
+
+
+def shards_of(program: Program, is_stopping: Callable[[], bool]) -> dict[int, Shard]:
+    return {shard_id: Shard(shard_id, program, is_stopping) for shard_id in program.shard_ids}
+
+
+class GatedSocket:
+    """Stands in for an `aiohttp.ClientWebSocketResponse`."""
+
+    def __init__(self, socket: Any, shard: Shard) -> None:
+        self._socket, self._shard = socket, shard
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("send"):  # It could identify without a turn.
+            raise AttributeError(f"rollcall-adapters does not support this version of the library: it calls {name}()")
+        return getattr(self._socket, name)
+
+    async def send_str(self, payload: str | bytes) -> None:
+        await self._shard.send(self, payload)
+
+    send_bytes = send_str
+
+    async def write(self, payload: str | bytes) -> None:
+        await (self._socket.send_str(payload) if isinstance(payload, str) else self._socket.send_bytes(payload))
+
+    async def receive(self, timeout: float | None = None) -> Any:
+        try:
+            message = await self._socket.receive(timeout)
+        except Exception:
+            self._shard.on_closed(self)
+            raise
+        if (kind := message.type.name) in ("CLOSE", "CLOSING", "CLOSED", "ERROR"):
+            self._shard.on_closed(self, int(message.data) if kind == "CLOSE" else 0)
+        return message
+
+    async def close(self, **options: Any) -> Any:
+        self._shard.on_closed(self)
+        return await self._socket.close(**options)

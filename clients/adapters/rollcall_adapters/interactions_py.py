@@ -1,0 +1,93 @@
+"""interactions.py. It has no hooks, so the adapter wraps methods of its gateway classes, and leaves other bots alone."""
+
+from __future__ import annotations
+
+import asyncio
+from importlib import import_module
+from typing import Any
+
+from .gateway import CONNECTED_EVENTS, Shard, shards_of
+from .program import Program, require_unstarted
+
+
+def attach(bot: Any, base: Any, program: Program) -> None:
+    require_unstarted(bot.user)
+    interactions = import_module("interactions")
+    if isinstance(bot, interactions.AutoShardedClient):
+        bot.shard_ids, bot.auto_sharding = list(program.shard_ids), False
+    else:
+        bot._connection_state.shard_id = program.only_shard(bot)
+    bot.total_shards = program.shard_count
+
+    shards = shards_of(program, lambda: bot.http.closed)
+    _watch_sockets(bot, shards)
+    _fail_when_a_shard_ends(bot, shards)
+    login = bot.login
+
+    async def reporting_login(*arguments: Any, **options: Any) -> None:
+        program.feed_watchdog()
+        try:
+            await login(*arguments, **options)
+        except interactions.errors.LoginError:
+            program.on_login_refused()
+            raise
+        # With several buckets, AutoShardedClient starts the first one, and then waits for the shards of all of them.
+        bot.max_start_concurrency = 1
+
+    bot.login = reporting_login
+
+
+def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
+    gateway = import_module("interactions.api.gateway.gateway").GatewayClient
+    receive, dispatch_event = gateway.receive, gateway.dispatch_event
+
+    async def gated_receive(self: Any, force: bool = False) -> Any:
+        if self.state.client is bot:
+            if force:  # It reads the HELLO of a new connection.
+                self.ws = shards[self.shard[0]].wrap(self.ws)
+            elif bot.http.closed:
+                # The library notices `stop()` only while a read is pending, and then cancels it. Otherwise it would read
+                # the closed socket for ever, and the process would keep its shards.
+                await asyncio.Event().wait()
+        return await receive(self, force)
+
+    async def reporting_dispatch_event(self: Any, data: Any, sequence: int, event: str) -> None:
+        if event in CONNECTED_EVENTS and self.state.client is bot:
+            shards[self.shard[0]].on_connected()
+        await dispatch_event(self, data, sequence, event)
+
+    gateway.receive, gateway.dispatch_event = gated_receive, reporting_dispatch_event
+
+
+def _fail_when_a_shard_ends(bot: Any, shards: dict[int, Shard]) -> None:
+    """The library gives a shard up after one failed reconnect. It then runs without it, or exits with 0 and ends `exec`."""
+    state = import_module("interactions.api.gateway.state").ConnectionState
+    start_shard, astart = state.start, bot.astart
+    failures: asyncio.Queue[Exception] = asyncio.Queue()
+
+    async def watched_start(self: Any) -> Any:
+        if self.client is not bot:
+            return await start_shard(self)
+        try:
+            await start_shard(self)
+            if not bot.http.closed:
+                raise ConnectionError(f"interactions.py has given up shard {self.shard_id}")
+        except Exception as error:
+            shards[self.shard_id].on_disconnected()
+            failures.put_nowait(error)
+            raise
+
+    async def failing_astart(*arguments: Any, **options: Any) -> None:
+        # While AutoShardedClient starts, it does not look at the errors of its shards.
+        running, failure = asyncio.create_task(astart(*arguments, **options)), asyncio.create_task(failures.get())
+        try:
+            await asyncio.wait([running, failure], return_when=asyncio.FIRST_COMPLETED)
+            if failure.done():
+                raise failure.result()
+            running.result()
+        finally:
+            running.cancel()
+            failure.cancel()
+            await asyncio.gather(running, failure, return_exceptions=True)
+
+    state.start, bot.astart = watched_start, failing_astart
