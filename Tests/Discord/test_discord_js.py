@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import time
 from collections import Counter
@@ -10,7 +11,7 @@ import pytest
 
 import judge
 from fakes import DISCORD_BOT, HERE, BotProcess
-from planes import agent_binary
+from planes import ROOT, agent_binary
 from shards import SECRET
 from stage import Stage
 from waiting import eventually
@@ -27,9 +28,11 @@ def has_discord_js() -> bool:
 
 
 @pytest.fixture
-def stage(tmp_path):
+def stage(tmp_path, monkeypatch):
     if not has_discord_js():
         pytest.skip("needs discord.js in NODE_PATH")
+    (tmp_path / "rollcall-discord.js").symlink_to(ROOT / "clients" / "discord.js")
+    monkeypatch.setenv("NODE_PATH", str(tmp_path), prepend=os.pathsep)
     stage = Stage(tmp_path, shard_count=SHARDS, fake={"shards": SHARDS, "guilds": 9, "heartbeat_ms": 20_000},
                   max_concurrency=1, max_seconds=MAX_SECONDS, lease_grace=1)
     yield stage
