@@ -1,0 +1,77 @@
+"""The fake Discord of ../Discord, with the fields, ids and routes that stricter libraries need, and more controls.
+
+`stall` keeps new gateway connections from opening until `proceed`. `connections` counts the open ones, also those without a
+session, and `drop?code=4000` closes them.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from pathlib import Path
+from typing import Any
+
+from aiohttp import web
+
+sys.path[0] = str(Path(__file__).resolve().parents[1] / "Discord")
+
+import fake_discord as base  # noqa: E402
+from discord_api import objects, rest, state  # noqa: E402
+
+ID_OFFSET = 720_720_000 << 22
+"""interactions.py refuses short ids. With this offset, a guild keeps its shard in pools of up to 16."""
+GUILD = (
+    dict.fromkeys(["afk_channel_id", "application_id", "banner", "description", "public_updates_channel_id",
+                   "rules_channel_id", "splash", "system_channel_id", "vanity_url_code"])
+    | dict.fromkeys(["afk_timeout", "default_message_notifications", "explicit_content_filter", "mfa_level", "nsfw_level",
+                     "premium_tier", "system_channel_flags", "verification_level"], 0)
+    | {name: [] for name in ("presences", "stickers", "threads", "voice_states")}
+    | {"preferred_locale": "en-US", "joined_at": "2026-01-01T00:00:00+00:00", "unavailable": False})
+
+
+def completed(value: Any, key: str = "") -> Any:
+    if isinstance(value, list):
+        return [completed(each) for each in value]
+    if isinstance(value, dict):
+        if "owner_id" in value:
+            value = GUILD | value
+        elif "author" in value:
+            value = {"flags": 0, "member": objects.member_object(1) | {"user": value["author"]}} | value
+        return {name: completed(each, name) for name, each in value.items()}
+    if key in ("id", "guild_id", "channel_id") and value and int(value) < ID_OFFSET:
+        return str(int(value) + ID_OFFSET)
+    return value
+
+
+class FakeDiscord(base.FakeDiscord):
+    def application(self) -> web.Application:
+        is_open = asyncio.Event()
+        is_open.set()
+
+        @web.middleware
+        async def extend(request: web.Request, handler: Any) -> web.StreamResponse:
+            if request.path.endswith(("/commands", "/soundboard-default-sounds")):
+                return rest.answer([])
+            if request.path.startswith("/gateway-socket"):
+                await is_open.wait()
+            elif request.path == "/control/stall":
+                is_open.clear()
+            elif request.path == "/control/proceed":
+                is_open.set()
+            elif request.path == "/control/drop":
+                await asyncio.gather(*(each.close(int(request.query["code"])) for each in self.state.connections))
+            elif request.path == "/control/connections":
+                return rest.answer(len(self.state.connections))
+            return await handler(request)
+
+        app = super().application()
+        app.middlewares.append(extend)
+        return app
+
+
+if __name__ == "__main__":
+    emit, answer = state.Session.emit, rest.answer
+    state.Session.emit = lambda session, event, data: emit(session, event, completed(data))
+    rest.answer = lambda body, status=200: answer(completed(body), status)
+    base.FakeDiscord = FakeDiscord
+    base.main()
