@@ -1,3 +1,4 @@
+import GossipCore
 import Membership
 import ViewerHTTP
 
@@ -54,10 +55,12 @@ struct AgentNodeService: NodeService {
     }
 
     func rotateKey(without names: [String]) async -> Answer.Rotation? {
-        await ask { .rotateKey(without: names, $0) }
+        await askAsVoter(refusal: .isNoVoter) { .rotateKey(without: names, $0) }
     }
 
-    func admit(_ names: [String]) async -> Answer.Admission? { await ask { .admit(names, $0) } }
+    func admit(_ names: [String]) async -> Answer.Admission? {
+        await askAsVoter(refusal: .isNoVoter) { .admit(names, $0) }
+    }
 
     func beAdmitted(_ proof: [UInt8]) async -> Answer.Admission? {
         await ask { .beAdmitted(proof: proof, $0) }
@@ -74,6 +77,20 @@ struct AgentNodeService: NodeService {
     var picture: FleetPicture { gossip.pictures.current }
 
     var vitals: NodeVitals { gossip.pulse.vitals }
+
+    /// While the voters change, even those that stay do not vote for a moment. This waits for that to pass.
+    private func askAsVoter<Value: Equatable>(
+        refusal: Value, _ letter: (Mailbox.Reply<Value>) -> Mailbox.Letter
+    ) async -> Value? {
+        let deadline = Clocks.monotonic() + .seconds(8)
+        while true {
+            let (answer, status) = (await ask(letter), picture.status)
+            guard answer == refusal, status.voting.voters.contains(status.own.id),
+                Clocks.monotonic() < deadline
+            else { return answer }
+            do { try await Task.sleep(for: .milliseconds(100)) } catch { return answer }
+        }
+    }
 
     private func ask<Value>(_ letter: (Mailbox.Reply<Value>) -> Mailbox.Letter) async -> Value? {
         await withCheckedContinuation { reply in
