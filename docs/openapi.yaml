@@ -243,6 +243,10 @@ paths:
           description: >-
             With any value, the bot can wait with its events. It may get a shard whose guilds another bot still serves (`standby`).
           schema: {type: string}
+        - name: Rollcall-Lease
+          in: header
+          description: With `short`, a node with `--failover fast` gives a lease of 10 s.
+          schema: {type: string}
         - name: Rollcall-Failed
           in: header
           description: With any value, the bot lost its last shard while it was not connected. Other spares go first.
@@ -256,7 +260,12 @@ paths:
       responses:
         "200":
           description: The shard is yours.
-          headers: {Rollcall-Run-Seconds: {$ref: "#/components/headers/RunSeconds"}}
+          headers:
+            Rollcall-Run-Seconds: {$ref: "#/components/headers/RunSeconds"}
+            Rollcall-Lifeline: {$ref: "#/components/headers/Lifeline"}
+            Rollcall-Hold-Seconds:
+              description: Only for a short lease. The bot may hold its events and keep beating for this long after it lapses.
+              schema: {type: integer}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Session"}
@@ -288,6 +297,7 @@ paths:
           description: Run on for `Rollcall-Run-Seconds`, counted from when you sent this beat.
           headers:
             Rollcall-Run-Seconds: {$ref: "#/components/headers/RunSeconds"}
+            Rollcall-Lifeline: {$ref: "#/components/headers/Lifeline"}
             Rollcall-Switch:
               description: >-
                 What to do in a live resize: `prepare 16`, `now`, or `at` and a time. Only for bots that send `max_shards`.
@@ -322,6 +332,10 @@ paths:
             up to 32 times.
           schema: {type: string}
           example: 01MA210Z6QA2KHG4FB54002000
+        - name: first
+          in: query
+          description: With 1, the process has not used the longer turn that it got before, and exchanges it for this one.
+          schema: {type: string}
         - name: seconds
           in: query
           description: How long the process needs to identify its shards, at most 10 for each. Without it, half a second.
@@ -1066,6 +1080,11 @@ components:
     ETag: {description: Names this version of the document., required: true, schema: {type: string, pattern: '^"[^"]+"$'}}
     OptionalETag: {description: Names this version of the document., schema: {type: string, pattern: '^"[^"]+"$'}}
     RetryAfter: {description: Ask again after so many seconds., required: true, schema: {type: integer, minimum: 1}}
+    Lifeline:
+      description: >-
+        A ticket, a space, and the address of a Unix socket. A bot on this host may send the ticket and a newline there. The
+        shard is freed when the bot's end of that connection closes.
+      schema: {type: string}
     RunSeconds:
       description: How long the bot may run the shard, in seconds, counted from when it sent this request.
       required: true

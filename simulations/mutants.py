@@ -301,6 +301,47 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story liveResize",
         "INV-3",
     ),
+    # docs/failover.md
+    Mutant(
+        "shortensLongLeases",
+        SHARDS + "LeaseTable.swift",
+        "leases[shard]?.isShort == true",
+        "shard >= 0",
+        "--shards --story lateShortConnect",
+        "INV-3",
+    ),
+    Mutant(
+        "promisesLongOnShortLeases",
+        SHARDS + "PoolCoordinator.swift",
+        "lease.isShort ? terms.shortened : terms",
+        "terms",
+        "--shards --story inheritedShortLease",
+        "INV-3",
+    ),
+    Mutant(
+        "renewsLapsesAfterRecovery",
+        SHARDS + "PoolCoordinator.swift",
+        "lease.isShort, now < grantsFrom",
+        "lease.isShort, now < .zero",
+        "--shards --story lapseAndLostGrant",
+        "INV-3",
+    ),
+    Mutant(
+        "givesNoAmnesty",
+        SHARDS + "LeaseTable.swift",
+        "now + ShortLease.amnesty",
+        "now",
+        "--shards --story failover --seeds 10",
+        "INV-16",
+    ),
+    Mutant(
+        "freesLapsedLeases",
+        SHARDS + "Lease.swift",
+        "deadline + ShortLease.lapse",
+        "deadline",
+        "--shards --story failover --seeds 10",
+        "INV-16",
+    ),
     # docs/invariants.md, Liveness
     Mutant(
         "movesNoShard",

@@ -19,6 +19,10 @@ public struct ViewerConfiguration: Sendable {
     public var protectsStatus = false
     /// Whether bots run on while no majority of the voters is in reach, for `/v1/status`.
     public var runsWithoutMajority = false
+    /// Whether bots that ask for a short lease get one (`--failover fast`).
+    public var offersShortLeases = false
+    /// The socket by which the node learns that a local bot has died; nil without one.
+    package var lifelines: LifelineServer?
     /// Registrations per minute and client address; 0 for no limit.
     public var registerLimit = 60
     /// Heartbeats per minute and cluster; 0 for no limit.

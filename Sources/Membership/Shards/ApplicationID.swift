@@ -6,7 +6,7 @@ import GossipCore
 public struct ApplicationID: Hashable, Comparable, Sendable, CustomStringConvertible {
     let number: UInt64
 
-    init(number: UInt64) { self.number = number }
+    package init(number: UInt64) { self.number = number }
 
     public init(name: String) {
         let hash = Blake2b256.hash(Array("rollcall application ".utf8) + Array(name.utf8))

@@ -47,7 +47,7 @@ struct BotRequests: Sendable {
     /// - Parameter boot: random at each start, so that no answer to a former run passes for one to this run.
     init(own: NodeID, boot: UInt64, terms: ShardTerms) {
         self.own = own
-        confirmed = terms.runsWithoutMajority ? ConfirmedSessions(promise: terms.promise) : nil
+        confirmed = terms.runsWithoutMajority ? ConfirmedSessions() : nil
         lastKey = boot & 0xFFFF_FFFF
     }
 
@@ -182,8 +182,9 @@ struct BotRequests: Sendable {
 
     private mutating func remember(_ answer: ShardAnswer, to question: ShardQuestion, at now: Instant) {
         switch (question, answer) {
-        case (_, .connected(let session, _, _, _, _, _, _)), (.beat(let session, _), .renewed):
-            confirmed?.confirm(session, at: now)
+        case (_, .connected(let session, _, _, _, let promise, _, _)),
+            (.beat(let session, _), .renewed(let promise, _)):
+            confirmed?.confirm(session, for: promise, at: now)
         case (.beat(let session, _), .notFound), (.beat(let session, _), .noShards):
             confirmed?.forget(session)
         default: break

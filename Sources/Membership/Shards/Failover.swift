@@ -21,13 +21,21 @@ struct Failover: Sendable {
     /// Shards that were taken away, and until when the best spare is waited for.
     private var vacated: [Int: Instant] = [:]
 
-    /// Spares ask every 2 s, and a running `exec` every 10 s for a further shard.
+    /// Spares ask at least every 2 s, and a running `exec` every 10 s for a further shard.
     private static let spareLife = Instant.Span.seconds(15)
     private static let eagerSpareLife = Instant.Span.seconds(5)
     private static let reportLife = Instant.Span.seconds(3)
     private static let failureMemory = Instant.Span.seconds(3_600)
 
     var fatalCode: CloseCode? { fatalCodes.min { $0.key < $1.key }?.value.code }
+
+    var withoutShards: Failover {
+        var rest = Failover()
+        (rest.spares, rest.failures) = (spares, failures)
+        return rest
+    }
+
+    func wasVacated(_ shard: Int) -> Bool { vacated[shard] != nil }
 
     mutating func onBeat(_ state: GatewayState?, of shard: Int, at now: Instant) {
         if let code = state?.closeCode {

@@ -67,6 +67,11 @@ struct IdentifyBackoff: Sendable {
         streaks[shard] = streak
     }
 
+    /// The shard was moved to a bot that has not failed. So that is another one, even if neither has a name.
+    mutating func onReplacement(of shard: Int) {
+        if streaks[shard]?.last.bot.instance == 0 { streaks[shard]?.last.bot.instance = .max }
+    }
+
     mutating func onBeat(_ state: GatewayState?, of shard: Int) {
         guard var streak = streaks[shard] else { return }
         if state?.closeCode?.isFatal == true {

@@ -33,6 +33,8 @@ struct IdentifyPacer: Sendable {
         var permitted: Instant.Span?
         /// The request that got the permit, until its node confirms the delivery.
         var request: (node: NodeID, key: UInt64)?
+        /// The sessions of the process's other shards.
+        var others: [SessionID] = []
     }
 
     /// The order of the queues: dark shards, then connections for a live resize, then repeated tries. Within these it is
@@ -211,6 +213,27 @@ struct IdentifyPacer: Sendable {
         return .wait(wait)
     }
 
+    /// Exchanges the long turn of a process that has not identified yet for a short one of one shard, which begins now. That
+    /// works once, and until the next turn of the bucket could begin. The other shards of the process ask for their own.
+    mutating func replaceTurn(
+        of session: SessionID, in bucket: Int, by span: Instant.Span, for asker: Asker, at now: Instant
+    ) -> Bool {
+        let end = now + Self.delivery + span
+        guard let long = turns[bucket]?.last, long.session == session || long.others.contains(session),
+            long.permitted ?? .zero > span, now < long.end + Self.window, isCovered(end)
+        else { return false }
+        for bucket in turns.keys {
+            turns[bucket]?.removeAll { $0.session == long.session && $0.begin == long.begin }
+        }
+        queues[bucket]?.removeAll { $0.session == session }
+        permits? += long.others.count
+        let request = (asker.node, BotRequests.key(of: asker.number))
+        add(
+            Turn(session: session, begin: now, end: end, permitted: span, request: request), to: bucket,
+            at: now)
+        return true
+    }
+
     /// Extends a turn whose permit was lost, so that the loss costs neither another turn nor an identify. A node gives its bot
     /// one permit for a request, however many arrive.
     private mutating func repeatPermit(for waiting: Waiting, at now: Instant) -> Bool {
@@ -245,7 +268,8 @@ struct IdentifyPacer: Sendable {
                 first.buckets.allSatisfy({ queues[$0]?.first?.session == first.session })
             else { continue }
             let turn = Turn(
-                session: first.session, begin: now, end: end, permitted: first.span, request: first.request)
+                session: first.session, begin: now, end: end, permitted: first.span, request: first.request,
+                others: first.others)
             for bucket in first.buckets {
                 queues[bucket]?.removeFirst()
                 add(turn, to: bucket, at: now)

@@ -37,11 +37,16 @@ struct Lease: Sendable {
     var health = LeaseHealth()
     /// The request that got the last permit. If its node repeats it, the permit was lost.
     var permitted: UInt64?
+    var isShort = false
+
+    /// When the shard is freed although no spare asks for it.
+    var expiry: Instant { isShort && phase == .held ? deadline + ShortLease.lapse : deadline }
 
     var bot: BotPlace? { node.map { BotPlace(node: $0, instance: instance) } }
 
     /// Records that the bot is told now that it may run.
     mutating func promise(_ terms: ShardTerms, at now: Instant) {
+        let terms = isShort ? terms.shortened : terms
         promisedUntil = now + terms.promise
         deadline = max(deadline, now + (terms.promise + terms.grace).withClockMargin)
     }
@@ -59,6 +64,6 @@ struct Lease: Sendable {
     var slot: ShardSlot {
         phase == .freeing
             ? ShardSlot(session: nil, instance: instance)
-            : ShardSlot(session: session, instance: instance, cluster: cluster)
+            : ShardSlot(session: session, instance: instance, cluster: cluster, isShort: isShort)
     }
 }

@@ -33,6 +33,7 @@ struct LeaseHealth: Sendable {
     /// nil if nothing is known.
     var gateway: GatewayState? { reported ?? snapshot.map { $0.isUp ? .connected : .disconnected(nil) } }
     var isFromSnapshot: Bool { reported == nil && snapshot != nil }
+    var mayBeBeforeIdentify: Bool { reported == nil || isStarting }
     var isDark: Bool { gateway != nil && gateway != .connected }
 
     func isWaiting(at now: Instant) -> Bool { now < waitsUntil + Self.askingMargin }

@@ -24,6 +24,9 @@ struct LeaseTable: Sendable {
     private let term: UInt64
     /// Deadline of the sessions that a former coordinator left.
     private let inheritedDeadline: Instant
+    private let inheritedShortDeadline: Instant
+    /// No lapsed lease goes to a spare before this.
+    private var nextReclaim = Instant.zero
     private var leases: [Lease?] = []
     private var blocks: [Block] = []
     private var unreadCount = 0
@@ -44,9 +47,10 @@ struct LeaseTable: Sendable {
     /// How many registers may have a change under way.
     private static let askedMax = 64
 
-    init(term: UInt64, reach: Int, inheritedDeadline: Instant) {
+    init(term: UInt64, reach: Int, inheritedDeadline: Instant, ofShortLeases: Instant? = nil) {
         self.term = term
         self.inheritedDeadline = inheritedDeadline
+        inheritedShortDeadline = min(ofShortLeases ?? inheritedDeadline, inheritedDeadline)
         grow(to: reach)
     }
 
@@ -185,17 +189,40 @@ struct LeaseTable: Sendable {
         nextExpiry = Instant(nanoseconds: .max)
         for shard in leases.indices {
             guard let lease = leases[shard], lease.phase == .held || lease.phase == .over else { continue }
-            if lease.deadline <= now {
-                leases[shard]?.phase = .freeing
-                lowestFree = min(lowestFree, shard)
-                enqueue(shard / SlotBlock.shards)
+            if lease.expiry <= now {
+                free(shard)
                 expired.append(shard)
             } else {
-                nextExpiry = min(nextExpiry, lease.deadline)
+                nextExpiry = min(nextExpiry, lease.expiry)
             }
         }
         return expired
     }
+
+    private mutating func free(_ shard: Int) {
+        leases[shard]?.phase = .freeing
+        lowestFree = min(lowestFree, shard)
+        enqueue(shard / SlotBlock.shards)
+    }
+
+    // MARK: Short leases
+
+    /// Whether the next lease on a shard may be short. The bot of a long one that it replaces may still run.
+    func allowsShortLease(on shard: Int) -> Bool { isFree(shard) || leases[shard]?.isShort == true }
+
+    /// Frees one shard whose short lease has lapsed, because a spare asks.
+    mutating func reclaim(at now: Instant) -> Int? {
+        guard now >= nextReclaim else { return nil }
+        let lapsed = leases.firstIndex {
+            $0.map { $0.isShort && $0.phase == .held && $0.deadline <= now } ?? false
+        }
+        // The pause keeps many spares from searching a large pool all the time.
+        if let lapsed { free(lapsed) } else { nextReclaim = now + .milliseconds(100) }
+        return lapsed
+    }
+
+    /// Bots could not renew until now, so they go before the spares.
+    mutating func excuseLapses(at now: Instant) { nextReclaim = now + ShortLease.amnesty }
 
     // MARK: Registers
 
@@ -279,12 +306,14 @@ struct LeaseTable: Sendable {
             let holdsAnother = instances[slot.instance].flatMap { leases[$0] }?.instance == slot.instance
             if slot.instance != 0, slot.session != nil || !holdsAnother { instances[slot.instance] = shard }
             guard let session = slot.session, session.shard == shard else { return false }
+            let inheritedDeadline = slot.isShort ? inheritedShortDeadline : inheritedDeadline
             // A session without an instance only ever gets a free shard. One with an instance may have replaced a
             // session whose bot still runs.
             let formerDeadline = slot.instance == 0 ? .zero : inheritedDeadline
             leases[shard] = Lease(
                 session: session, instance: slot.instance, cluster: slot.cluster, phase: .held, isTold: true,
                 formerDeadline: formerDeadline, deadline: inheritedDeadline, promisedUntil: inheritedDeadline)
+            leases[shard]?.isShort = slot.isShort
             shards[session.request] = shard
             nextExpiry = min(nextExpiry, inheritedDeadline)
             return true

@@ -146,7 +146,7 @@ struct Pool: Sendable {
                     record, askedAt: askedAt, after: former, terms: terms, at: now)
             case .renewed(let record, let askedAt):
                 coordinator?.adopt(record, askedAt: askedAt)
-                if !couldAct { coordinator?.excuseConnects(at: now) }
+                if !couldAct { coordinator?.excuseSilence(at: now) }
                 if !couldAct, terms.runsWithoutMajority { coordinator?.renewAll(at: now) }
             case .ended: coordinator = nil
             case .nothing: break

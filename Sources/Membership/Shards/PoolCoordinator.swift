@@ -73,7 +73,8 @@ struct PoolCoordinator: Sendable {
         let answeredUntil = terms.runsWithoutMajority ? now : former?.answeredUntil ?? now
         let inheritedDeadline = answeredUntil + hold.withClockMargin
         leases = LeaseTable(
-            term: record.term, reach: Int(clamping: record.reach), inheritedDeadline: inheritedDeadline)
+            term: record.term, reach: Int(clamping: record.reach), inheritedDeadline: inheritedDeadline,
+            ofShortLeases: answeredUntil + (ShortLease.promise + ShortLease.grace).withClockMargin)
         grantsFrom = record.mayHaveLostGrants ? inheritedDeadline : now
         formerHoldEnd = inheritedDeadline
         pacer = IdentifyPacer(opensAt: former.map { $0.turnsEnd + IdentifyPacer.window } ?? now)
@@ -149,6 +150,11 @@ struct PoolCoordinator: Sendable {
         case .held: break
         }
         changed.insert(session.shard)
+        // A renewal tells this bot that nobody else had its shard, which is unknown if grants were lost.
+        if lease.isShort, now < grantsFrom, !terms.runsWithoutMajority {
+            leases.end(session.shard, deadline: lease.deadline)
+            return .notFound
+        }
         let terms = terms
         leases.update(session.shard) { lease in
             lease.promise(terms, at: now)
@@ -166,11 +172,11 @@ struct PoolCoordinator: Sendable {
         supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
         supervisor.backoff.onBeat(report.gateway, of: session.shard)
         switch resize.step(on: session.shard, leases, at: now) {
-        case .goOn(let order): return .renewed(promise: promiseMilliseconds, order)
+        case .goOn(let order): return .renewed(promise: promiseMilliseconds(of: lease), order)
         case .hasMoved:
             leases.move(session.shard, to: resize.counts.generation)
             resize.noteChange(at: now)
-            return .renewed(promise: promiseMilliseconds)
+            return .renewed(promise: promiseMilliseconds(of: lease))
         case .stop:
             leases.end(session.shard, deadline: leases[session.shard]?.deadline ?? now)
             return .notFound
@@ -212,7 +218,9 @@ struct PoolCoordinator: Sendable {
         return nil
     }
 
-    private var promiseMilliseconds: UInt64 { UInt64(max(terms.promise.nanoseconds, 0) / 1_000_000) }
+    private func promiseMilliseconds(of lease: Lease) -> UInt64 {
+        UInt64(max((lease.isShort ? terms.shortened : terms).promise.nanoseconds, 0) / 1_000_000)
+    }
 
     /// The bot says that nobody runs the session any more.
     /// - Parameter handover: for the next bot on the shard.
@@ -272,16 +280,19 @@ struct PoolCoordinator: Sendable {
         return answer
     }
 
-    /// This coordinator could not act for a while, so it did not hear the nodes repeat the requests that it is granting.
-    mutating func excuseConnects(at now: Instant) {
+    /// This coordinator could not act for a while, so it heard neither beats nor the repetitions of requests that it is granting.
+    mutating func excuseSilence(at now: Instant) {
+        leases.excuseLapses(at: now)
         for request in connects.keys where leases.shard(of: request) != nil {
             connects[request]?.askedAt = now
         }
     }
 
-    /// The bot of a connect that was given up asks again, and counts once.
+    /// The bot of a connect that was given up asks again, perhaps at another node, and counts once.
     private mutating func forgetGivenUp(of node: NodeID) {
-        let former = connects.first { $0.value.isGivenUp && $0.value.asker.node == node }
+        let former =
+            connects.first { $0.value.isGivenUp && $0.value.asker.node == node }
+            ?? connects.first { $0.value.isGivenUp }
         if let former { connects[former.key] = nil }
     }
 
@@ -322,10 +333,13 @@ struct PoolCoordinator: Sendable {
         var lease = Lease(
             session: session, instance: connect.instance, cluster: connect.cluster, phase: .granting,
             isTold: false, deadline: now, promisedUntil: now)
+        lease.isShort =
+            connect.abilities.contains(.shortLease) && conditions.mayExtendRegisters
+            && leases.allowsShortLease(on: shard)
         lease.promise(terms, at: now)
         lease.node = connect.asker.node
         leases.grant(lease)
-        supervisor.failover.onGrant(of: shard, to: connect.spare)
+        supervisor.onGrant(of: shard, to: connect.spare)
         return nil
     }
 
@@ -340,6 +354,11 @@ struct PoolCoordinator: Sendable {
     private mutating func choose(for connect: Connect, _ size: PoolSize, at now: Instant) -> Resize.Choice {
         let yields = supervisor.failover.prefersAnother(
             to: connect.spare, needing: resize.isLive ? .standBy : [], leases, at: now)
+        let needsShard =
+            leases.shard(ofInstance: connect.instance) == nil && leases.lowestFree(below: size.shards) == nil
+        if !yields, needsShard || resize.isUnderWay, let lapsed = leases.reclaim(at: now) {
+            changed.insert(lapsed)
+        }
         if resize.isUnderWay {
             // It still counts as a bot that waits, since a group may need all spares.
             if yields { return .later }
@@ -396,7 +415,7 @@ struct PoolCoordinator: Sendable {
         changed.insert(shard)
         return .connected(
             lease.session, shards: UInt64(resize.counts.count(of: lease.session)),
-            promise: promiseMilliseconds,
+            promise: promiseMilliseconds(of: lease),
             sleep: UInt64(max(turnAt - now, .zero).nanoseconds / 1_000_000), handover: handover ?? [],
             isStandby: resize.isStandby(lease.session, leases, at: now))
     }
@@ -427,6 +446,13 @@ struct PoolCoordinator: Sendable {
             guard lease.phase == .held else { return .notFound }
         }
         guard let size else { return .notFound }
+        if turn.isFirst, turn.others.isEmpty, leases[session.shard]?.health.mayBeBeforeIdentify == true,
+            pacer.replaceTurn(
+                of: session, in: session.shard % size.buckets, by: turn.span, for: asker, at: now)
+        {
+            leases.update(session.shard) { $0.permitted = BotRequests.key(of: asker.number) }
+            return .permit
+        }
         let bot = leases[session.shard]?.bot ?? BotPlace(node: asker.node, instance: 0)
         let isPermitLost = leases[session.shard]?.permitted == BotRequests.key(of: asker.number)
         if !isPermitLost, !pacer.hasTurn(session, in: session.shard % size.buckets, at: now),
@@ -507,6 +533,7 @@ struct PoolCoordinator: Sendable {
     /// Frees shards, answers waiting bots and gives permits, as far as time and decisions allow by now.
     mutating func advance(at now: Instant, into replies: inout [Reply]) {
         changed.formUnion(leases.expire(at: now))
+        if !hasReadAll { leases.excuseLapses(at: now) }
         hasReadAll = hasReadAll || leases.isRead
         if resize.isUnderWay {
             let waiting = connects.count { request, connect in
@@ -597,7 +624,7 @@ struct PoolCoordinator: Sendable {
         if size?.buckets != record.size?.buckets { pacer.emptyQueues() }
         // Under another count, a shard's number stands for other guilds.
         if size?.shards != record.size?.shards {
-            supervisor = PoolSupervisor()
+            supervisor.forgetShards()
         }
         size = record.size
         resize.adopt(record, at: askedAt)

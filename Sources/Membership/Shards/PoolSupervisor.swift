@@ -14,6 +14,20 @@ struct PoolSupervisor: Sendable {
 
     func isDue(at now: Instant) -> Bool { now - reviewedAt >= Self.period }
 
+    mutating func onGrant(of shard: Int, to bot: Failover.Spare) {
+        if failover.wasVacated(shard), !bot.abilities.contains(.lastResort) {
+            backoff.onReplacement(of: shard)
+        }
+        failover.onGrant(of: shard, to: bot)
+    }
+
+    /// Keeps only what is known about bots, so that a broken spare still goes last.
+    mutating func forgetShards() {
+        let bots = failover.withoutShards
+        self = PoolSupervisor()
+        failover = bots
+    }
+
     /// - Returns: the keys of the rows that changed.
     mutating func review(
         _ leases: inout LeaseTable, _ resize: Resize, _ pacer: IdentifyPacer, _ budget: DailyBudget,

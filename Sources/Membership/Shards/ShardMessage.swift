@@ -19,11 +19,15 @@ package enum ShardMessage: Hashable, Sendable {
 
     /// This message without the tail that a node of feature level 1 would drop it for.
     var atFirstLevel: ShardMessage {
-        guard case .question(let number, let application, .beat(let session, var report)) = self else {
-            return self
+        switch self {
+        case .question(let number, let application, .beat(let session, var report)):
+            report.gateway = nil
+            return .question(number, application, .beat(session, report))
+        case .question(let number, let application, .identify(let session, let age, var turn)):
+            turn.isFirst = false
+            return .question(number, application, .identify(session, age: age, turn))
+        default: return self
         }
-        report.gateway = nil
-        return .question(number, application, .beat(session, report))
     }
 }
 
@@ -179,6 +183,7 @@ extension ShardQuestion {
             writer.varint(UInt64(turn.span.nanoseconds / 1_000_000))
             writer.byte(UInt8(turn.others.count))
             for other in turn.others { writer.session(other) }
+            if turn.isFirst { writer.byte(1) }
         case .resize(let shards, let mode):
             writer.byte(6)
             writer.varint(shards)
@@ -219,6 +224,7 @@ extension ShardQuestion {
                 turn.others.append(other)
             }
             guard turn.span <= turn.spanMax else { return nil }
+            turn.isFirst = reader.byte() == 1
             self = .identify(session, age: age, turn)
         case 5: self = .giveBack(session)
         default: return nil

@@ -28,6 +28,8 @@ public struct BotAbilities: OptionSet, Hashable, Sendable {
     public static let askForTurn = BotAbilities(rawValue: 4)
     /// `Rollcall-Failed`: it lost its last shard while it was not connected, so other spares go first.
     public static let lastResort = BotAbilities(rawValue: 8)
+    /// `Rollcall-Lease: short`, at a node with `--failover fast`.
+    public static let shortLease = BotAbilities(rawValue: 16)
 }
 
 /// The turn to identify that a process needs.
@@ -39,6 +41,8 @@ public struct IdentifyTurn: Hashable, Sendable {
     public var others: [SessionID]
     /// How long it takes.
     public var span: Instant.Span
+    /// Whether the process has not used the longer turn that `exec` took for it, and wants this one in its place.
+    public var isFirst = false
     public var spanMax: Instant.Span { Self.spanMaxPerShard * (1 + others.count) }
 
     public init(others: [SessionID] = [], span: Instant.Span = .milliseconds(500)) {

@@ -13,10 +13,28 @@ public struct ShardTerms: Hashable, Sendable {
 
     public init() {}
 
+    /// These terms for a short lease.
+    package var shortened: ShardTerms {
+        var terms = self
+        (terms.promise, terms.grace) = (min(promise, ShortLease.promise), min(grace, ShortLease.grace))
+        return terms
+    }
+
     /// How long a shard is kept after an answer to its bot, in milliseconds, rounded up.
     var holdMilliseconds: UInt64 {
         UInt64(max((promise + grace).nanoseconds, 0) + 999_999) / 1_000_000
     }
+}
+
+/// The times of `--failover fast` (docs/failover.md). A slot says only that its lease is short, so `promise` and `grace` are
+/// part of the register's format: a later release must not raise them.
+package enum ShortLease {
+    package static let promise = Instant.Span.seconds(10)
+    package static let grace = Instant.Span.seconds(2)
+    /// How long a bot may hold its events after its promise has ended. It keeps its shard meanwhile, unless a spare asks.
+    package static let lapse = Instant.Span.seconds(50)
+    /// How long bots get to renew after a time in which no coordinator could answer them.
+    static let amnesty = Instant.Span.seconds(8)
 }
 
 extension Instant.Span {

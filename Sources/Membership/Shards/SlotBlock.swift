@@ -8,6 +8,8 @@ package struct ShardSlot: Hashable, Sendable {
     package var instance: UInt64 = 0
     /// A hash of the cluster that holds it, as its bot said; zero without one.
     package var cluster: UInt64 = 0
+    /// Whether every promise that may run on this shard is that of a `ShortLease`.
+    package var isShort = false
 }
 
 /// The register of 20 shards, and the term under which they are served. Each change compares the whole value.
@@ -42,7 +44,7 @@ package struct SlotBlock: Hashable, Sendable {
 }
 
 /// `format 1 | term varint | 20 slots: flags 1 | session 16 | instance 8 | cluster 8`. The flags say which of
-/// the three are there: 1, 2 and 4.
+/// the three are there: 1, 2 and 4. Flag 8 marks a short lease.
 extension SlotBlock {
     private static let format: UInt8 = 1
 
@@ -53,7 +55,7 @@ extension SlotBlock {
         for (slot, unknown) in zip(slots, unknownFlags) {
             writer.byte(
                 (slot.session == nil ? 0 : 1) | (slot.instance == 0 ? 0 : 2) | (slot.cluster == 0 ? 0 : 4)
-                    | unknown)
+                    | (slot.isShort ? unknown | 8 : unknown))
             if let session = slot.session { writer.session(session) }
             if slot.instance != 0 { writer.word64(slot.instance) }
             if slot.cluster != 0 { writer.word64(slot.cluster) }
@@ -68,7 +70,8 @@ extension SlotBlock {
         self.init(term: term)
         for place in slots.indices {
             guard let flags = reader.byte() else { return nil }
-            unknownFlags[place] = flags & ~7
+            unknownFlags[place] = flags & ~15
+            slots[place].isShort = flags & 8 != 0
             if flags & 1 != 0 {
                 guard let session = reader.session() else { return nil }
                 slots[place].session = session

@@ -42,10 +42,16 @@ extension Responder {
         if call.head.headers.contains(name: "rollcall-standby") { abilities.insert(.standBy) }
         if call.head.headers.contains(name: "rollcall-identify") { abilities.insert(.askForTurn) }
         if call.head.headers.contains(name: "rollcall-failed") { abilities.insert(.lastResort) }
+        if wantsShortLease(call) { abilities.insert(.shortLease) }
         let request = ShardRequest.connect(
             call.bots, instance: instance.isEmpty ? nil : instance, cluster: cluster.isEmpty ? nil : cluster,
             can: abilities)
         return ask(request, call, loop)
+    }
+
+    private func wantsShortLease(_ call: Call) -> Bool {
+        configuration.offersShortLeases
+            && call.head.headers.first(name: "rollcall-lease")?.lowercased() == "short"
     }
 
     func beat(_ call: Call, _ body: ByteBuffer, _ loop: any EventLoop) -> Answering {
@@ -102,6 +108,7 @@ extension Responder {
             }
             turn.span = .seconds(seconds)
         }
+        turn.isFirst = call.target.first("first") == "1"
         return ask(.identify(call.bots, session, turn), call, loop)
     }
 
@@ -111,9 +118,23 @@ extension Responder {
     }
 
     private func ask(_ request: ShardRequest, _ call: Call, _ loop: any EventLoop) -> Answering {
-        later(loop) { [service] in
+        later(loop) { [service, lifelines = configuration.lifelines] in
             guard let answer = await service.shard(request) else { return Self.stopping(call) }
-            return Self.reply(answer, to: call.route)
+            var reply = Self.reply(answer, to: call.route)
+            let session: SessionID
+            switch (request, answer) {
+            case (.beat(_, let renewed, _), .renewed): session = renewed
+            case (.connect(_, _, _, let abilities), .connected(let granted, _, _, _, let promise, _, _)):
+                session = granted
+                if abilities.contains(.shortLease), promise == ShortLease.promise {
+                    reply.headers.append(("Rollcall-Hold-Seconds", String(Int(ShortLease.lapse.seconds))))
+                }
+            default: return reply
+            }
+            if let offer = lifelines?.offer(for: session, of: call.bots) {
+                reply.headers.append(("Rollcall-Lifeline", offer))
+            }
+            return reply
         }
     }
 

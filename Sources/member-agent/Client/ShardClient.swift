@@ -2,6 +2,7 @@ import FoundationEssentials
 import GossipCore
 import NIOCore
 import NIOHTTP1
+import Synchronization
 
 /// What `exec` asks of the sidecar for its program (docs/bots.md).
 struct ShardClient: Sendable {
@@ -23,17 +24,29 @@ struct ShardClient: Sendable {
         var text: String
         /// When to ask again.
         var retryAfter = Instant.Span.seconds(1)
+        /// Whether another node may do better.
+        var isOfNode: Bool { status == nil || status == 503 }
     }
 
-    let node: NodeClient
+    /// Which of the nodes is asked.
+    final class Choice: Sendable {
+        let place = Atomic(0)
+    }
+
+    /// The first is preferred. The next one is asked when one fails.
+    let nodes: [NodeClient]
     let secret: Secret
     /// Names the program, if it has a name.
     var instance: String?
+    var wantsShortLease = false
+    var lifelines: Lifelines?
+    let choice = Choice()
 
     /// - Parameter place: which one of its shards the program asks for, from 0.
     func connect(_ place: Int, hasFailed: Bool = false) async throws(Refusal) -> Lease {
         var headers: HTTPHeaders = ["Rollcall-Identify": "ask"]
         if hasFailed { headers.add(name: "Rollcall-Failed", value: "1") }
+        if wantsShortLease { headers.add(name: "Rollcall-Lease", value: "short") }
         if let instance {
             headers.add(name: "Rollcall-Instance", value: "\(instance)/\(place)")
         }
@@ -42,6 +55,7 @@ struct ShardClient: Sendable {
         guard let shard = ConnectAnswer(answer.body) else {
             throw Refusal(status: answer.status, text: "it sent an unexpected answer")
         }
+        lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
         return Lease(
             session: shard.sessionId, shard: shard.shardId, shards: shard.maxShards, end: end,
             span: ConnectAnswer.span(in: answer))
@@ -49,9 +63,9 @@ struct ShardClient: Sendable {
 
     /// Waits for the turn to identify, for up to 45 s.
     /// - Parameter seconds: how long the program needs for all of these sessions.
-    func identify(_ sessions: [String], seconds: Int) async throws(Refusal) {
+    func identify(_ sessions: [String], seconds: Int, isFirst: Bool = false) async throws(Refusal) {
         let query = sessions.map { "session_id=" + PercentEncoding.segment($0) } + ["seconds=\(seconds)"]
-        let path = "/identify?" + query.joined(separator: "&")
+        let path = "/identify?" + query.joined(separator: "&") + (isFirst ? "&first=1" : "")
         _ = try await send(HTTPRequest(method: .POST, path: path), within: .seconds(50))
     }
 
@@ -70,17 +84,44 @@ struct ShardClient: Sendable {
             }
         let body = Array("{\"session_id\":\(JSONText.quoted(session))\(fields)}".utf8)
         let request = HTTPRequest(method: .POST, path: "/beat", body: body)
-        return try await send(request, within: .nanoseconds(limit.nanoseconds)).end
+        if choice.place.load(ordering: .relaxed) != 0 {
+            // A copy of the beat shows when the preferred node works again, without risking the lease.
+            Task {
+                guard (try? await send(request, to: nodes[0], within: .seconds(4))) != nil else { return }
+                choice.place.store(0, ordering: .relaxed)
+            }
+        }
+        let (answer, end) = try await send(request, within: .nanoseconds(limit.nanoseconds))
+        lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
+        return end
     }
 
     /// Gives the shard back. If that fails, it becomes free by itself.
     func disconnect(_ session: String) async {
         let path = "/disconnect?session_id=" + PercentEncoding.segment(session)
-        _ = try? await send(HTTPRequest(path: path), within: .seconds(5))
+        for _ in nodes {
+            do {
+                _ = try await send(HTTPRequest(path: path), within: .seconds(5))
+                return
+            } catch { if !error.isOfNode { return } }
+        }
     }
 
     private func send(
         _ request: HTTPRequest, within limit: TimeAmount
+    ) async throws(Refusal) -> (answer: HTTPResponse, end: Instant) {
+        let place = choice.place.load(ordering: .relaxed)
+        do { return try await send(request, to: nodes[place], within: limit) } catch {
+            if error.isOfNode {
+                _ = choice.place.compareExchange(
+                    expected: place, desired: (place + 1) % nodes.count, ordering: .relaxed)
+            }
+            throw error
+        }
+    }
+
+    private func send(
+        _ request: HTTPRequest, to node: NodeClient, within limit: TimeAmount
     ) async throws(Refusal) -> (answer: HTTPResponse, end: Instant) {
         var request = request
         request.headers.add(name: "Authorization", value: secret.text)

@@ -40,7 +40,8 @@ struct ExecCommand: AsyncParsableCommand {
         help: .init(
             """
             HTTP address of the node to ask, with https:// before it if it has HTTPS. \
-            [ROLLCALL_HTTP; default: the node on this host]
+            Of several, separated by commas, the first that works is used. \
+            [ROLLCALL_URL, ROLLCALL_HTTP; default: the node on this host]
             """,
             valueName: "host:port"))
     var http: String?
@@ -65,9 +66,16 @@ struct ExecCommand: AsyncParsableCommand {
         help: .init(
             """
             How many shards one process runs, up to \(IdentifyTurn.othersMax + 1). It starts with fewer if no further one \
-            becomes free within 15 seconds.
+            becomes free within 15 seconds. [ROLLCALL_SHARDS_PER_PROCESS; default: 1]
             """, valueName: "count"))
-    var shards = 1
+    var shards: Int?
+
+    @Flag(
+        help: """
+            Ask a node with `--failover fast` for a lease of 10 seconds. The program is then restarted whenever no beat is \
+            accepted for 7 seconds, which a dead coordinator can cause.
+            """)
+    var shortLease = false
 
     @Option(
         help: .init(
@@ -96,18 +104,23 @@ struct ExecCommand: AsyncParsableCommand {
         guard !program.isEmpty else {
             throw Failure.usage("Name the program after two dashes: `member-agent exec -- python bot.py`.")
         }
-        guard (1...IdentifyTurn.othersMax + 1).contains(shards) else {
-            throw Failure.usage("--shards must be from 1 to \(IdentifyTurn.othersMax + 1).")
+        let environment = RunSettings.Host.environment
+        let variable = TypedText.value(environment["ROLLCALL_SHARDS_PER_PROCESS"] ?? "")
+        guard let shards = shards ?? (variable.isEmpty ? 1 : Int(variable)),
+            (1...IdentifyTurn.othersMax + 1).contains(shards)
+        else {
+            let name = self.shards == nil ? "ROLLCALL_SHARDS_PER_PROCESS" : "--shards"
+            throw Failure.usage("\(name) must be from 1 to \(IdentifyTurn.othersMax + 1).")
         }
         guard (1...3_600).contains(watchdog) else {
             throw Failure.usage("--watchdog must be from 1 to 3600 seconds.")
         }
         let monitoring = ProgramMonitor.Context(watchdog: .seconds(watchdog), check: try healthCheck())
-        let environment = RunSettings.Host.environment
         let sidecar = Sidecar(http: http, shardSecretFile: shardSecretFile)
-        let client = try sidecar.client(
+        var client = try sidecar.client(
             environment,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 })
+        (client.wantsShortLease, client.lifelines) = (shortLease, Lifelines())
         ProcessLog.start(LogSettings(format: .text, level: .info))
         // The guard of the program may end before this process notices it.
         signal(SIGPIPE, SIG_IGN)

@@ -8,6 +8,9 @@ struct IdentifyCommand: AsyncParsableCommand {
         discussion: """
             `exec` waits for the turn of the first identify. Run this in the bot before each later one, for example when \
             Discord has ended its session. Identify within half a second after it has returned 0.
+
+            A bot may also run it before its first identify, and then must before each one. Within 4 seconds of the start, \
+            or with ROLLCALL_FIRST_IDENTIFY=1, it uses the turn that `exec` holds.
             """)
 
     @Argument(help: "The shard, as in SHARDS.")
@@ -23,11 +26,12 @@ struct IdentifyCommand: AsyncParsableCommand {
             throw Failure.usage("This program does not run shard \(shard). It runs \(shards).")
         }
         let client = try program.sidecar.client(environment)
+        let isFirst = environment["ROLLCALL_FIRST_IDENTIFY"] == "1" || program.hasJustStarted
         while true {
             do throws(ShardClient.Refusal) {
-                return try await client.identify([session], seconds: 1)
+                return try await client.identify([session], seconds: 1, isFirst: isFirst)
             } catch {
-                guard error.status == nil || error.status == 503 else {
+                guard error.isOfNode else {
                     throw Failure.failed("Shard \(shard) may not identify: \(error.text)")
                 }
                 try await Task.sleep(for: .seconds(min(error.retryAfter.seconds, 10)))

@@ -6,7 +6,7 @@ struct InitCommand: AsyncParsableCommand {
         commandName: "init",
         abstract: "Set up this host, and say what to run on the next one.",
         discussion: """
-            Run it as root on the first host. It asks two questions, writes the configuration, a group key and a token, \
+            Run it as root on the first host. It asks a few questions, writes the configuration, a group key and a token, \
             starts the service, and prints a code for all other hosts. Run it again to see the code \
             again.
             """)
@@ -28,6 +28,14 @@ struct InitCommand: AsyncParsableCommand {
             "Number of the bot's shards, if Rollcall is to give them out. Only for the first host.",
             valueName: "n"))
     var maxShards: Int?
+
+    @Option(
+        help: .init(
+            """
+            standard or fast: whether a spare replaces a dead host in about 75 or 15 seconds. Other hosts get it with the \
+            code. [default: it asks if --max-shards is set, else standard]
+            """, valueName: "mode"))
+    var failover: String?
 
     @Option(
         help: .init(
@@ -54,7 +62,7 @@ struct InitCommand: AsyncParsableCommand {
         guard (1...23).contains(instance.count),
             instance.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") })
         else { throw ValidationError("--instance takes up to 23 letters, digits and hyphens.") }
-        guard !join, region == nil, address == nil, maxShards == nil else {
+        guard !join, region == nil, address == nil, maxShards == nil, failover == nil else {
             throw ValidationError("--instance takes all other settings from the first node of this host.")
         }
     }
@@ -95,7 +103,7 @@ struct InitCommand: AsyncParsableCommand {
 
     /// The host is set up already.
     private func runAgain(_ setup: HostSetup) async throws {
-        let isUnchanged = region == nil && address == nil && maxShards == nil
+        let isUnchanged = region == nil && address == nil && maxShards == nil && failover == nil
         if join, isUnchanged { return try await admit(setup) }
         guard !join, isUnchanged else { throw Self.isSetUp(setup) }
         var node = await HostNode(of: setup)
@@ -176,6 +184,7 @@ struct InitCommand: AsyncParsableCommand {
                 ?? found.map({ answer("Address at which other hosts reach this one", usual: $0.host) })
         else { throw .usage("The address of this host cannot be determined. Set --address.") }
         let own = try HostAddress(host, found: found, port: Self.port)
+        code.failover = try chooseFailover(usual: code.failover)
         let endpoint = own.endpoint.description
         if join, code.join == [endpoint] {
             throw .usage("This code is from \(endpoint) itself. Use one that another host prints.")
@@ -187,6 +196,17 @@ struct InitCommand: AsyncParsableCommand {
             httpHasIPv6: own.isIPv6)
         try setup.write(choices, code)
         return code
+    }
+
+    /// - Returns: nil for the default, so that older releases can read the configuration.
+    private func chooseFailover(usual: String?) throws(Failure) -> String? {
+        let question =
+            "Failover when a host dies: standard (75 s) or fast (15 s, for bots with rollcall-discord)"
+        let text = failover ?? usual ?? (maxShards == nil ? "standard" : answer(question, usual: "standard"))
+        guard let mode = ShardSettings.FailoverMode(rawValue: text.lowercased()) else {
+            throw .usage("--failover must be standard or fast, not '\(text)'. Nothing was written.")
+        }
+        return mode == .standard ? nil : mode.rawValue
     }
 
     private static func readCode() throws(Failure) -> JoinCode {

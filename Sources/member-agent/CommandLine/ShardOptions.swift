@@ -95,6 +95,22 @@ struct ShardOptions: ParsableArguments {
     @Option(
         help: .init(
             """
+            standard or fast. With fast, bots that ask for it get leases of 10 seconds, so a spare replaces a dead host \
+            within 20 seconds. [ROLLCALL_FAILOVER; default: standard]
+            """, valueName: "mode"))
+    var failover: String?
+
+    @Option(
+        help: .init(
+            """
+            Unix socket by which the node learns at once that a bot has died. Only needed if bots have another network \
+            namespace: mount its directory at the same path there. [ROLLCALL_LIFELINE_SOCKET; default: an abstract socket]
+            """, valueName: "path"))
+    var lifelineSocket: String?
+
+    @Option(
+        help: .init(
+            """
             Discord's daily limit of identifies, if no node has the bot token; NAME=N for another application. \
             [ROLLCALL_IDENTIFIES_PER_DAY; default: 1000, more for large pools]
             """, valueName: "n"))
@@ -131,6 +147,8 @@ struct ShardOptions: ParsableArguments {
         if !maxShards.isEmpty { values[.maxShards] = maxShards.joined(separator: ",") }
         if !maxConcurrency.isEmpty { values[.maxConcurrency] = maxConcurrency.joined(separator: ",") }
         if !growTo.isEmpty { values[.growTo] = growTo.joined(separator: ",") }
+        values[.failover] = failover
+        values[.lifelineSocket] = lifelineSocket
         values[.growHours] = growHours
         values[.moveAfter] = moveAfter
         if !identifiesPerDay.isEmpty { values[.identifiesPerDay] = identifiesPerDay.joined(separator: ",") }

@@ -29,7 +29,8 @@ final class GuardedProgram {
     ///   - patience: how long it has to end after SIGTERM.
     ///   - end: until when it may run. SIGTERM comes `patience` before that.
     init(
-        _ command: [String], _ environment: [String: String], patience: Instant.Span, until end: Instant
+        _ command: [String], _ environment: [String: String], patience: Instant.Span, until end: Instant,
+        lifelines: Lifelines?
     ) throws(Failure) {
         // What a killed guard leaves behind becomes a child of this process.
         cprocess_adopt_orphans()
@@ -44,7 +45,8 @@ final class GuardedProgram {
             GuardSocket.send(UInt64(max(patience.nanoseconds, 0)), to: own)
             GuardSocket.send(end.nanoseconds, to: own)
             guardian = try ProcessStart.spawn(
-                ProcessStart.ownExecutable, [ProgramGuard.name] + command, environment, socket: other)
+                ProcessStart.ownExecutable, [ProgramGuard.name] + command, environment, socket: other,
+                passing: lifelines?.anchor)
         } catch {
             throw .failed("Cannot start a process: \(error).")
         }

@@ -76,7 +76,7 @@ final class HeldShard: Sendable {
     func keep(_ client: ShardClient, _ troubles: Troubles) async {
         while !isLost {
             let (sent, sentAt) = (health, Clocks.monotonic())
-            var pause = isOffline ? Self.retryPeriod : Self.beatPeriod
+            var pause = isOffline || client.wantsShortLease ? Self.retryPeriod : Self.beatPeriod
             do throws(ShardClient.Refusal) {
                 let left = end - Clocks.monotonic()
                 let new = try await client.beat(

@@ -31,12 +31,12 @@ final class NotifySocket {
         // systemd-tmpfiles does not clean up a locked directory.
         directoryLock = open(directory, O_RDONLY | O_CLOEXEC)
         _ = flock(directoryLock, LOCK_EX | LOCK_NB)
-        descriptor = try Self.makeDescriptor()
+        descriptor = try UnixSocket.make(isStream: false)
         _ = fcntl(descriptor, F_SETFL, O_NONBLOCK)
         // As long as the final name, so that one fits into an address too.
         let bound = directory + "/" + String(repeating: "-", count: 13)
         defer { unlink(bound) }
-        try Self.withAddress(bound) { bind(descriptor, $0, $1) == 0 }
+        try UnixSocket.withAddress(bound) { bind(descriptor, $0, $1) == 0 }
         guard rename(bound, path) == 0, chmod(path, 0o666) == 0, chmod(directory, 0o711) == 0 else {
             throw .last
         }
@@ -66,43 +66,9 @@ final class NotifySocket {
     /// Sends one datagram.
     /// - Parameter address: a path, or an abstract name after `@`.
     static func send(_ message: String, to address: String) throws(FileAccess.SystemError) {
-        let descriptor = try makeDescriptor()
+        let descriptor = try UnixSocket.make(isStream: false)
         defer { close(descriptor) }
         let bytes = Array(message.utf8)
-        try withAddress(address) { sendto(descriptor, bytes, bytes.count, 0, $0, $1) >= 0 }
-    }
-
-    private static func makeDescriptor() throws(FileAccess.SystemError) -> Int32 {
-        #if canImport(Glibc)
-            let datagrams = Int32(SOCK_DGRAM.rawValue)
-        #else
-            let datagrams = SOCK_DGRAM
-        #endif
-        let descriptor = socket(AF_UNIX, datagrams, 0)
-        guard descriptor >= 0 else { throw .last }
-        GuardSocket.keepToItself(descriptor)
-        return descriptor
-    }
-
-    /// - Parameter call: makes a system call, and returns whether it succeeded.
-    private static func withAddress(
-        _ name: String, _ call: (UnsafePointer<sockaddr>, socklen_t) -> Bool
-    ) throws(FileAccess.SystemError) {
-        var address = sockaddr_un()
-        guard name.utf8.count < MemoryLayout.size(ofValue: address.sun_path) else {
-            throw FileAccess.SystemError(code: ENAMETOOLONG)
-        }
-        address.sun_family = sa_family_t(AF_UNIX)
-        withUnsafeMutableBytes(of: &address.sun_path) { path in
-            // Linux writes the zero that begins a name without a file as `@`.
-            for (place, byte) in name.utf8.enumerated() {
-                path[place] = place == 0 && byte == 0x40 ? 0 : byte
-            }
-        }
-        let length = socklen_t(MemoryLayout<sa_family_t>.size + name.utf8.count)
-        let succeeded = withUnsafePointer(to: &address) { pointer in
-            pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { call($0, length) }
-        }
-        guard succeeded else { throw .last }
+        try UnixSocket.withAddress(address) { sendto(descriptor, bytes, bytes.count, 0, $0, $1) >= 0 }
     }
 }

@@ -33,8 +33,10 @@ enum ProcessStart {
     ///   - file: looked up in PATH if it has no slash.
     ///   - arguments: the first one is the name that the program sees.
     ///   - socket: the program has it as `GuardSocket.number`.
+    ///   - passing: a descriptor that the program inherits under its own number.
     static func spawn(
-        _ file: String, _ arguments: [String], _ environment: [String: String], socket: Int32? = nil
+        _ file: String, _ arguments: [String], _ environment: [String: String], socket: Int32? = nil,
+        passing: Int32? = nil
     ) throws(FileAccess.SystemError) -> pid_t {
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
@@ -51,6 +53,7 @@ enum ProcessStart {
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
+        if let passing { posix_spawn_file_actions_adddup2(&actions, passing, passing) }
         if let socket {
             posix_spawn_file_actions_adddup2(&actions, socket, GuardSocket.number)
         } else if isatty(0) == 1 {

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GossipCore
 
 /// The sessions of a program's shards, for `member-agent identify`. `exec` passes them in an environment variable.
 struct ProgramSessions: Codable {
@@ -7,6 +8,13 @@ struct ProgramSessions: Codable {
     /// By shard.
     var sessions: [Int: String]
     var sidecar: Sidecar
+    /// When the program was started, in nanoseconds of `Clocks.monotonic`; nil under an older `exec`.
+    var startedAt: UInt64? = Clocks.monotonic().nanoseconds
+
+    /// Whether the program is still within the time that it has for its first identify.
+    var hasJustStarted: Bool {
+        startedAt.map { Clocks.monotonic() - Instant(nanoseconds: $0) < .seconds(4) } ?? false
+    }
 
     init(_ shards: [HeldShard], _ sidecar: Sidecar) {
         sessions = Dictionary(
@@ -37,12 +45,22 @@ struct Sidecar: Codable {
 
     func client(_ environment: [String: String], instance: String? = nil) throws(Failure) -> ShardClient {
         var flags: [Setting: String] = [:]
-        flags[.http] = http
         flags[.shardSecretFile] = shardSecretFile
         let reader = SettingsReader(flags: flags, environment: environment)
         // Nodes without a secret take any.
         let secret = try ShardSettings.secrets(reader).first ?? Secret("none")
+        var nodes: [NodeClient] = []
+        for address in SettingsReader.parts(TypedText.value(http ?? environment["ROLLCALL_URL"] ?? "")) {
+            guard http != nil || Endpoint.ofNode(address) != nil else {
+                throw .usage(
+                    "ROLLCALL_URL must be addresses such as http://127.0.0.1:9190, separated by commas.")
+            }
+            flags[.http] = address
+            nodes.append(
+                try ClientOptions.client(SettingsReader(flags: flags, environment: environment), environment))
+        }
+        if nodes.isEmpty { nodes = [try ClientOptions.client(reader, environment)] }
         return ShardClient(
-            node: try ClientOptions.client(reader, environment), secret: secret, instance: instance)
+            nodes: nodes, secret: secret, instance: instance)
     }
 }

@@ -22,6 +22,8 @@ struct ShardProgram {
     private static let notFound: Int32 = 127
     /// How often a running program asks for a further shard. Spares ask more often, and need no restart for it.
     private static let furtherShardPeriod = Instant.Span.seconds(10)
+    /// How often a spare asks. A dead bot's shard may be dark for this much longer.
+    private static let sparePeriod = Instant.Span.milliseconds(400)
     /// The pause after a shard was lost while it was not connected, so that a spare gets it.
     private static let spareHeadStart = Instant.Span.seconds(5)
 
@@ -54,6 +56,7 @@ struct ShardProgram {
                 for shard in shards.held { group.addTask { await giveBack(shard) } }
                 return outcome
             }
+            client.lifelines?.cut()
             hasFailed =
                 switch outcome {
                 case .lostOffline: true
@@ -100,9 +103,14 @@ struct ShardProgram {
                 shards.refused(error)
                 if shards.held.isEmpty { troubles.note(error) }
                 if error.status != 401 || shards.settled == nil { span = error.retryAfter }
+                if error.status == 401, place == 0, shards.held.isEmpty { span = Self.sparePeriod }
             }
-            let next = Clocks.monotonic() + span
-            while Clocks.monotonic() < next, !shards.isClosed, !signals.isEnding { await Self.pause() }
+            let (next, wasSpare) = (Clocks.monotonic() + span, shards.held.isEmpty)
+            while Clocks.monotonic() < next, !shards.isClosed, !signals.isEnding {
+                await Self.pause()
+                // The shards of a dead process become free together.
+                if wasSpare, !shards.held.isEmpty { break }
+            }
         }
     }
 
@@ -148,7 +156,8 @@ struct ShardProgram {
         let program: GuardedProgram
         do throws(Failure) {
             program = try GuardedProgram(
-                command, monitor.environment, patience: patience, until: shards.end)
+                command, monitor.environment, patience: patience, until: shards.end,
+                lifelines: client.lifelines)
         } catch {
             log.error("\(error)")
             return .ended(1, after: .zero)

@@ -11,19 +11,39 @@ extension Agent {
     /// - Parameter beginLeave: called when a request asks the node to leave.
     func httpService(
         on loops: AgentLoops, beginLeave: @escaping @Sendable () -> Void, argusImport: ArgusImport? = nil,
-        log: Logger
+        lifelines: LifelineServer? = nil, log: Logger
     ) -> ViewerServer {
         let service = AgentNodeService(gossip: gossip, beginLeave: beginLeave, argusImport: argusImport)
         // The HTTP library logs the same as the line below, at level info.
         var quiet = log
         quiet.logLevel = max(log.logLevel, .notice)
         let name = certificate == nil ? "HTTP" : "HTTPS"
+        var configuration = viewerConfiguration(settings)
+        configuration.lifelines = lifelines
         return ViewerServer(
-            configuration: viewerConfiguration(settings), service: service, eventLoopGroup: loops.http,
+            configuration: configuration, service: service, eventLoopGroup: loops.http,
             logger: quiet
         ) { address in
             log.notice(
                 "\(name) is up", metadata: ["address": "\(address.ipAddress ?? ""):\(address.port ?? 0)"])
+        }
+    }
+
+    /// Opens the socket for the lifelines of local bots. The node also works without it.
+    func lifelineServer(on loops: AgentLoops, log: Logger) async -> LifelineServer? {
+        // Another user cannot take a random name first.
+        let address =
+            settings.shards.lifelineSocket ?? "@rollcall-"
+            + String(UInt64.random(in: 0...UInt64.max), radix: 36)
+        do {
+            return try await LifelineServer(
+                socket: UnixSocket.bound(to: address), address: address,
+                service: AgentNodeService(gossip: gossip, beginLeave: {}), on: loops.http)
+        } catch {
+            log.error(
+                "cannot open the lifeline socket, so a dead bot keeps its shard until its lease ends; check --lifeline-socket",
+                metadata: ["path": "\(address)", "error": "\(error)"])
+            return nil
         }
     }
 
@@ -49,6 +69,7 @@ extension Agent {
         }
         configuration.protectsStatus = settings.shards.protectsStatus
         configuration.runsWithoutMajority = settings.shards.terms.runsWithoutMajority
+        configuration.offersShortLeases = settings.shards.failover == .fast
         configuration.namespace = settings.namespace
         configuration.heartbeatInterval = settings.heartbeatInterval
         configuration.founder = settings.founder?.description

@@ -42,7 +42,9 @@ extension Agent {
         defer { importing.cancel() }
         // Services stop in reverse order. First the webhooks get the last changes, since another node reports the later
         // ones. Then the node says goodbye to its peers, while HTTP still answers.
-        let http = agent.httpService(on: loops, beginLeave: leave, argusImport: argusImport, log: log)
+        let http = agent.httpService(
+            on: loops, beginLeave: leave, argusImport: argusImport,
+            lifelines: await agent.lifelineServer(on: loops, log: log), log: log)
         var services: [any Service] = [
             http, GossipService(gossip: agent.gossip),
             ReloadService(

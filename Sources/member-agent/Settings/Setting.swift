@@ -40,6 +40,8 @@ enum Setting: String, CaseIterable, Sendable {
     case applicationsFile = "applications-file"
     case maxSeconds = "max-seconds"
     case leaseGrace = "lease-grace"
+    case failover
+    case lifelineSocket = "lifeline-socket"
     case withoutMajority = "without-majority"
     case maxShards = "max-shards"
     case maxConcurrency = "max-concurrency"

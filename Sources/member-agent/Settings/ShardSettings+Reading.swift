@@ -1,3 +1,4 @@
+import GossipCore
 import Membership
 
 extension ShardSettings {
@@ -14,6 +15,21 @@ extension ShardSettings {
         maxSeconds = try reader.number(.maxSeconds, default: 60, in: Self.maxSecondsRange)
         leaseGrace = try reader.number(.leaseGrace, default: 10, in: Self.leaseGraceRange)
         withoutMajority = try reader.choice(.withoutMajority, default: .stop)
+        failover = try reader.choice(.failover, default: .standard)
+        if failover == .fast, maxSeconds <= ShortLease.promise.seconds, let value = reader[.maxSeconds] {
+            throw reader.wrong(
+                .maxSeconds, value, "must be above 10 with --failover fast, which gives leases of 10 seconds")
+        }
+        if let value = reader[.lifelineSocket] {
+            // It is sent to bots in a header.
+            guard value.text.hasPrefix("/"), value.text.utf8.count <= 100,
+                value.text.utf8.allSatisfy({ (32...126).contains($0) })
+            else {
+                throw reader.wrong(
+                    .lifelineSocket, value, "must be an absolute path of up to 100 ASCII characters")
+            }
+            lifelineSocket = value.text
+        }
         if let value = reader[.growHours] {
             guard let hours = HoursOfDay(value.text) else {
                 throw reader.wrong(

@@ -9,6 +9,9 @@ struct ShardSettings: Sendable {
     var maxSeconds = 60.0
     var leaseGrace = 10.0
     var withoutMajority = WithoutMajority.stop
+    var failover = FailoverMode.standard
+    /// nil for an abstract name.
+    var lifelineSocket: String?
     var growHours: HoursOfDay?
     /// Seconds; 0 for never.
     var moveAfter = 30
@@ -42,6 +45,12 @@ struct ShardSettings: Sendable {
         case stop
         /// They run on, and two of them may run one shard.
         case run
+    }
+
+    enum FailoverMode: String, CaseIterable, Sendable {
+        case standard
+        /// Bots that ask for it get a `ShortLease`.
+        case fast
     }
 
     struct BotToken: Sendable {

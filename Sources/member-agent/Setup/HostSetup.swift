@@ -39,6 +39,7 @@ struct HostSetup {
 
     private struct Document: Encodable {
         var advertise: String?
+        var failover: String?
         var gossip = "0.0.0.0:9189"
         var groupKeyFile: String
         var http = "0.0.0.0:9190"
@@ -68,6 +69,7 @@ struct HostSetup {
         var document = Document(
             advertise: choices.advertise, groupKeyFile: groupKeyPath, join: code.join, lineage: code.lineage,
             maxShards: code.maxShards, profile: code.profile, region: choices.region, tokenFile: tokenPath)
+        document.failover = code.failover
         if choices.gossipHasIPv6 { document.gossip = "[::]:9189" }
         if choices.httpHasIPv6 { document.http = "[::]:9190" }
         try write(document, secrets: [groupKeyPath: code.groupKey, tokenPath: code.token])
@@ -154,7 +156,8 @@ struct HostSetup {
         }
         return JoinCode(
             join: hosts.split(separator: ",").map(String.init), groupKey: groupKey, token: token,
-            maxShards: settings[.maxShards].flatMap { Int($0) }, profile: settings[.profile])
+            maxShards: settings[.maxShards].flatMap { Int($0) }, profile: settings[.profile],
+            failover: settings[.failover])
     }
 
     /// The key in the operator's file, or its successor if the mesh has changed it.

@@ -10,6 +10,7 @@ struct JoinCode: Codable, Equatable {
     var token: String
     var maxShards: Int?
     var profile: String?
+    var failover: String?
     /// Of the mesh; nil if no node ran yet when the code was made.
     var lineage: String?
     /// An `Invitation`; nil if the node that made the code was no voter.
@@ -17,12 +18,16 @@ struct JoinCode: Codable, Equatable {
 
     private static let checksumBytes = 4
 
-    init(join: [String], groupKey: String, token: String, maxShards: Int? = nil, profile: String? = nil) {
+    init(
+        join: [String], groupKey: String, token: String, maxShards: Int? = nil, profile: String? = nil,
+        failover: String? = nil
+    ) {
         self.join = join
         self.groupKey = groupKey
         self.token = token
         self.maxShards = maxShards
         self.profile = profile
+        self.failover = failover
     }
 
     /// Base64 of a checksum and JSON.

@@ -27,12 +27,15 @@ struct GatewayBot {
         var connectedAt = 0.0
         /// When the process will have closed its connection, after it was told to stop.
         var stopsAt: Double?
+        /// Whether it holds its events, because its short lease has lapsed.
+        var hasLapsed = false
     }
 
     let host: Int
     let instance: String?
     /// Whether it lost its last shard while it was not connected.
     var hasFailed = false
+    var wantsShortLease = false
     var fault: (kind: Fault, since: Double)?
     var run: Run?
     /// When each call is due. While its answer is awaited, this is its timeout.
@@ -42,7 +45,7 @@ struct GatewayBot {
 
     /// The shard whose events it handles.
     var serves: ShardChecker.Shard? {
-        guard let run, run.gateway == .connected, run.switching.shards > 0 else { return nil }
+        guard let run, !run.hasLapsed, run.gateway == .connected, run.switching.shards > 0 else { return nil }
         return run.shard
     }
 

@@ -26,13 +26,22 @@ enum HostsRun {
 extension LivenessWorld {
     private var meshHosts: Range<Int> { mesh?.hosts.indices ?? 0..<0 }
 
-    /// The bots run on one host, which stays.
-    fileprivate mutating func startMesh(seed: UInt64, hosts: Int) {
+    mutating func startNodes(seed: UInt64, hosts: Int) {
         var options = Options(seed: seed, hosts: hosts)
         (options.voting, options.checks) = (.lan, false)
         options.settings.applications = [ShardApplication(name: Self.applicationName, shards: 2, buckets: 1)]
         mesh = World(options: options)
         mesh?.startAll()
+    }
+
+    var meshCoordinator: Int? {
+        let application = ApplicationID(name: Self.applicationName)
+        return mesh?.hosts.firstIndex { $0.process?.roster.coordinates(application) == true }
+    }
+
+    /// The bots run on one host, which stays.
+    fileprivate mutating func startMesh(seed: UInt64, hosts: Int) {
+        startNodes(seed: seed, hosts: hosts)
         let home = random.below(hosts)
         bots = (0..<3).map { GatewayBot(host: home, instance: seed / 12 % 2 == 0 ? "bot-\($0)" : nil) }
         settle(within: 60)
@@ -69,10 +78,7 @@ extension LivenessWorld {
     }
 
     private mutating func restartCoordinator() {
-        let application = ApplicationID(name: Self.applicationName)
-        guard
-            let host = mesh?.hosts.firstIndex(where: { $0.process?.roster.coordinates(application) == true })
-        else { return }
+        guard let host = meshCoordinator else { return }
         note("coordinator restarts")
         mesh?.crash(host)
         stayUp(seconds: 3)

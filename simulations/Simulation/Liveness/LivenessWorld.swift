@@ -136,10 +136,13 @@ struct LivenessWorld {
         let fault = bots[bot].fault?.kind
         guard fault != .killed else { return }
         guard let run = bots[bot].run else {
-            let abilities: BotAbilities = [.askForTurn, .standBy, bots[bot].hasFailed ? .lastResort : []]
+            var abilities: BotAbilities = [.askForTurn, .standBy, bots[bot].hasFailed ? .lastResort : []]
+            if bots[bot].wantsShortLease { abilities.insert(.shortLease) }
             return ask(bot, .connect, .connect(application, instance: bots[bot].instance, can: abilities))
         }
-        if now >= min(run.stopsAt ?? .infinity, run.endsAt) {
+        bots[bot].run?.hasLapsed = now >= run.endsAt
+        let lapse = bots[bot].wantsShortLease ? ShortLease.lapse.seconds : 0
+        if now >= min(run.stopsAt ?? .infinity, run.endsAt + lapse) {
             bots[bot].restart(at: now + (bots[bot].report(at: now).gateway == .connected ? 0 : 5))
             bots[bot].hasFailed = run.gateway != .connected
             if fault == .hangs { bots[bot].fault = nil }
@@ -177,9 +180,10 @@ struct LivenessWorld {
             if let order { bots[bot].follow(order, at: now) }
             let isCalm =
                 order == nil && bots[bot].serves != nil && bots[bot].report(at: now).gateway == .connected
-            bots[bot].due[.beat] = now + (isCalm ? 5 : 1)
+            bots[bot].due[.beat] = now + (isCalm ? (bots[bot].wantsShortLease ? 2 : 5) : 1)
         case .permit: identify(bot)
         case .notFound, .noShards:
+            if call == .connect, bots[bot].wantsShortLease { bots[bot].due[call] = now }
             guard call == .beat else { return }
             facts.count("bots told to stop")
             // A hung program ignores SIGTERM.

@@ -53,6 +53,9 @@ struct ShardBot {
     var next: (shard: ShardChecker.Shard, start: UInt64)?
     /// Rises with each shard that it gets.
     var life = 0
+    var wantsShortLease = false
+    /// The true time since which it holds its events, because its short lease has lapsed.
+    var lapsedAt: UInt64?
     /// Whether it disconnects instead of sending its next beat.
     var isLeaving = false
 }

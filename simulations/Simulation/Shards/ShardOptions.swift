@@ -14,6 +14,8 @@ struct ShardOptions: Sendable {
     /// Seconds by which the promise of a host is longer. Each start picks one of these, as if the operator changed
     /// the setting node by node. Bots follow the promise in each answer.
     var promisesLonger = [0]
+    /// Whether bots have lifelines, and most of their processes ask for short leases.
+    var failsOverFast = false
     /// Whether bots ask only their own sidecar.
     var botsStay = false
     /// The time between two beats of a bot.

@@ -27,6 +27,8 @@ struct ShardRun {
             // There is one beat in each promise.
             let period = Int(options.terms.promise.nanoseconds / 1_000_000) * 9 / 10
             options.beatMilliseconds = period..<period + 500
+        } else {
+            options.failsOverFast = seed % 3 == 0
         }
         if chance(2) { options.lossPerMille = random.below(200) }
         if chance(3) { options.duplicationPerMille = random.below(200) }

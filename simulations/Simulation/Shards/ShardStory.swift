@@ -39,6 +39,12 @@ enum ShardStory: String, CaseIterable, Sendable {
     case liveResize
     /// A bot ends its session before its turn to identify, and another one gets the turn. Then the coordinator crashes.
     case turnTakenBack
+    /// A late `connect` of a former process asks for a short lease in place of the bot's long one. The coordinator dies.
+    case lateShortConnect
+    /// The coordinator of a bot with a short lease dies. The bot renews with the next one, and is cut off.
+    case inheritedShortLease
+    /// A bot's short lease lapses, and a spare runs the shard. `recover-voters` loses that, and the first bot is back.
+    case lapseAndLostGrant
 
     /// Whether the bot with the shard runs on the coordinator's host.
     var isBesideCoordinator: Bool {
@@ -68,7 +74,8 @@ enum ShardStory: String, CaseIterable, Sendable {
         case .beatAfterDeadline, .lateRelease:
             options.beatMilliseconds = 9_700..<9_900
             options.terms.grace = .milliseconds(200)
-        case .shorterPromise: options.terms.promise = .seconds(60)
+        case .shorterPromise, .lateShortConnect, .inheritedShortLease, .lapseAndLostGrant:
+            options.terms.promise = .seconds(60)
         case .lostGrant, .lateConnectInResize: options.terms.promise = .seconds(30)
         case .turnTakenBack: options.shards = 4
         case .liveResize: options.buckets = 4

@@ -7,11 +7,13 @@ public enum ShardSwarm {
     static let twiceEvery: UInt64 = 16
 
     /// The stories that can run instead of random faults.
-    public static var stories: [String] { ShardStory.allCases.map(\.rawValue) + [liveness, hosts] }
+    public static var stories: [String] { ShardStory.allCases.map(\.rawValue) + [liveness, hosts, failover] }
     /// Random faults of the bots and of Discord (`LivenessRun`).
     private static let liveness = "liveness"
     /// Slow disks, long round trips and shrinking (`HostsRun`).
     private static let hosts = "hosts"
+    /// Short leases (`FailoverRun`).
+    private static let failover = "failover"
 
     /// - Parameters:
     ///   - story: one of `stories`, or nil for random faults.
@@ -19,9 +21,10 @@ public enum ShardSwarm {
     public static func run(
         seed: UInt64, story: String? = nil, sink: ((String) -> Void)? = nil
     ) -> ShardOutcome {
-        let (isLiveness, isHosts) = (story == liveness, story == hosts)
+        let (isLiveness, isHosts, isFailover) = (story == liveness, story == hosts, story == failover)
         let story = story.flatMap(ShardStory.init(rawValue:))
         func perform() -> ShardOutcome {
+            if isFailover { return FailoverRun.run(seed: seed, sink: sink) }
             if isHosts { return HostsRun.run(seed: seed, sink: sink) }
             if isLiveness { return LivenessRun.run(seed: seed, sink: sink) }
             return story?.perform(seed: seed, sink: sink) ?? ShardRun(seed: seed).perform(sink: sink)

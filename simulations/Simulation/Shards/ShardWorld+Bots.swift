@@ -22,11 +22,16 @@ extension ShardWorld {
         guard case .down = bots[bot].state else { return }
         bots[bot].state = .idle
         bots[bot].target = bots[bot].host
+        if options.failsOverFast { bots[bot].wantsShortLease = !chance(4) }
         next(bot, .begin, after: milliseconds(0..<500))
     }
 
     /// Ends the process, which also closes its connection.
     mutating func killBot(_ bot: Int) {
+        if options.failsOverFast, let session = bots[bot].session {
+            facts.count("lifelines ended")
+            ask(bot, .disconnect(application, session), patience: 3_000..<4_000)
+        }
         checker.stops(bot, at: time)
         loseShard(bot)
         bots[bot].state = .down
@@ -38,6 +43,7 @@ extension ShardWorld {
     private mutating func loseShard(_ bot: Int) {
         bots[bot].shard = nil
         bots[bot].session = nil
+        bots[bot].lapsedAt = nil
         bots[bot].next = nil
         bots[bot].life += 1
     }
@@ -63,7 +69,12 @@ extension ShardWorld {
             guard case .running = bots[bot].state else { return }
             if now < bots[bot].promiseEnd { return awaitPromiseEnd(bot) }
             facts.count("promises ended")
-            stop(bot)
+            guard bots[bot].wantsShortLease, !bots[bot].canSwitch,
+                now < bots[bot].promiseEnd + ShortLease.lapse
+            else { return stop(bot) }
+            checker.stops(bot, at: time)
+            bots[bot].lapsedAt = bots[bot].lapsedAt ?? time
+            next(bot, .promiseEnds, after: 100_000_000)
         case .closed:
             closed(bot)
         case .identify: identify(bot)
@@ -123,6 +134,7 @@ extension ShardWorld {
         guard case .idle = bots[bot].state else { return }
         bots[bot].state = .connecting
         var abilities: BotAbilities = bots[bot].canSwitch ? .standBy : []
+        if bots[bot].wantsShortLease { abilities.insert(.shortLease) }
         if bots[bot].hasHook, chance(2) { abilities.insert(.askForTurn) }
         ask(
             bot, .connect(application, instance: bots[bot].instance, can: abilities),
@@ -160,7 +172,8 @@ extension ShardWorld {
     private mutating func stop(_ bot: Int) {
         bots[bot].state = .closing
         bots[bot].turn += 1
-        let grace = Int(options.terms.grace.nanoseconds / 1_000_000)
+        let terms = bots[bot].wantsShortLease ? options.terms.shortened : options.terms
+        let grace = Int(terms.grace.nanoseconds / 1_000_000)
         next(bot, .closed, after: milliseconds(0..<grace / 2))
     }
 
@@ -181,6 +194,10 @@ extension ShardWorld {
         facts.count("204")
         let now = bots[bot].clock.monotonic(at: time)
         bots[bot].promiseEnd = max(bots[bot].promiseEnd, bots[bot].sentAt + promise)
+        if bots[bot].promiseEnd > now, let shard = bots[bot].shard, let since = bots[bot].lapsedAt.take() {
+            facts.count("ran on after a lapse")
+            checker.starts(bot, shard, at: time, since: since)
+        }
         let isClosed: Bool
         switch bots[bot].state {
         case .closing: isClosed = false

@@ -12,6 +12,7 @@ extension ShardWorld {
             bots[bot].hasHook = false
             bots[bot].instance = "bot-\(bot)"
             bots[bot].canSwitch = story == .liveResize
+            bots[bot].wantsShortLease = story == .inheritedShortLease || story == .lapseAndLostGrant
             if story == .liveResize { bots[bot].hasHook = true }
         }
         for host in hosts.indices { start(host) }
@@ -47,6 +48,13 @@ extension ShardWorld {
         case .lateConnectInResize: playLateConnectInResize(first)
         case .turnTakenBack: playTurnTakenBack(first)
         case .liveResize: playLiveResize(first)
+        case .lateShortConnect: playLateShortConnect(first)
+        case .inheritedShortLease:
+            crash(first)
+            start(first)
+            run(seconds: 20)
+            cutOff(Self.home)
+        case .lapseAndLostGrant: playLapseAndLostGrant()
         }
     }
 
@@ -145,16 +153,37 @@ extension ShardWorld {
 
     private mutating func playLostGrant() {
         cutOff(Self.home)
+        recover(from: registers.filter { $0.key == ShardRegisters.pool(application) })
+        run(seconds: 1)
+        coordinator.map { crash($0) }
+    }
+
+    private mutating func playLapseAndLostGrant() {
+        cutOff(Self.home)
+        let slots = registers.filter { $0.key != ShardRegisters.pool(application) }
+        run(seconds: 20)
+        recover(from: registers.merging(slots) { $1 })
+        perform(.healPartition)
+    }
+
+    private mutating func playLateShortConnect(_ first: Int) {
+        cutOff(Self.home)
+        let former = SessionID(high: random.next(), low: random.next())
+        deliver(
+            .connect(former, instance: Shards.hash(bots[0].instance), cluster: 0, can: .shortLease), to: first
+        )
+        run(seconds: 1)
+        crash(first)
+    }
+
+    private mutating func recover(from left: [RegisterKey: [UInt8]]) {
         for host in 0..<options.voters { crash(host) }
-        registers = ShardRegisters.recovered(
-            registers.filter { $0.key == ShardRegisters.pool(application) })
+        registers = ShardRegisters.recovered(left)
         for host in 0..<options.voters {
             hosts[host].copy = registers[ShardRegisters.pool(application)]
             start(host)
         }
         run(seconds: 10) { $0.record?.state == .serving }
-        run(seconds: 1)
-        coordinator.map { crash($0) }
     }
 
     private mutating func playLateConnectInResize(_ first: Int) {
