@@ -1,4 +1,4 @@
-"""Runs the rows of bench_faults.py, each in its own network namespace. Prints a table, and exits with 1 on a missed goal."""
+"""Runs the rows of bench_faults.py and bench_failover.py, each in its own network namespace. Exits with 1 on a missed goal."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ import traceback
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import bench_failover  # noqa: F401 (adds its rows)
 import judge
 from bench_faults import ROWS, Row
 from drill import Drill
@@ -68,7 +69,7 @@ def run_isolated(name: str, logs: Path) -> bool:
 def main() -> bool:
     parser = argparse.ArgumentParser(
         prog="scripts/bench-outages", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="rows:\n" + "\n".join(f"  {name:18}{row.run.__doc__}" for name, row in ROWS.items()))
+        epilog="rows:\n" + "\n".join(f"  {name:24}{row.run.__doc__}" for name, row in ROWS.items()))
     parser.add_argument("rows", nargs="*", metavar="ROW", help="default: all")
     parser.add_argument("--jobs", type=int, default=6, help="how many rows run side by side (default: 6)")
     parser.add_argument("--inside", type=Path, help=argparse.SUPPRESS)
