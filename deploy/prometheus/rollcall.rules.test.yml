@@ -87,3 +87,55 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: rollcall}
             exp_annotations: {summary: Prometheus gets no metrics from any node, description: *check}
+
+  - name: A planned scale-down raises no alert. Host 4 leaves, and host 5 is drained and switched off
+    interval: 15s
+    input_series:
+      - {series: 'up{job="rollcall", instance="host-1"}', values: 1x120}
+      - {series: 'up{job="rollcall", instance="host-2"}', values: 1x120}
+      - {series: 'up{job="rollcall", instance="host-3"}', values: 1x120}
+      - {series: 'up{job="rollcall", instance="host-4"}', values: 1x4 0x115}
+      - {series: 'up{job="rollcall", instance="host-5"}', values: 1x8 0x111}
+      - {series: 'rollcall_members{job="rollcall", instance="host-1", state="alive"}', values: 5x4 4x4 3x110}
+      - {series: 'rollcall_members{job="rollcall", instance="host-4", state="alive"}', values: 5x4 stale}
+      - {series: 'rollcall_members{job="rollcall", instance="host-1", state="left"}', values: 0x4 1x115}
+      - {series: 'rollcall_members{job="rollcall", instance="host-1", state="dead"}', values: 0x9 1x110}
+      - {series: 'rollcall_clusters{job="rollcall", instance="host-1", state="up"}', values: 5x4 4x3 3x111}
+      - {series: 'rollcall_clusters{job="rollcall", instance="host-1", state="retired"}', values: 0x4 1x3 2x111}
+    promql_expr_test:
+      - {expr: 'max_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: []}
+
+  - name: A living node that is not scraped is told, also after a scale-down
+    interval: 15s
+    input_series:
+      - {series: 'up{job="rollcall", instance="host-1"}', values: 1x40}
+      - {series: 'up{job="rollcall", instance="host-2"}', values: 0x40}
+      - {series: 'rollcall_members{job="rollcall", instance="host-1", state="alive"}', values: 2x40}
+      - {series: 'rollcall_members{job="rollcall", instance="host-1", state="left"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: '{alertname="RollcallNotScraped", instance="host-2"}', value: 1}]
+
+  - name: A node that dies has one alert
+    interval: 15s
+    input_series:
+      - {series: 'up{job="rollcall", instance="host-1"}', values: 1x40}
+      - {series: 'up{job="rollcall", instance="host-2"}', values: 0x40}
+      - {series: 'rollcall_members{job="rollcall", instance="host-1", state="alive"}', values: 1x40}
+      - {series: 'rollcall_problem{kind="node dead", severity="warning", subject="tokyo-2"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{labels: '{alertname="RollcallNodeDead"}', value: 1}]
+
+  - name: If all nodes are silent, each is told
+    interval: 15s
+    input_series:
+      - {series: 'up{job="rollcall", instance="host-1"}', values: 1x4 0x35}
+      - {series: 'up{job="rollcall", instance="host-2"}', values: 1x4 0x35}
+      - {series: 'rollcall_members{job="rollcall", instance="host-1", state="alive"}', values: 2x4 stale}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{labels: '{alertname="RollcallNotScraped"}', value: 2}]

@@ -108,8 +108,12 @@ groups:
           summary: "Rollcall has a problem: {{ $labels.kind }} {{ $labels.subject }}"
           description: Run `member-agent doctor`. It says why, and what to do.
 
+      # While all living nodes are scraped, a silent target has left, was drained, or has the alert of a dead node.
       - alert: RollcallNotScraped
-        expr: up{job="rollcall"} == 0 or absent(up{job="rollcall"})
+        expr: |-
+          (up{job="rollcall"} == 0
+            unless on () sum(up{job="rollcall"}) >= max(rollcall_members{job="rollcall", state="alive"}))
+          or absent(up{job="rollcall"})
         for: 5m
         labels: {severity: warning}
         annotations:
