@@ -1,112 +1,193 @@
-"""The files in `deploy` for containers: they have the form that their program expects, and their settings make a mesh."""
+"""The files in `deploy` work as shipped: nodes and bots get their commands and variables from them, and nothing else.
+
+Tests/Deploy checks the same files with Kubernetes, Nomad and Compose themselves.
+"""
 
 from __future__ import annotations
 
 import re
-import secrets
 import subprocess
+import sys
+from contextlib import ExitStack
 from pathlib import Path
 
-import hcl2
 import kubernetes_validate
 import pytest
 import yaml
 
-from networks import CutMesh, available
-from planes import AgentPlane, agent_binary, clean_environment
-from waiting import eventually
+from containers import Node, hosts
+from deploy_files import KEDA, KUBERNETES, Compose, Deployment, Kubernetes, Nomad, manifests
+from mesh import Mesh
+from networks import available
+from planes import ROOT, agent_binary, clean_environment
+from waiting import eventually, throughout
 
-DEPLOY = Path(__file__).parents[2] / "deploy"
+sys.path.append(str(ROOT / "Tests/Discord"))
+
+from fakes import DISCORD_BOT, TOKEN, BotProcess, Fake  # noqa: E402
+
+ARGUS_BOT = ROOT / "examples/argus_bot.py"
+needs_root = pytest.mark.skipif(not available(), reason="needs root and network namespaces")
 
 
-def manifests() -> list[dict]:
-    return list(yaml.safe_load_all((DEPLOY / "kubernetes/rollcall.yaml").read_text()))
+class Site:
+    """The hosts of a deploy file, with their nodes running."""
+
+    def __init__(self, deployment: Deployment, directory: Path, cleanup: ExitStack) -> None:
+        self.deployment, self.directory, self.cleanup = deployment, directory, cleanup
+        self.nodes = deployment.nodes(cleanup.enter_context(hosts(deployment.addresses, deployment.gateway)), directory)
+        self.mesh = Mesh(directory)
+        self.mesh.nodes = list(self.nodes)
+        cleanup.callback(self.mesh.close)
+        # pytest shows it if the test fails.
+        cleanup.callback(lambda: print(self.mesh.logs()))
+        for node in self.nodes:
+            node.settings["token"] = deployment.bot_variables(node.machine)["ARGUS_FLEET_TOKEN"]
+            node.launch()
+
+    def discord(self, shards: int) -> Fake:
+        fake = Fake(self.directory / f"discord-{shards}", host="0.0.0.0", shards=shards)
+        self.cleanup.callback(fake.close)
+        return fake
+
+    def bot(self, node: Node, program: Path, discord: Fake) -> BotProcess:
+        url = discord.seen_from(self.deployment.gateway)
+        bot = BotProcess(f"{program.stem}-{node.name}", self.directory, url, {}, program=program,
+                         prefix=[*node.machine.prefix, "env", f"--chdir={node.directory}"])
+        bot.environment = clean_environment({"FAKE_DISCORD": url, "DISCORD_TOKEN": "", "no_proxy": "*"})
+        bot.environment.pop("CLUSTER_ID", None)
+        bot.environment |= self.deployment.bot_variables(node.machine)
+        self.cleanup.callback(lambda: print(f"===== {bot.name}\n{bot.tail()}"))
+        self.cleanup.callback(bot.kill)
+        return bot.start()
+
+    def holders(self) -> dict[int, str]:
+        """For each shard that has a bot, the node of that bot."""
+        [pool] = self.nodes[0].native("/v1/shards")["applications"]
+        shards = [dict(zip(pool["columns"], row, strict=True)) for row in pool["rows"]]
+        return {it["shard_id"]: it["holder"] for it in shards if it["state"] == "held"}
 
 
-def pod() -> dict:
-    [stateful_set] = [it for it in manifests() if it["kind"] == "StatefulSet"]
-    return stateful_set["spec"]["template"]["spec"]
+@pytest.fixture
+def deploy(tmp_path):
+    with ExitStack() as cleanup:
+        yield lambda deployment: Site(deployment, tmp_path, cleanup)
+
+
+def patiently(thing: str, probe):
+    """Polls slowly enough for the nodes' limit on reads, which these tests leave as it is."""
+    return eventually(thing, probe, within=15, every=0.5)
 
 
 @pytest.mark.parametrize("version", ["1.29", "1.37"])
 def test_kubernetes_knows_every_field(version):
     """1.29 is the first version with sidecars."""
-    for manifest in manifests():
+    for manifest in yaml.safe_load_all(KUBERNETES.read_text()):
         kubernetes_validate.validate(manifest, version, strict=True)
-
-
-def test_autoscalers_read_a_value_that_a_node_gives(new_mesh):
-    node = new_mesh(max_shards=4).add()
-    [scaled, access] = yaml.safe_load_all((DEPLOY / "kubernetes/keda.yaml").read_text())
-    [trigger] = scaled["spec"]["triggers"]
-    route = trigger["metadata"]["url"].split(":9190")[1]
-    value = trigger["metadata"]["valueLocation"]
-    eventually("the number of shards is known", lambda: node.get(route).status_code == 200)
-    assert node.get(route).json()[value] == 4
-    assert trigger["authenticationRef"]["name"] == access["metadata"]["name"]
-    [stateful_set] = [it for it in manifests() if it["kind"] == "StatefulSet"]
-    assert scaled["spec"]["scaleTargetRef"]["name"] == stateful_set["metadata"]["name"]
-    assert f"rollcall_{value}{{application=" in (DEPLOY / "nomad/rollcall.nomad.hcl").read_text()
-    assert re.search(rf'^rollcall_{value}{{application="default".* 4$', node.get("/metrics").text, re.M)
 
 
 def test_all_files_use_the_image_of_this_version():
     version = subprocess.run([agent_binary(), "--version"], check=True, capture_output=True, text=True).stdout.strip()
-    compose = yaml.safe_load((DEPLOY / "compose/compose.yaml").read_text())
-    with (DEPLOY / "nomad/rollcall.nomad.hcl").open() as file:
-        nomad = str(hcl2.load(file))
-    assert pod()["initContainers"][0]["image"] == compose["services"]["rollcall"]["image"] == f"rollcall:{version}"
-    assert f"rollcall:{version}" in nomad
+    images = {Kubernetes().sidecar["image"], Compose().services["rollcall"]["image"],
+              Nomad().tasks["rollcall"]["config"][0]["image"]}
+    assert images == {f"rollcall:{version}"}
 
 
-class Pod(AgentPlane):
-    """The sidecar of a pod, with the variables that Kubernetes would give it."""
-
-    def __init__(self, number: int, mesh: CutMesh) -> None:
-        super().__init__(f"bot-{number}", mesh.directory / f"bot-{number}", {})
-        self.prefix = ["ip", "netns", "exec", mesh.space(number)]
-        self.host, self.port = f"10.214.{mesh.net}.{4 * number + 2}", 9190
-        self.secrets = mesh.directory / "secrets"
-        self.fields = {"metadata.name": self.name, "status.podIP": f"10.213.{mesh.net}.{number + 1}"}
-
-    @property
-    def token(self) -> str:
-        return (self.secrets / "token").read_text()
-
-    def command(self) -> list[str]:
-        return [*self.prefix, str(agent_binary()), "run"]
-
-    def environment(self) -> dict[str, str]:
-        variables = {"ROLLCALL_HTTP": "0.0.0.0:9190"}  # The image sets it.
-        for it in pod()["initContainers"][0]["env"]:
-            value = it.get("value") or self.fields[it["valueFrom"]["fieldRef"]["fieldPath"]]
-            variables[it["name"]] = re.sub(r"\$\((\w+)\)", lambda found: variables[found[1]], value)
-        for mount, path in {"/etc/rollcall": self.secrets, "/var/lib/rollcall": self.directory / "state"}.items():
-            variables = {name: value.replace(mount, str(path)) for name, value in variables.items()}
-        return clean_environment(variables)
+def test_nomad_keeps_its_secrets_private_and_does_not_restart_all_nodes_for_a_new_one():
+    for template in [it for task in Nomad().tasks.values() for it in task["template"]]:
+        assert (template["perms"], template["change_mode"]) == ("0400", "noop")
 
 
-@pytest.mark.skipif(not available(), reason="needs root and network namespaces")
-def test_three_pods_are_a_mesh(tmp_path):
-    mesh = CutMesh(tmp_path).wire(3)
-    files = tmp_path / "secrets"
-    files.mkdir()
-    key = subprocess.run([agent_binary(), "keygen"], check=True, capture_output=True, text=True).stdout
-    for name, secret in {"group-key": key, "token": secrets.token_hex(24)}.items():
-        (files / name).write_text(secret)
-        (files / name).chmod(0o440)
-    names = "".join(f"10.213.{mesh.net}.{i + 1} bot-{i}.rollcall\n" for i in range(3))
-    folders = [Path("/etc/netns", mesh.space(i)) for i in range(3)]
-    try:
-        for folder in folders:
-            # `ip netns exec` shows it as /etc/hosts.
-            folder.mkdir(parents=True)
-            (folder / "hosts").write_text(names)
-        mesh.nodes = [Pod(number, mesh) for number in range(3)]
-        mesh.launch()
-        mesh.wait_voters(3)
-    finally:
-        mesh.close()
-        for folder in folders:
-            (folder / "hosts").unlink(missing_ok=True)
-            folder.rmdir()
+def keda_replicas(kubernetes: Kubernetes, node: Node) -> int:
+    objects = manifests(KEDA.read_text())
+    scaled, access = objects["ScaledObject"]["spec"], objects["TriggerAuthentication"]
+    [trigger], [token] = scaled["triggers"], access["spec"]["secretTargetRef"]
+    assert scaled["scaleTargetRef"]["name"] == kubernetes.objects["StatefulSet"]["metadata"]["name"]
+    assert (trigger["authenticationRef"]["name"], token["name"]) == (access["metadata"]["name"], kubernetes.secret_name)
+    service, route = trigger["metadata"]["url"].split(f".default.svc:{node.port}")
+    assert service == f"http://{kubernetes.objects['Service']['metadata']['name']}"
+    answer = node.get(route, token=kubernetes.secrets[token["key"]]).json()
+    name, spares = scaled["advanced"]["scalingModifiers"]["formula"].split(" + ")
+    assert name == trigger["name"]
+    return answer[trigger["metadata"]["valueLocation"]] + int(spares)
+
+
+def nomad_replicas(nomad: Nomad, node: Node) -> int:
+    query = nomad.group["scaling"][0]["policy"][0]["check"][0]["shards"]["query"]
+    [(series, spares)] = re.findall(r"^max\((.*)}\) \+ (\d+)$", query)
+    [value] = re.findall(rf"^{re.escape(series)}.* (\d+)$", node.get("/metrics").text, re.MULTILINE)
+    return int(value) + int(spares)
+
+
+@needs_root
+@pytest.mark.parametrize("platform", [Kubernetes, Nomad, Compose])
+def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, platform):
+    site = deploy(platform(TOKEN))
+    first = site.nodes[0]
+    discord = site.discord(shards=2)
+    bots = {node.name: site.bot(node, DISCORD_BOT, discord) for node in site.nodes}
+    site.bot(first, ARGUS_BOT, site.discord(shards=1))
+
+    patiently("two bots have a shard", lambda: len(site.holders()) == 2)
+    patiently("one of them is connected", discord.live)
+    assert first.native("/v1/scale")["wished_replicas"] == 2
+    if autoscaler := {Kubernetes: keda_replicas, Nomad: nomad_replicas}.get(platform):
+        assert autoscaler(site.deployment, first) == len(site.nodes)
+    identity = site.deployment.bot_variables(first.machine)["ARGUS_CLUSTER_ID"]
+    patiently("the bot with Argus has a number", lambda: identity in first.numbers())
+    assert len({site.deployment.bot_variables(node.machine)["ARGUS_CLUSTER_ID"] for node in site.nodes}) == 3
+
+    # Without a lifeline, the shard would be taken for longer than this deadline.
+    victim = site.holders()[min(discord.live().values(), key=lambda life: life.begin).shard]
+    bots[victim].kill()
+    patiently("the spare has the shard", lambda: set(site.holders().values()) == bots.keys() - {victim})
+
+
+@needs_root
+def test_a_wrong_group_key_stops_a_rollout_at_the_first_pod(deploy):
+    """With IPv6 alone, because the test above has IPv4. Tests/Deploy does the same for Nomad."""
+    check_wrong_group_key(deploy(Kubernetes(ipv6=True)))
+
+
+def check_wrong_group_key(site: Site) -> None:
+    deployment = site.deployment
+    assert isinstance(deployment, Kubernetes | Nomad)
+    port, path = deployment.readiness
+    assert deployment.ready_seconds == 15
+
+    def probe(node: Node) -> int:
+        return node.session.get(f"http://{node.host}:{port}{path}", timeout=10).status_code
+
+    eventually("all nodes are ready", lambda: all(probe(node) == 200 for node in site.nodes))
+    patiently("all nodes vote", lambda: all(len(node.status()["voters"]) == 3 for node in site.nodes))
+
+    # The first node of ROLLCALL_JOIN is the one that could found a mesh of its own.
+    node = site.nodes[0]
+    right = node.container
+    deployment.replace_group_key()
+    node.container = deployment.container(node.machine)
+
+    def restart() -> None:
+        assert node.terminate(within=30)[0] == 0
+        node.start()
+
+    def is_stopped() -> bool:
+        return [probe(it) for it in site.nodes] == [503, 200, 200]
+
+    def check_stopped(thing: str, seconds: float) -> None:
+        # A node is ready while only its own name is resolved. Both files ask for 15 s of that, which is past this deadline.
+        eventually(thing, is_stopped, within=3)
+        throughout(thing, is_stopped, seconds=seconds)
+
+    restart()
+    check_stopped("with its state, only this node is not ready", seconds=1)
+
+    node.volumes, kept = node.directory / "empty", node.volumes
+    restart()
+    # A founder would have chosen itself after 3 s.
+    check_stopped("without state, only this node is not ready", seconds=4)
+    assert node.status()["voters"] == []
+
+    node.container, node.volumes = right, kept
+    restart()
+    eventually("with the right key it is ready again", lambda: probe(node) == 200)

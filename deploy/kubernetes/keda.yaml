@@ -1,8 +1,8 @@
-# Starts as many pods as the bot has shards, with KEDA (https://keda.sh). First remove `replicas` from rollcall.yaml: each apply
-# would set it back. `member-agent resize`, or a node's `--grow-to`, changes the number of shards.
+# Runs a pod for each shard and a spare, with KEDA 2.15 or newer (https://keda.sh). Once the pods run, remove `replicas` from
+# rollcall.yaml: each apply would set it back. `member-agent resize`, or a node's `--grow-to`, changes the number of shards.
 #
 # Kubernetes ignores changes of less than 10 %. So after a small step, such as from 40 to 42 shards, set the number of pods
-# once: kubectl scale statefulset bot --replicas 42
+# once: kubectl scale statefulset bot --replicas 43
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:
@@ -16,6 +16,10 @@ spec:
   minReplicaCount: 3
   maxReplicaCount: 100 # your limit
   advanced:
+    scalingModifiers:
+      formula: shards + 1 # your spares
+      target: "1"
+      metricType: AverageValue
     horizontalPodAutoscalerConfig:
       behavior:
         scaleDown:
@@ -23,7 +27,8 @@ spec:
           policies:
             - {type: Pods, value: 1, periodSeconds: 60}
   triggers:
-    - type: metrics-api
+    - name: shards
+      type: metrics-api
       metricType: AverageValue
       metadata:
         # While a node does not know the number, it answers 503, and nothing changes.

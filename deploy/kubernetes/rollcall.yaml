@@ -1,6 +1,7 @@
-# A bot of three pods, each with a node beside it. Change what is marked with "your". Then make the secrets, once:
+# A bot with two shards and a spare: three pods, each with a node beside the bot. See docs/containers.md.
+# Change what is marked with "your". Then make the secrets, once:
 #
-#   kubectl create secret generic rollcall \
+#   kubectl create secret generic rollcall --from-literal=discord-token="$DISCORD_TOKEN" \
 #     --from-literal=group-key="$(member-agent keygen)" --from-literal=token="$(openssl rand -hex 24)"
 #   kubectl apply -f rollcall.yaml
 #
@@ -37,8 +38,10 @@ metadata:
   name: bot
 spec:
   serviceName: rollcall
-  replicas: 3
+  replicas: 3 # your shards plus a spare; at least 3
   podManagementPolicy: Parallel
+  # A rollout waits this long after each pod, so that its bot can connect, or its readiness probe can fail.
+  minReadySeconds: 15
   selector:
     matchLabels:
       app: bot
@@ -47,8 +50,12 @@ spec:
       labels:
         app: bot
     spec:
+      # The bot finishes its handlers and gives its shard back. Then the node leaves.
+      terminationGracePeriodSeconds: 45
       securityContext:
         fsGroup: 10001
+        # Otherwise each start makes the node's key readable for the group.
+        fsGroupChangePolicy: OnRootMismatch
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -62,12 +69,17 @@ spec:
           image: rollcall:0.4.0 # in your registry
           restartPolicy: Always
           env:
-            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: ROLLCALL_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: ROLLCALL_REGION, value: default} # your region
-            - {name: ROLLCALL_GOSSIP, value: "0.0.0.0:9189"}
-            - {name: ROLLCALL_ADVERTISE, value: "$(POD_IP):9189"}
+            # Only for a new mesh. Remove it if your bot chooses its shards itself.
+            - {name: ROLLCALL_MAX_SHARDS, value: "2"} # your shards
+            # IPv4, and IPv6 if there is any. The node finds the pod's address itself.
+            - {name: ROLLCALL_GOSSIP, value: "[::]:9189"}
+            # If your pods have IPv6 as their first address: "[::]:9190"
+            - {name: ROLLCALL_HTTP, value: "0.0.0.0:9190"}
             - {name: ROLLCALL_JOIN, value: "bot-0.rollcall:9189,bot-1.rollcall:9189,bot-2.rollcall:9189"}
+            # Otherwise bot-0 would found a second mesh if it lost its disk and could not reach the others.
+            - {name: ROLLCALL_BOOTSTRAP_EXPECT, value: "3"}
             - {name: ROLLCALL_STATE_DIR, value: /var/lib/rollcall/state}
             - {name: ROLLCALL_GROUP_KEY_FILE, value: /etc/rollcall/group-key}
             - {name: ROLLCALL_TOKEN_FILE, value: /etc/rollcall/token}
@@ -78,6 +90,11 @@ spec:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 1
             failureThreshold: 60
+          # A node that cannot join, as with a wrong group key, stops the rollout.
+          readinessProbe:
+            httpGet: {path: /readyz/joined, port: http}
+            periodSeconds: 2
+            failureThreshold: 3
           livenessProbe:
             httpGet: {path: /healthz, port: http}
           resources:
@@ -96,7 +113,12 @@ spec:
         - name: bot
           image: bot # your bot
           env:
-            - {name: CLUSTER_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: DISCORD_TOKEN, valueFrom: {secretKeyRef: {name: rollcall, key: discord-token}}}
+            # For rollcall-discord.
+            - {name: ROLLCALL_URL, value: "http://127.0.0.1:9190"}
+            - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: rollcall, key: token}}}
+            # For argus-dpy.
+            - {name: ARGUS_CLUSTER_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: ARGUS_FLEET_URL, value: "http://127.0.0.1:9190"}
             - {name: ARGUS_FLEET_GROUP, value: default} # your region
             - {name: ARGUS_FLEET_TOKEN, valueFrom: {secretKeyRef: {name: rollcall, key: token}}}
@@ -105,6 +127,9 @@ spec:
           secret:
             secretName: rollcall
             defaultMode: 0440
+            items:
+              - {key: group-key, path: group-key}
+              - {key: token, path: token}
   volumeClaimTemplates:
     - metadata:
         name: state

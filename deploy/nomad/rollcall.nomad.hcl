@@ -1,34 +1,40 @@
-# A bot of three processes on three Nomad clients, each with a node beside it. Change what is marked with "your". Then make
-# the secrets, once:
+# A bot with two shards and a spare: three Nomad clients, each with a node beside the bot. See docs/containers.md.
+# Change what is marked with "your". Then make the secrets, once:
 #
-#   nomad var put nomad/jobs/bot group_key="$(member-agent keygen)" token="$(openssl rand -hex 24)"
+#   nomad var put nomad/jobs/bot discord_token="$DISCORD_TOKEN" \
+#     group_key="$(member-agent keygen)" token="$(openssl rand -hex 24)"
 #   nomad job run rollcall.nomad.hcl
 job "bot" {
   group "bot" {
-    count = 3
+    count = 3 # your shards plus a spare; at least 3
+
+    # Raise this after you change a secret, and run the job again. The templates restart nothing, because they would restart
+    # all nodes at once.
+    meta {
+      secrets_version = "1"
+    }
 
     constraint {
       distinct_hosts = true
     }
 
-    # With the Nomad Autoscaler, and Prometheus as its APM: as many processes as the bot has shards. Take `distinct_hosts` and
-    # the fixed ports out if there are more than clients.
+    # With the Nomad Autoscaler, and Prometheus as its APM: a process for each shard, and a spare. Each needs a client.
     scaling {
       enabled = false
       min     = 3
-      max     = 20
+      max     = 3 # your number of clients
 
       policy {
         check "shards" {
           source = "prometheus"
-          query  = "max(rollcall_wished_replicas{application=\"default\"})"
+          query  = "max(rollcall_wished_replicas{application=\"default\"}) + 1"
 
           strategy "pass-through" {}
         }
       }
     }
 
-    # The clients of ROLLCALL_JOIN below. The first of them must run a node, because it chooses the voters.
+    # The clients that may run the bot. List the same ones in ROLLCALL_JOIN below.
     constraint {
       attribute = "${attr.unique.network.ip-address}"
       operator  = "set_contains_any"
@@ -37,9 +43,26 @@ job "bot" {
 
     # One process at a time, so that a majority of the voters stays.
     update {
-      max_parallel = 1
+      max_parallel     = 1
+      health_check     = "checks"
+      min_healthy_time = "15s"
     }
 
+    # A node that cannot join, as with a wrong group key, stops the deployment.
+    service {
+      name     = "rollcall"
+      provider = "nomad"
+      port     = "http"
+
+      check {
+        type     = "http"
+        path     = "/readyz/joined"
+        interval = "2s"
+        timeout  = "2s"
+      }
+    }
+
+    # Keep the ports static: ROLLCALL_JOIN and the bot name them.
     network {
       mode = "host"
       port "gossip" {
@@ -56,7 +79,8 @@ job "bot" {
     }
 
     task "rollcall" {
-      driver = "docker"
+      driver       = "docker"
+      kill_timeout = "15s"
 
       # It starts before the bot, and ends after it.
       lifecycle {
@@ -72,21 +96,39 @@ job "bot" {
       env {
         ROLLCALL_NAME           = "${node.unique.name}"
         ROLLCALL_REGION         = "${node.datacenter}"
-        ROLLCALL_GOSSIP         = "${NOMAD_ADDR_gossip}"
-        ROLLCALL_JOIN           = "10.0.0.1:9189,10.0.0.2:9189,10.0.0.3:9189" # your clients
         ROLLCALL_STATE_DIR      = "${NOMAD_ALLOC_DIR}/data/rollcall"
         ROLLCALL_GROUP_KEY_FILE = "${NOMAD_SECRETS_DIR}/group-key"
         ROLLCALL_TOKEN_FILE     = "${NOMAD_SECRETS_DIR}/token"
+
+        # With IPv6, write the clients as [fd00::1]:9189, and set ROLLCALL_HTTP to [::]:9190.
+        ROLLCALL_JOIN   = "10.0.0.1:9189,10.0.0.2:9189,10.0.0.3:9189" # your clients
+        ROLLCALL_GOSSIP = "0.0.0.0:9189"
+        ROLLCALL_HTTP   = "0.0.0.0:9190"
+
+        # Otherwise the first client would found a second mesh if it lost its disk and could not reach the others.
+        ROLLCALL_BOOTSTRAP_EXPECT = "3"
+
+        # Only for a new mesh. Remove it if your bot chooses its shards itself.
+        ROLLCALL_MAX_SHARDS = "2" # your shards
       }
 
+      # 10001 is the user of the image.
       template {
         destination = "secrets/group-key"
         data        = "{{ with nomadVar \"nomad/jobs/bot\" }}{{ .group_key }}{{ end }}"
+        change_mode = "noop"
+        perms       = "0400"
+        uid         = 10001
+        gid         = 10001
       }
 
       template {
         destination = "secrets/token"
         data        = "{{ with nomadVar \"nomad/jobs/bot\" }}{{ .token }}{{ end }}"
+        change_mode = "noop"
+        perms       = "0400"
+        uid         = 10001
+        gid         = 10001
       }
 
       resources {
@@ -98,22 +140,34 @@ job "bot" {
     task "bot" {
       driver = "docker"
 
+      # The bot finishes its handlers and gives its shard back.
+      kill_timeout = "30s"
+
       config {
         image        = "bot" # your bot
+        init         = true
         network_mode = "host"
       }
 
       template {
         destination = "secrets/rollcall.env"
         env         = true
+        change_mode = "noop"
+        perms       = "0400"
         data        = <<-END
-          ARGUS_FLEET_URL=http://127.0.0.1:9190
+          DISCORD_TOKEN={{ with nomadVar "nomad/jobs/bot" }}{{ .discord_token }}{{ end }}
+          SECRET_KEY={{ with nomadVar "nomad/jobs/bot" }}{{ .token }}{{ end }}
           ARGUS_FLEET_TOKEN={{ with nomadVar "nomad/jobs/bot" }}{{ .token }}{{ end }}
           END
       }
 
       env {
-        CLUSTER_ID        = "bot-${NOMAD_ALLOC_INDEX}"
+        # For rollcall-discord.
+        ROLLCALL_URL = "http://127.0.0.1:9190"
+
+        # For argus-dpy.
+        ARGUS_CLUSTER_ID  = "bot-${NOMAD_ALLOC_INDEX}"
+        ARGUS_FLEET_URL   = "http://127.0.0.1:9190"
         ARGUS_FLEET_GROUP = "${node.datacenter}"
       }
     }
