@@ -69,6 +69,17 @@ struct ShardsDocumentTests {
         }
     }
 
+    @Test("Without a majority, the last known holders count as silent")
+    func withoutMajority() {
+        var picture = Self.node().picture
+        let chronicle = Chronicle(picture)
+        picture.status.hasMajority = false
+        picture.version += 1
+        chronicle.observe(picture)
+        let states = chronicle.observation.picture.pools[0].states.filter { $0.count > 0 }
+        #expect(states.map(\.state) == [.free, .silent] && states.map(\.count) == [2, 2])
+    }
+
     @Test("With a cursor only changed rows are sent; after a pool has grown, all of them")
     func deltas() async throws {
         try await TestServer.run(Self.node()) { server in

@@ -58,6 +58,7 @@ final class Chronicle: Sendable {
             // Without a majority this node only sees promises end, and not whether the bots go on elsewhere.
             if !picture.status.hasMajority, old.pools.count == picture.pools.count {
                 picture.pools = old.pools
+                for pool in picture.pools.indices { picture.pools[pool].silenceHolders() }
             }
             // Take it also with the same version: traffic and times may have changed.
             state.observation.picture = picture
@@ -119,5 +120,14 @@ extension Chronicle.State {
         newest += 1
         if events.count == Chronicle.eventsMax { events.removeFirst() }
         events.append(FleetEvent(sequence: newest, at: time, news: news))
+    }
+}
+
+extension ShardPool {
+    /// The holders are the last known ones, so none of them counts as connected.
+    fileprivate mutating func silenceHolders() {
+        for place in holders.indices where ![.free, .silent].contains(holders[place].shardState) {
+            holders[place].shardState = .silent
+        }
     }
 }
