@@ -48,8 +48,8 @@ struct Electorate: Sendable {
     /// Nil if the node was given no key to vote with.
     private var founding: Founding?
     private var proofs = VoterProofs()
-    /// When the last decision that this node asked for failed; nil after one that succeeded.
-    private var decisionFailedAt: Instant?
+    /// When the first and the last of the decisions failed that this node asked for since the last success.
+    private var failures: (first: Instant, last: Instant)?
     private var candidaciesWritten: UInt64 = 0
     /// Nil while there is no other mesh.
     private var meeting: Meeting?
@@ -63,7 +63,10 @@ struct Electorate: Sendable {
     static let writeTokens: UInt64 = 1 << 63
     /// Tokens from here on are writes of this node's candidacy.
     static let candidacyTokens: UInt64 = 3 << 62
-    /// For this long after a failed decision, the status says that there is no majority.
+    /// Decisions must fail for this long before the status says that there is no majority. Single ones also fail in a healthy
+    /// mesh: while the voters change, when two of them compete, or when a host stalls for a second.
+    private static let failurePatience = Instant.Span.seconds(2)
+    /// The status says so for this long after the last failure.
     private static let failureSpan = Instant.Span.seconds(5)
 
     /// A node whose stored votes are damaged never votes. (The agent refuses to start with them:
@@ -227,7 +230,9 @@ struct Electorate: Sendable {
         case .settled(.successor, _), .voting, .resigned: break
         case .settled(let key, let outcome):
             // The proposals of a former voter end without saying anything about the majority.
-            decisionFailedAt = outcome == .unknown && core?.isVoting == true ? mesh.now : nil
+            let first =
+                failures.flatMap { mesh.now - $0.last < Self.failureSpan ? $0.first : nil } ?? mesh.now
+            failures = outcome == .unknown && core?.isVoting == true ? (first, mesh.now) : nil
             requests.append(.emit(.decided(key, outcome)))
         case .epoch(let set): publish(set, mesh)
         }
@@ -345,7 +350,10 @@ struct Electorate: Sendable {
         status.admitted = admission.admitted
         status.isVoter = core.isVoting && mesh.own.state == .alive
         status.isResigned = core.isResigned
-        let hasJustFailed = decisionFailedAt.map { mesh.now - $0 < Self.failureSpan } ?? false
+        let hasJustFailed =
+            failures.map {
+                $0.last - $0.first >= Self.failurePatience && mesh.now - $0.last < Self.failureSpan
+            } ?? false
         // A voter that went over to another lineage is here, but it no longer votes in this one.
         let present = set.voters.count { mesh.isHere($0.id) && !foreigners.contains($0.id) }
         status.hasMajority = present >= set.majority && !hasJustFailed
@@ -412,7 +420,7 @@ extension Electorate {
         admission = Admission()
         self.founding?.founder = nil
         proofs = VoterProofs()
-        decisionFailedAt = nil
+        failures = nil
         isInUse = false
         verdict = .alone
         foreigners.wentOver(to: founding.lineage)
