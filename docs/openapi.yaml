@@ -247,6 +247,10 @@ paths:
           in: header
           description: With `short`, a node with `--failover fast` gives a lease of 10 s.
           schema: {type: string}
+        - name: Rollcall-Uptime
+          in: header
+          description: The seconds since a spare's process started, if it can restart. It then takes part in rolling restarts.
+          schema: {type: number}
         - name: Rollcall-Failed
           in: header
           description: With any value, the bot lost its last shard while it was not connected. Other spares go first.
@@ -272,10 +276,16 @@ paths:
               example: {"shard_id": 0, "max_shards": 2, "session_id": "01MA210Z6QA2KHG4FB54002000", "sleep_duration": 0.0}
         "401":
           description: Other bots hold all shards. Ask again in some seconds.
+          headers: {Rollcall-Leave: {$ref: "#/components/headers/Leave"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Error"}, example: {detail: No Shards Available}}}
         "403": {$ref: "#/components/responses/WrongSecret"}
         "422": {$ref: "#/components/responses/Invalid"}
-        "503": {$ref: "#/components/responses/Unavailable"}
+        "503":
+          description: This node cannot give out a shard now. Ask again, or ask another node.
+          headers:
+            Retry-After: {$ref: "#/components/headers/RetryAfter"}
+            Rollcall-Drained: {description: The node is drained. A bot on its host must ask no other., schema: {const: "1"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
   /beat:
     post:
       tags: [shards]
@@ -298,6 +308,7 @@ paths:
           headers:
             Rollcall-Run-Seconds: {$ref: "#/components/headers/RunSeconds"}
             Rollcall-Lifeline: {$ref: "#/components/headers/Lifeline"}
+            Rollcall-Leave: {$ref: "#/components/headers/Leave"}
             Rollcall-Switch:
               description: >-
                 What to do in a live resize: `prepare 16`, `now`, or `at` and a time. Only for bots that send `max_shards`.
@@ -734,6 +745,122 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/Error"}, example: {detail: too many readers of events}}
 
+  /v1/history:
+    get:
+      tags: [reading]
+      operationId: readHistory
+      summary: The events and outages of the whole mesh, for up to 30 days.
+      parameters:
+        - {$ref: "#/components/parameters/From"}
+        - {$ref: "#/components/parameters/Until"}
+        - {$ref: "#/components/parameters/Application"}
+        - {$ref: "#/components/parameters/Shard"}
+        - name: after
+          in: query
+          description: The `cursor` of a former answer of the same node. You get only what is new or has changed.
+          schema: {type: string}
+        - {name: limit, in: query, description: The newest ones are kept., schema: {type: integer, default: 1000, maximum: 100000}}
+      responses:
+        "200":
+          description: Oldest first. An outage is included if any part of it lies in the time.
+          content: {application/json: {schema: {$ref: "#/components/schemas/History"}}}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooMany"}
+  /v1/availability:
+    get:
+      tags: [reading]
+      operationId: readAvailability
+      summary: A timeline for each shard, and its availability over a day and a month.
+      parameters:
+        - {$ref: "#/components/parameters/From"}
+        - {$ref: "#/components/parameters/Until"}
+        - {$ref: "#/components/parameters/Application"}
+        - {$ref: "#/components/parameters/Shard"}
+        - {name: order, in: query, description: "With `worst`, by the time offline.", schema: {enum: [shard, worst], default: shard}}
+        - {name: offset, in: query, schema: {type: integer, default: 0}}
+        - {name: limit, in: query, schema: {type: integer, default: 100, maximum: 500}}
+      responses:
+        "200":
+          description: One application; without the parameter, the first.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Availability"}}}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooMany"}
+  /v1/shards/{application}/restart:
+    post:
+      tags: [operating]
+      operationId: restart
+      summary: Restart the bot of one shard, or of all shards in turn.
+      security: &host
+        - hostToken: []
+      parameters:
+        - {name: application, in: path, required: true, schema: {type: string}, example: default}
+        - {name: shard, in: query, description: Give either this or `all`., schema: {type: integer}}
+        - {name: all, in: query, schema: {const: true}}
+        - {$ref: "#/components/parameters/Timeout"}
+      responses:
+        "202":
+          description: It has begun, or the same one was under way. `/v1/action` has the progress.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotOnHost"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/NotNow"}
+  /v1/evacuate:
+    post:
+      tags: [operating]
+      operationId: evacuate
+      summary: Drain this node, and move its shards to spares one by one.
+      security: *host
+      parameters:
+        - {$ref: "#/components/parameters/Timeout"}
+      responses:
+        "202":
+          description: It has begun, or was under way. When `/v1/action` says `done`, the host can be switched off.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotOnHost"}
+        "409": {$ref: "#/components/responses/NotNow"}
+  /v1/undrain:
+    post:
+      tags: [operating]
+      operationId: undrain
+      summary: Give out shards again, and cancel an evacuation.
+      security: *host
+      responses:
+        "204": {description: It is no longer drained.}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotOnHost"}
+  /v1/action:
+    get:
+      tags: [operating]
+      operationId: readAction
+      summary: The restart or evacuation that this node leads, or its last one.
+      responses:
+        "200":
+          description: Its progress.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooMany"}
+  /v1/action/cancel:
+    post:
+      tags: [operating]
+      operationId: cancelAction
+      summary: End it. A bot that was already asked to leave still does.
+      security: *host
+      responses:
+        "200":
+          description: How it ended.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotOnHost"}
+        "404": {$ref: "#/components/responses/NotFound"}
   /v1/leave:
     post:
       tags: [operating]
@@ -756,7 +883,7 @@ paths:
       summary: Give out no more shards at this node.
       description: >-
         Its bots run on. If it coordinates a pool, another voter takes over. If the majority needs its vote, it hands that over
-        before it answers; a failure is a problem in `/v1/overview`. This lasts until the node restarts.
+        before it answers; a failure is a problem in `/v1/overview`. This lasts until `/v1/undrain` or a restart.
       security: *operator
       parameters:
         - {name: strict, in: query, description: Answer 409 if the vote could not be handed over., schema: {type: boolean}}
@@ -775,8 +902,7 @@ paths:
       description: >-
         Only a voter can do it. The other nodes take the new key within seconds; `group_keys` in `/v1/members` shows the
         progress.
-      security: &host
-        - hostToken: []
+      security: *host
       parameters:
         - name: without
           in: query
@@ -972,6 +1098,18 @@ paths:
           description: The gossip loop has not run for 5 s.
           content: {text/plain: {schema: {type: string}, example: "the gossip loop is stuck\n"}}
 
+  /readyz/joined:
+    get:
+      tags: [monitoring]
+      operationId: readJoined
+      summary: Whether the node has joined its mesh, and is in sync. For readiness probes.
+      description: The first nodes of a mesh pass it without a majority, if they reach all addresses of `--join`.
+      security: []
+      responses:
+        "200": {description: It has., content: {text/plain: {schema: {const: "joined\n"}, example: "joined\n"}}}
+        "503":
+          description: Not yet, or it cannot, as with a wrong group key.
+          content: {text/plain: {schema: {type: string}}}
   /:
     get:
       tags: [page]
@@ -1070,6 +1208,19 @@ components:
         The `cursor` of a former answer of the same node. You get only the rows that changed since, or all rows if the node
         cannot tell.
       schema: {type: string}
+    From:
+      name: since
+      in: query
+      description: A duration such as `12h`, or a time of RFC 3339, by default in UTC. Without it, a day before `until`.
+      schema: {type: string}
+    Until: {name: until, in: query, description: "In the same forms; by default now.", schema: {type: string}}
+    Application: {name: application, in: query, schema: {type: string}}
+    Shard: {name: shard, in: query, description: Only this shard., schema: {type: integer}}
+    Timeout:
+      name: timeout
+      in: query
+      description: How long each wait may take, from `15s` to `24h`.
+      schema: {type: string, default: 180s}
     IfNoneMatch:
       name: If-None-Match
       in: header
@@ -1085,6 +1236,9 @@ components:
         A ticket, a space, and the address of a Unix socket. A bot on this host may send the ticket and a newline there. The
         shard is freed when the bot's end of that connection closes.
       schema: {type: string}
+    Leave:
+      description: An operator wants the shard back, or this spare to restart (docs/bots.md).
+      schema: {enum: [restart, move]}
     RunSeconds:
       description: How long the bot may run the shard, in seconds, counted from when it sent this request.
       required: true
@@ -1160,6 +1314,9 @@ components:
     NotFound:
       description: There is none of this name.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}, example: {detail: not found}}}
+    NotNow:
+      description: It is not possible now. The answer says why.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}, example: {detail: a resize is under way}}}
     WrongSecret:
       description: The secret is wrong.
       content: {application/json: {schema: {$ref: "#/components/schemas/Error"}, example: {detail: Invalid Token}}}
@@ -1531,6 +1688,8 @@ components:
         state: {$ref: "#/components/schemas/NodeState"}
         incarnation: {type: integer, description: Rises when the node restarts or refutes a suspicion.}
         voter: {type: boolean}
+        drained: {type: boolean}
+        clusters: {type: integer, description: How many clusters send their heartbeats to it.}
         admitted: {type: boolean, description: Whether it can become a voter. All can until somebody uses `/v1/admit`.}
         since: {type: string, format: date-time, description: When it entered its state.}
         rtt_seconds: {type: [number, "null"], description: The round trip from the node that answers.}
@@ -1554,7 +1713,8 @@ components:
       required: [clusters_up, clusters_down, clusters_unknown, clusters_pending, clusters_total, rollup]
       properties:
         clusters_up: {type: integer}
-        clusters_down: {type: integer}
+        clusters_down: {type: integer, description: Without the retired ones.}
+        clusters_retired: {type: integer}
         clusters_unknown: {type: integer}
         clusters_pending: {type: integer}
         clusters_total: {type: integer}
@@ -1573,6 +1733,7 @@ components:
             pending: {type: integer}
             down: {type: integer}
           additionalProperties: false
+        clusters_retired: {type: integer, description: They are not part of `states`.}
         shards_up: {type: integer, description: Discord shards of living clusters that are connected.}
         shards_total: {type: integer}
         rollup: {$ref: "#/components/schemas/Metrics"}
@@ -1605,6 +1766,7 @@ components:
           description: >-
             `unknown`: its node is dead or has left, and the bot may run on. Or its node was restarted, and has not heard it yet.
         down_reason: {$ref: "#/components/schemas/DownReason"}
+        retired: {type: boolean, description: "Whether it is down, and had given its shards back or was a spare."}
         since: {type: string, format: date-time, description: When it entered its status.}
         last_seen: {type: string, format: date-time}
         home: {type: [string, "null"], description: The node that the cluster sends its heartbeats to.}
@@ -1694,6 +1856,7 @@ components:
               - {type: [number, "null"]}
               - {type: [number, "null"]}
             items: false
+        retired: {type: array, items: {type: string}, description: Identities of the retired clusters.}
         suspect_homes: {type: array, items: {type: string}, description: Names of the nodes that are suspect.}
       unevaluatedProperties: false
     ClusterPage:
@@ -1727,6 +1890,95 @@ components:
       unevaluatedProperties: false
 
     # Shards
+    History:
+      type: object
+      required: [generated_at, complete, cursor, omitted, events]
+      properties:
+        generated_at: {type: string, format: date-time}
+        complete: {type: boolean, description: False while this node lacks records of other nodes. Ask again.}
+        cursor: {type: string}
+        omitted: {type: integer, description: Earlier events beyond `limit`.}
+        events:
+          type: array
+          items:
+            type: object
+            required: [id, kind, at, text]
+            properties:
+              id: {type: string}
+              kind: {enum: [outage, shard, pool, node, cluster, voters]}
+              at: {type: string, format: date-time, description: "For an outage, its start."}
+              text: {type: string}
+              change: {type: string, description: For all but outages.}
+              cause: {type: string, description: "This and the next three are for outages. docs/history.md lists the causes."}
+              state: {enum: [ongoing, over, end unknown]}
+              end: {type: [string, "null"], format: date-time}
+              seconds: {type: number}
+              application: {type: string}
+              shard_id: {type: integer}
+              node: {type: string}
+              identity: {type: string}
+            additionalProperties: false
+      additionalProperties: false
+    TimeShares:
+      type: object
+      required: [availability, connected_seconds, held_seconds, down_seconds, unknown_seconds]
+      properties:
+        availability: {type: [number, "null"], description: "The share of the observed time without an outage, from 0 to 1."}
+        connected_seconds: {type: integer}
+        held_seconds: {type: integer, description: With a bot that does not report its connection.}
+        down_seconds: {type: number}
+        unknown_seconds: {type: integer}
+      additionalProperties: false
+    Availability:
+      type: object
+      required: [generated_at, complete, application, applications, since, until, total_shards, day, month, shards]
+      properties:
+        generated_at: {type: string, format: date-time}
+        complete: {type: boolean}
+        application: {type: string}
+        applications: {type: array, items: {type: string}}
+        since: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+        total_shards: {type: integer}
+        day: {$ref: "#/components/schemas/TimeShares", description: The sum over all shards.}
+        month: {$ref: "#/components/schemas/TimeShares"}
+        shards:
+          type: array
+          items:
+            type: object
+            required: [shard_id, day, month, timeline]
+            properties:
+              shard_id: {type: integer}
+              day: {$ref: "#/components/schemas/TimeShares"}
+              month: {$ref: "#/components/schemas/TimeShares"}
+              timeline:
+                type: array
+                description: Between these stretches, the shard was connected.
+                items:
+                  type: object
+                  required: [state, start, end]
+                  properties:
+                    state: {enum: [down, held, unknown]}
+                    start: {type: string, format: date-time}
+                    end: {type: string, format: date-time}
+                    cause: {type: string}
+                  additionalProperties: false
+            additionalProperties: false
+      additionalProperties: false
+    Action:
+      type: object
+      required: [kind, started_at, state, done, total, message, steps]
+      properties:
+        kind: {enum: [restart, evacuation]}
+        application: {type: string}
+        shard_id: {type: integer}
+        started_at: {type: string, format: date-time}
+        state: {enum: [running, done, failed, cancelled]}
+        done: {type: integer, description: Shards.}
+        total: {type: integer}
+        message: {type: string, description: "What it waits for, or how it ended."}
+        steps: {type: array, items: {type: string}, description: A sentence for each finished step.}
+      additionalProperties: false
     RotatedKey:
       type: object
       required: [group_key]
@@ -1774,6 +2026,8 @@ components:
           additionalProperties: false
         recommended_shards: {type: [integer, "null"], description: What Discord recommends.}
         wished_shards: {type: [integer, "null"], description: "How many shards the pool should have: a multiple of `total_shards`."}
+        spares: {type: integer, description: Bots that wait for a shard. Those without a name count once for each node.}
+        restart_led_by: {type: [string, "null"], description: The node that leads a rolling restart.}
         should_grow: {type: boolean, description: Whether that is more than it has.}
         largest_guild_count: {type: [integer, "null"], description: "Guilds on the fullest shard. Discord allows 2,500."}
         identify:
@@ -2008,6 +2262,7 @@ components:
           enum: [registered, up, down, moved, joined]
           description: "`moved` is to another node, `joined` to another fleet."
         down_reason: {$ref: "#/components/schemas/DownReason", description: Only with `down`.}
+        retired: {const: true, description: Only with `down`.}
         from: {type: [string, "null"], description: "The former node or fleet, with `moved` and `joined`."}
         identity: {type: string}
         fleet: {type: string}

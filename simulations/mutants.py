@@ -321,8 +321,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "renewsLapsesAfterRecovery",
         SHARDS + "PoolCoordinator.swift",
-        "lease.isShort, now < grantsFrom",
-        "lease.isShort, now < .zero",
+        "lease.isShort && now < grantsFrom",
+        "lease.isShort && now < .zero",
         "--shards --story lapseAndLostGrant",
         "INV-3",
     ),

@@ -69,6 +69,9 @@ static const unsigned char grid_js[] = {
 static const unsigned char shards_js[] = {
 #embed "page/shards.js"
 };
+static const unsigned char history_js[] = {
+#embed "page/history.js"
+};
 static const unsigned char network_js[] = {
 #embed "page/network.js"
 };
@@ -102,6 +105,7 @@ static const ViewerAsset assets[] = {
     FILE("pools.js", SCRIPT, pools_js),
     FILE("grid.js", SCRIPT, grid_js),
     FILE("shards.js", SCRIPT, shards_js),
+    FILE("history.js", SCRIPT, history_js),
     FILE("network.js", SCRIPT, network_js),
 };
 

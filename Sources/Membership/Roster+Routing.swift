@@ -87,13 +87,13 @@ extension Roster {
         case .shard(let id, let request, let fresh):
             switch request {
             case .connect, .beat: findings.isAskedForShards = true
-            case .disconnect, .identify, .resize: break
+            case .disconnect, .identify, .resize, .release: break
             }
             withShards(.request(id, request, fresh: fresh), at: now)
         case .discord(let application, let word?): withShards(.discord(application, word), at: now)
         case .discord(_, nil): break
         case .scraped(let values): distribute(scraped: values, at: now)
-        case .prometheus(let status): noticeBoard.change(prometheus: status, into: &effects)
+        case .prometheus(let status): noticeBoard.change(\.prometheus, to: status, into: &effects)
         case .tokenRefused(let application): withShards(.tokenRefused(application), at: now)
         case .look(let id, let subject):
             let voters = otherVoters
@@ -101,7 +101,21 @@ extension Roster {
             poolBoard.follow(until: end, shards, voters, at: now, into: &effects)
             subscription.look(
                 id, at: subject, isFirstHand: hearsHomes, voters, at: now, into: &effects)
-        case .drain: withShards(.drain, at: now)
+        case .drain:
+            withShards(.drain, at: now)
+            noticeBoard.change(\.isDrained, to: true, into: &effects)
+        case .undrain:
+            withShards(.undrain, at: now)
+            noticeBoard.change(\.isDrained, to: false, into: &effects)
+            cancelStop()
+        case .leadRestart(let application):
+            let order = application.map { RestartOrder($0, serial: moment.wall.milliseconds) }
+            noticeBoard.change(\.restart, to: order, into: &effects)
+        case .clusterIdle(let identity, let isIdle):
+            if meshLevel.level >= Feature.extensibleFormats.level {
+                clusters.mark(identity, isIdle: isIdle, into: &effects)
+            }
+        case .history(let target, let message): effects.append(.send(to: target, message))
         case .prepareStop(let id, let isForGood): prepareStop(id, isForGood: isForGood, at: now)
         case .refusals(let refusals): findings.refusals = refusals
         case .weakSecrets(let secrets): findings.weakSecrets = secrets
@@ -113,7 +127,7 @@ extension Roster {
         case .webhookFailures(let failures): findings.webhookFailures = failures
         case .keyring(let keyring):
             command(.keyring(keyring), at: moment, into: &outbox)
-            noticeBoard.change(keys: keyring.keys.map(\.hint), into: &effects)
+            noticeBoard.change(\.keys, to: keyring.keys.map(\.hint), into: &effects)
             groupKeys.use(keyring, at: now)
         case .rotateKey(let id, let key, let names): rotateKey(id, to: key, without: names, at: now)
         case .admit(let id, let names): admit(id, names)
@@ -148,7 +162,7 @@ extension Roster {
         }
         if let due = shards.nextDeadline, due <= now {
             readRegisters(at: now)
-            withShards(.conditions(poolConditions), at: now)
+            withShards(.conditions(poolConditions(at: now)), at: now)
             withShards(.wake, at: now)
             route(at: moment, into: &outbox)
         }
@@ -294,7 +308,7 @@ extension Roster {
             clusters.take(number: entry, into: &effects)
         case .entry(let entry) where entry.key.space == .notices:
             painter.touch()
-            noticeBoard.take(entry, into: &effects)
+            noticeBoard.take(entry, at: moment.wall, into: &effects)
             if node.voting.voters.contains(entry.stamp.writer) { tellShardsOfLevels(at: moment.now) }
             meshLevel.onChange(node.voting, at: moment.now)
         case .entry(let entry) where entry.key.space == .levels:
@@ -381,6 +395,8 @@ extension Roster {
                 let address = node.member(sender)?.record.gossip
             else { return }
             dispatch(message, from: sender, at: address, now: now)
+        } else if HistoryMessage.owns(message) {
+            effects.append(.tell(.history(from: sender, message)))
         } else if let message = FollowMessage(decoding: message) {
             dispatch(message, from: sender, at: moment)
         }
@@ -451,9 +467,10 @@ extension Roster {
         withShards(.oldVoters(Set(old)), at: now)
     }
 
-    private var poolConditions: PoolConditions {
+    private func poolConditions(at now: Instant) -> PoolConditions {
         var conditions = PoolConditions()
         conditions.time = node.commonTime
+        conditions.isLevelSettling = meshLevel.isSettling(at: now)
         conditions.moveAfter = settings.moveAfter
         conditions.decisionTime = node.decisionTime
         conditions.mayGrow = settings.growHours?.contains(conditions.time) ?? true

@@ -114,6 +114,13 @@ public struct Roster: Sendable {
             pools: paintPools(at: wall), isComplete: hearsHomes && poolBoard.areFirstHand(shards, at: now),
             nodeNotices: noticeBoard.notices)
         picture.meshLevel = meshLevel.level
+        picture.commonTime = node.commonTime
+        (picture.status.hasJoined, picture.status.isDrained) = (node.hasJoined, shards.isDraining)
+        for place in picture.pools.indices {
+            let application = picture.pools[place].application
+            picture.pools[place].source = poolBoard.source(of: application, shards, at: now)
+            picture.pools[place].restart = noticeBoard.restart(of: application, at: node)
+        }
         picture.judgement = judge.judge(picture, settings, findings(at: now))
         if picture.judgement != shownJudgement {
             shownJudgement = picture.judgement

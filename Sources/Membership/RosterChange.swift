@@ -23,4 +23,6 @@ public enum Change: Sendable {
     case discordIsDue(ApplicationID)
     /// A shard was granted, moved, or ended at this node, or is free or lost as far as this node knows.
     case shard(ApplicationID, shard: Int, ShardChange)
+    /// A message for this node's `Historian`.
+    case history(from: NodeID, [UInt8])
 }

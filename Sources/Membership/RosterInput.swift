@@ -37,6 +37,13 @@ public enum RosterInput {
     case webhookFailures([Findings.WebhookFailure])
     /// Give out no more shards, and let another voter coordinate. This node's bots run on.
     case drain
+    case undrain
+    /// This node leads a rolling restart of an application; nil when that is over.
+    case leadRestart(ApplicationID?)
+    /// Whether the bot of a cluster is without a shard, because it gave its shards back or waits as a spare.
+    case clusterIdle(identity: String, Bool)
+    /// A message of this node's `Historian` for that of another.
+    case history(to: NodeID, [UInt8])
     /// Replaces the group keys of the node. They are stored.
     case keyring(Keyring)
     /// Changes the group key of the whole mesh to a new random one.

@@ -23,6 +23,8 @@ public struct ViewerConfiguration: Sendable {
     public var offersShortLeases = false
     /// The socket by which the node learns that a local bot has died; nil without one.
     package var lifelines: LifelineServer?
+    /// Without it, the routes of the history and of actions answer 404.
+    package var operations: (any OperationsService)?
     /// Registrations per minute and client address; 0 for no limit.
     public var registerLimit = 60
     /// Heartbeats per minute and cluster; 0 for no limit.

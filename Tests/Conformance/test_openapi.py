@@ -131,8 +131,8 @@ class Bench:
         self.directory = directory
         self.nodes: list[AgentPlane] = []
 
-    def start(self, name: str, join: AgentPlane | None = None, **settings: Any) -> AgentPlane:
-        key_file = self.directory / "group.key"
+    def start(self, name: str, join: AgentPlane | None = None, own_key: bool = False, **settings: Any) -> AgentPlane:
+        key_file = self.directory / f"{name if own_key else 'group'}.key"
         if not key_file.exists():
             key_file.write_text(keygen() + "\n")
             key_file.chmod(0o600)
@@ -205,6 +205,14 @@ class Bench:
         eventually("it is dead", lambda: node.members()["lost"] == "dead", within=20)
         return node
 
+    @cached_property
+    def restarting(self) -> AgentPlane:
+        """A node that leads a restart, whose bot takes its time."""
+        node = self.start("restarting", max_shards=1)
+        self.session(node)
+        eventually("it begins", lambda: ask(node, "POST /v1/shards/{application}/restart", shard=0).status_code == 202)
+        return node
+
     def session(self, node: AgentPlane) -> str:
         """Connects a new bot, and returns its session."""
         def connected() -> str | None:
@@ -262,6 +270,11 @@ def rotated(bench: Bench) -> requests.Response:
     node = bench.start("rotating")
     eventually("it votes", lambda: node.status()["is_voter"])
     return ask(node, "POST /v1/rotate-key")
+
+
+def evacuated(bench: Bench) -> requests.Response:
+    node = bench.start("evacuating")
+    return eventually("it has its level", lambda: ask(node, "POST /v1/evacuate"))
 
 
 def crowded(bench: Bench) -> requests.Response:
@@ -362,6 +375,26 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
     "POST /v1/drain": {
         204: lambda b: ask(b.drained, "POST /v1/drain"),
         409: lambda b: b.needed.post("/v1/drain?strict=true", None, token="reader", timeout=60)},
+    **{name: {400: lambda b, name=name: ask(b.node, name, since="yesterday"),
+              404: lambda b, name=name: ask(b.node, name, application="unknown")}
+       for name in ("GET /v1/history", "GET /v1/availability")},
+    "POST /v1/shards/{application}/restart": {
+        202: lambda b: ask(b.restarting, "POST /v1/shards/{application}/restart", shard=0),
+        400: lambda b: ask(b.node, "POST /v1/shards/{application}/restart"),
+        404: lambda b: ask(b.node, "POST /v1/shards/{application}/restart", shard=50),
+        409: lambda b: ask(b.node, "POST /v1/shards/{application}/restart", shard=49)},
+    "POST /v1/evacuate": {
+        202: evacuated,
+        400: lambda b: ask(b.node, "POST /v1/evacuate", timeout="soon"),
+        409: lambda b: ask(b.undecided, "POST /v1/evacuate")},
+    "GET /v1/action": {
+        200: lambda b: ask(b.restarting, "GET /v1/action"),
+        404: lambda b: ask(b.node, "GET /v1/action")},
+    "POST /v1/action/cancel": {
+        200: lambda b: ask(b.restarting, "POST /v1/action/cancel"),
+        404: lambda b: ask(b.node, "POST /v1/action/cancel")},
+    "GET /readyz/joined": {
+        503: lambda b: ask(b.start("stranger", join=b.node, own_key=True), "GET /readyz/joined")},
     "POST /v1/rotate-key": {
         200: rotated,
         404: lambda b: ask(b.node, "POST /v1/rotate-key", without="unknown"),

@@ -34,7 +34,8 @@ struct NativeRouteTests {
                     #"[{"name":"node-a","node_id":"0123456789abcdeffedcba9876543210","#
                         + #""address":"10.0.0.1:9189","http":"10.0.0.1:9190","region":"asia","version":"0.2.0","#
                         + #""commit":null,"feature_level":1,"#
-                        + #""state":"alive","incarnation":3,"voter":false,"admitted":true,"since":"2026-11-21T08:58:12.238Z","#
+                        + #""state":"alive","incarnation":3,"voter":false,"admitted":true,"drained":false,"#
+                        + #""clusters":3,"since":"2026-11-21T08:58:12.238Z","#
                         + #""rtt_seconds":null,"max_seconds":60.0,"lease_grace":10.0,"group_keys":["0a0b0c0d"]},"#
                 ))
             #expect(answer.text.contains(#""state":"left","#))
@@ -51,12 +52,12 @@ struct NativeRouteTests {
                 answer.text.hasPrefix(
                     #"{"generated_at":"2026-11-21T08:58:12.238Z","node":"node-a","metrics_live":true,"#
                         + #""metrics_as_of":null,"global":{"clusters_up":3,"#
-                        + #""clusters_down":0,"clusters_unknown":1,"clusters_pending":1,"clusters_total":4,"rollup":{"#
+                        + #""clusters_down":0,"clusters_retired":0,"clusters_unknown":1,"clusters_pending":1,"clusters_total":4,"rollup":{"#
                 ))
             #expect(
                 answer.text.contains(
                     #"{"number":null,"pending":true,"pending_reason":"deciding","identity":"asia-new","#
-                        + #""fleet":"asia","status":"up","down_reason":null,"since":"2026-11-21T08:58:12.238Z","#
+                        + #""fleet":"asia","status":"up","down_reason":null,"retired":false,"since":"2026-11-21T08:58:12.238Z","#
                         + #""last_seen":"2026-11-21T08:58:12.238Z","home":"node-a","#
                         + #""home_id":"0123456789abcdeffedcba9876543210","version":"0.4.2","#
                         + #""scrape_target":"10.0.0.1:9191","#))

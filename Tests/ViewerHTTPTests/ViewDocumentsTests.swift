@@ -12,7 +12,8 @@ struct ViewDocumentsTests {
             let text = try await server.get("/v1/overview").text
             #expect(
                 text.contains(
-                    #""states":{"up":2,"suspect":1,"pending":1,"down":0},"shards_up":3,"shards_total":6"#))
+                    #""states":{"up":2,"suspect":1,"pending":1,"down":0},"clusters_retired":0,"shards_up":3,"shards_total":6"#
+                ))
             #expect(text.contains(#"{"name":"eu","states":{"up":1,"suspect":0,"pending":0,"down":0}"#))
         }
     }

@@ -27,7 +27,8 @@ export function clusterPage(feed) {
   const { cluster } = known;
   // The last values of a cluster that is down, or whose node is gone, are old.
   const isDown = cluster.down_reason !== null;
-  const state = cluster.status === "down" ? "down" : cluster.status === "unknown" || known.home_state === "suspect" ? "suspect"
+  const state = cluster.retired ? "retired"
+    : cluster.status === "down" ? "down" : cluster.status === "unknown" || known.home_state === "suspect" ? "suspect"
     : cluster.pending ? "pending" : "up";
   return [
     h("section", { class: `health ${state}` },
@@ -49,6 +50,7 @@ function summary(known, state) {
   const { cluster } = known;
   const at = Date.parse(cluster.since);
   const home = cluster.home ?? "an unknown node";
+  if (cluster.retired) return ["Retired ", since(at), ": it stopped without a shard. If it returns, it has the same number."];
   if (cluster.down_reason !== null) {
     const why = {
       "missed beats": "no heartbeat", "node dead": `its node ${home} is dead, and the bot may run on`, left: `its node ${home} has left`,

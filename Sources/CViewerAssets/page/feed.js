@@ -1,6 +1,7 @@
 // The data of the page: the documents for the current place. They are loaded again when the node's event stream says that
 // something changed, or every few seconds if there is no stream.
 
+import { historyQueries } from "./history.js";
 import { mergedPools } from "./pools.js";
 import { learnClock } from "./words.js";
 
@@ -19,6 +20,7 @@ export class Feed {
   cluster = null;
   shards = null; // The pools of all applications.
   nodes = null; // { status, members }, and the former status for rates.
+  history = null; // { availability, events }
   place = { page: "global", options: {} };
   isMissing = false; // The node does not know the fleet or cluster of this place.
   isLive = false; // The stream is open.
@@ -80,7 +82,7 @@ export class Feed {
       this.#hear();
       if (isNews || this.lost) this.#soon(fastPause);
       // The traffic of a node changes without a hint.
-      else if (isChanged || this.place.page === "network") this.#soon(slowPause);
+      else if (isChanged || ["network", "history"].includes(this.place.page)) this.#soon(slowPause);
     });
     stream.onerror = () => {
       this.#close();
@@ -164,7 +166,8 @@ export class Feed {
     if (place.page === "global" || Date.now() - this.#overviewAt > overviewAge) wanted.push(this.#askOverview());
     if (place.page === "fleet") wanted.push(this.#askFleet(place));
     if (place.page === "cluster") wanted.push(this.#askCluster(place));
-    if (place.page === "shards") wanted.push(this.#askShards());
+    if (place.page === "shards" || place.page === "network") wanted.push(this.#askShards());
+    if (place.page === "history") wanted.push(this.#askHistory(place));
     if (place.page === "network") wanted.push(this.#askNodes());
     await Promise.all(wanted);
   }
@@ -205,6 +208,14 @@ export class Feed {
     const answer = await get(`v1/shards${query}`);
     this.shards = mergedPools(answer, this.shards);
     learnClock(answer.generated_at);
+  }
+
+  async #askHistory(place) {
+    const [ofShards, ofEvents] = historyQueries(place);
+    const [availability, events] = await Promise.all([get(`v1/availability?${ofShards}`, true), get(`v1/history?${ofEvents}`, true)]);
+    if (this.place !== place) return;
+    this.isMissing = availability === null || events === null;
+    this.history = this.isMissing ? null : { availability, events };
   }
 
   async #askNodes() {

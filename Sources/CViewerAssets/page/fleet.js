@@ -9,7 +9,7 @@ import { causeOf, count, latency, onlyReported, percent, plural, rate, short } f
 // clusters.
 const rowsAtOnce = (clusters) => (clusters.length <= 500 ? 500 : 200);
 
-const severity = { down: 3, suspect: 2, pending: 1, up: 0 };
+const severity = { down: 3, suspect: 2, pending: 1, up: 0, retired: -1 };
 
 const columns = [
   { key: "number", name: "Cluster", sort: (it) => it.number ?? Infinity },
@@ -21,15 +21,16 @@ const columns = [
   { key: "interactions", name: "Interactions", isFigure: true, isWide: true, sort: (it) => it.interactions_rate, startsDown: true },
   { key: "errors", name: "Errors", isFigure: true, isWide: true, sort: (it) => it.error_rate, startsDown: true },
   { key: "node", name: "Node", isWide: true, sort: (it) => it.home ?? "" },
-  { key: "seen", name: "Last seen", isFigure: true, sort: (it) => -it.last_seen, startsDown: true },
+  { key: "seen", name: "Last seen", isFigure: true, isRoomy: true, sort: (it) => -it.last_seen, startsDown: true },
 ];
 
 const shows = {
   "": { name: "All", test: () => true },
   down: { name: "Down", test: (it) => it.state === "down" },
   suspect: { name: "Not heard", test: (it) => it.state === "suspect" },
-  pending: { name: "Pending", test: (it) => it.number === null && it.state !== "down" },
-  shards: { name: "Shards missing", test: (it) => it.state !== "down" && it.shards_up < it.shards_total },
+  pending: { name: "Pending", test: (it) => it.number === null && it.state !== "down" && it.state !== "retired" },
+  shards: { name: "Shards missing", test: (it) => it.state !== "down" && it.state !== "retired" && it.shards_up < it.shards_total },
+  retired: { name: "Retired", test: (it) => it.state === "retired" },
 };
 
 // The rows of the last drawing, by identity. Rows of unchanged clusters are reused.
@@ -46,7 +47,8 @@ export function fleetPage(feed, again) {
   if (fleet === null || fleet.name !== name) return null;
   if (limitOf !== name) [limitOf, isWhole] = [name, false];
   const suspects = new Set(fleet.suspect_homes);
-  const all = fleet.clusters.map((it) => withState(it, fleet.name, suspects));
+  const retired = new Set(fleet.retired);
+  const all = fleet.clusters.map((it) => withState(it, fleet.name, suspects, retired));
   const show = shows[options.show] ?? shows[""];
   const wanted = (options.find ?? "").toLowerCase();
   const found = all.filter((it) => show.test(it) && (wanted === "" || isFound(it, wanted)));
@@ -55,7 +57,7 @@ export function fleetPage(feed, again) {
   const shown = sorted(found, sort).slice(0, isWhole ? Infinity : rowsAtOnce(all));
   return [
     h("section", { class: `health ${worst(fleet.states)}` },
-      h("h1", {}, named(fleet.name), " ", h("span", { class: "rest" }, sentence(fleet.states))),
+      h("h1", {}, named(fleet.name), " ", h("span", { class: "rest" }, retired.size === all.length ? "All clusters are retired." : sentence(fleet.states))),
       bar(fleet.states),
       h("div", { class: "below" }, legend(fleet.states), h("ul", { class: "facts" },
         h("li", {}, sign(fleet.shards_up < fleet.shards_total ? "suspect" : "up"),
@@ -77,8 +79,9 @@ export function fleetPage(feed, again) {
 }
 
 // Sets the state of a cluster. If it changed, its row must be drawn again.
-function withState(cluster, fleet, suspects) {
-  const state = cluster.status === "down" ? "down" : cluster.status === "unknown" || suspects.has(cluster.home) ? "suspect"
+function withState(cluster, fleet, suspects, retired) {
+  const state = retired.has(cluster.identity) ? "retired"
+    : cluster.status === "down" ? "down" : cluster.status === "unknown" || suspects.has(cluster.home) ? "suspect"
     : cluster.number === null ? "pending" : "up";
   if (cluster.state !== state) {
     cluster.state = state;
@@ -165,7 +168,7 @@ function describe(it) {
   const grade = (key, tell) => (isDown ? tell(it[key]) : graded(key, it[key], tell));
   return h("tr", { key: it.identity, class: it.state },
     h("th", { scope: "row" }, clusterLink(it)),
-    cell(columns[1], h("span", { class: `told ${it.state}` }, sign(it.state), isDown ? [stateWords[it.state], h("span", { class: "roomy-only" }, `: ${causeOf(it.down_reason)}`)]
+    cell(columns[1], h("span", { class: `told ${it.state}` }, sign(it.state), it.state === "retired" ? "retired" : isDown ? [stateWords[it.state], h("span", { class: "roomy-only" }, `: ${causeOf(it.down_reason)}`)]
       : it.status === "unknown" ? "not known yet" : stateWords[it.state])),
     cell(columns[2], h("span", { class: "identity" }, named(it.identity))),
     cell(columns[3], reported(short(it.guilds))),

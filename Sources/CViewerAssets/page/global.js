@@ -48,7 +48,8 @@ export function globalPage(feed, again) {
       h("h2", { id: "lately" }, "Recent events"),
       overview.events.length === 0
         ? h("p", { class: "quiet" }, "No events since this node started.")
-        : h("ul", { class: "events" }, condensed(overview.events).map((it) => event(it)))),
+        : h("ul", { class: "events" }, condensed(overview.events).map((it) => event(it))),
+      h("p", { class: "pages" }, h("a", { href: places.historyAt() }, "The last 30 days"))),
   ].filter(Boolean);
 }
 

@@ -4,6 +4,7 @@ import { clusterPage } from "./cluster.js";
 import { Feed } from "./feed.js";
 import { fleetPage } from "./fleet.js";
 import { globalPage } from "./global.js";
+import { historyPage } from "./history.js";
 import { networkPage } from "./network.js";
 import { fleetLink, numbered, since, tick, worst } from "./parts.js";
 import * as places from "./places.js";
@@ -12,7 +13,7 @@ import { shardsPage } from "./shards.js";
 import { draw, h } from "./tree.js";
 import { ago, hourAndZone, now } from "./words.js";
 
-const pages = { global: globalPage, fleet: fleetPage, cluster: clusterPage, shards: shardsPage, network: networkPage };
+const pages = { global: globalPage, fleet: fleetPage, cluster: clusterPage, shards: shardsPage, network: networkPage, history: historyPage };
 const at = (id) => document.getElementById(id);
 
 const feed = new Feed(show);
@@ -48,12 +49,14 @@ function views(place) {
   const link = (address, text, isHere) => h("li", { key: address }, h("a", { href: address, "aria-current": isHere ? "page" : null }, text));
   const ofShards = place.page === "shards";
   const ofNetwork = place.page === "network";
+  const ofHistory = place.page === "history";
   // Only if the node gives out shards.
   const hasShards = ofShards || (feed.overview?.pools ?? []).some(isInUse);
   return [
     h("span", { class: "brand" }, "Rollcall"),
-    h("ul", {}, link(places.everywhere, "Fleets", !ofShards && !ofNetwork),
-      hasShards ? link(places.shards, "Shards", ofShards) : null, link(places.network, "Network", ofNetwork)),
+    h("ul", {}, link(places.everywhere, "Fleets", !ofShards && !ofNetwork && !ofHistory),
+      hasShards ? link(places.shards, "Shards", ofShards) : null, link(places.network, "Network", ofNetwork),
+      link(places.historyAt(), "History", ofHistory)),
   ];
 }
 
@@ -67,7 +70,7 @@ function trail(place) {
 
 // A banner if the node does not answer, with the age of the data and links to other nodes; or if its metrics are old.
 function banner() {
-  if (!feed.lost) return feed.metrics.isLive || feed.place.page === "network" || feed.place.page === "shards" ? [] : oldMetrics();
+  if (!feed.lost) return feed.metrics.isLive || ["network", "shards", "history"].includes(feed.place.page) ? [] : oldMetrics();
   const others = feed.overview?.elsewhere ?? [];
   return h("div", { class: "banner" },
     h("b", {}, `${feed.overview?.node ?? "This node"} cannot be reached.`), ` ${feed.lost} `,
@@ -118,8 +121,9 @@ function move() {
   const former = feed.place;
   const place = places.placeAt(location.hash);
   if (former.page === place.page && former.name === place.name && former.identity === place.identity) {
-    // Only the sort order or the filter changed: no new data is needed.
-    feed.place = place;
+    // Only the sort order or the filter changed. The node applies those of the history; other pages need no new data.
+    if (place.page === "history") feed.go(place);
+    else feed.place = place;
     return show();
   }
   feed.go(place);

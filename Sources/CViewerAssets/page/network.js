@@ -8,14 +8,15 @@ import { bytes, count, latency, plural } from "./words.js";
 const columns = [
   { key: "name", name: "Node" },
   { key: "state", name: "State" },
-  { key: "since", name: "Since", isFigure: true },
+  { key: "since", name: "Since", isFigure: true, isRoomy: true },
   { key: "region", name: "Region", isRoomy: true },
-  { key: "version", name: "Version" },
+  { key: "version", name: "Version", isRoomy: true },
   { key: "rtt", name: "Round trip", isFigure: true, isRoomy: true },
   { key: "incarnation", name: "Incarnation", isFigure: true, isWide: true },
   { key: "voter", name: "Voter", isWide: true },
   { key: "address", name: "Gossip address", isWide: true },
   { key: "http", name: "View", isRoomy: true },
+  { key: "runs", name: "Runs" },
 ];
 
 const signs = { alive: "up", suspect: "suspect", dead: "down", left: "pending" };
@@ -27,6 +28,10 @@ export function networkPage(feed) {
   const { status, members } = feed.nodes;
   const { alive, suspect, dead } = status.members;
   const state = dead > 0 ? "down" : suspect > 0 ? "suspect" : "up";
+  const held = new Map();
+  for (const it of (feed.shards?.applications ?? []).flatMap((pool) => pool.entries)) {
+    if (it.state !== "free" && it.state !== "grace") held.set(it.holder, (held.get(it.holder) ?? 0) + 1);
+  }
   // The node that a link named comes first.
   const chosen = feed.place.options.node;
   const rank = (it) => (it.name === chosen ? -1 : order[it.state]);
@@ -37,7 +42,7 @@ export function networkPage(feed) {
       h("div", { class: "below" }, facts(status, members))),
     h("section", { "aria-labelledby": "nodes" },
       h("h2", { id: "nodes" }, `Nodes, as seen by ${status.name}`),
-      table("Nodes", columns, sorted.map((it) => row(it, status, chosen)))),
+      table("Nodes", columns, sorted.map((it) => row(it, status, chosen, held.get(it.name) ?? 0)))),
     h("div", { class: "columns" },
       h("section", { "aria-labelledby": "here" }, h("h2", { id: "here" }, "This node"), here(status)),
       h("section", { "aria-labelledby": "traffic" }, h("h2", { id: "traffic" }, "Gossip traffic"), traffic(feed.nodes))),
@@ -98,12 +103,20 @@ function versions(members) {
   return [sign("pending"), `different versions: ${parts.join(", ")}`];
 }
 
-function row(it, status, chosen) {
+function runs(node, shards) {
+  const parts = [
+    shards > 0 && h("a", { href: places.shardsAt(undefined, { find: node.name }) }, plural(shards, "shard", "shards")),
+    node.clusters > 0 && plural(node.clusters, "cluster", "clusters"),
+  ].filter(Boolean);
+  return h("span", { class: "runs" }, parts.length === 0 ? "\u2013" : parts.map((part, index) => [index > 0 ? ", " : "", part]));
+}
+
+function row(it, status, chosen, shards) {
   const isOwn = it.node_id === status.node_id;
   const isChosen = it.name === chosen;
   return h("tr", { key: it.node_id, class: isChosen ? `${signs[it.state]} chosen` : signs[it.state], "aria-current": isChosen ? "true" : null },
     h("th", { scope: "row" }, named(it.name), isOwn ? [" ", h("span", { class: "quiet" }, "(this node)")] : null),
-    cell(columns[1], h("span", { class: `told ${signs[it.state]}` }, sign(signs[it.state]), it.state)),
+    cell(columns[1], h("span", { class: `told ${signs[it.state]}` }, sign(signs[it.state]), it.state, it.drained && ", drained")),
     cell(columns[2], since(Date.parse(it.since))),
     cell(columns[3], it.region),
     cell(columns[4], it.version ?? h("span", { class: "quiet", title: versionUnknown }, "unknown")),
@@ -111,7 +124,8 @@ function row(it, status, chosen) {
     cell(columns[6], count(it.incarnation)),
     cell(columns[7], it.voter ? "yes" : "no"),
     cell(columns[8], it.address),
-    cell(columns[9], it.http === null ? "\u2013" : isOwn ? it.http : h("a", { href: places.elsewhere(it.http), rel: "noreferrer" }, it.http)));
+    cell(columns[9], it.http === null ? "\u2013" : isOwn ? it.http : h("a", { href: places.elsewhere(it.http), rel: "noreferrer" }, it.http)),
+    cell(columns[10], runs(it, shards)));
 }
 
 const entry = (name, ...value) => h("div", { key: name }, h("dt", {}, name), h("dd", {}, value));

@@ -6,7 +6,7 @@ import { draw, h } from "./tree.js";
 import { ago, causeOf, count, duration, exactly, limits, metrics, now, plural, timeOfDay } from "./words.js";
 
 // Each state has a sign, a word and a colour, so that one of them is enough to recognise it.
-export const stateWords = { up: "up", suspect: "not heard", pending: "pending", down: "down" };
+export const stateWords = { up: "up", suspect: "not heard", pending: "pending", down: "down", retired: "retired" };
 
 export const sign = (state) => h("i", { class: `sign ${state}`, "aria-hidden": "true" });
 export const badge = (state, words = stateWords[state]) => h("span", { class: `badge ${state}` }, sign(state), words);
@@ -156,7 +156,7 @@ function happened(it, withCluster) {
     registered: ["up", `registered at ${it.home ?? "an unknown node"}`],
     up: ["up", "came up"],
     // If only its node is gone, the bot may run.
-    down: it.down_reason === "missed beats" ? ["down", `went down: ${causeOf(it.down_reason)}`] : ["suspect", `is not heard: ${causeOf(it.down_reason)}`],
+    down: it.retired ? ["retired", "retired"] : it.down_reason === "missed beats" ? ["down", `went down: ${causeOf(it.down_reason)}`] : ["suspect", `is not heard: ${causeOf(it.down_reason)}`],
     moved: ["pending", `moved from ${from} to ${it.home ?? "an unknown node"}`],
     joined: ["pending", `moved here from fleet ${from}`],
   }[it.change] ?? ["pending", it.change];

@@ -6,6 +6,7 @@
 //   #/cluster/IDENTITY              a cluster; identities are unique in all fleets
 //   #/shards                        the shard pool, or a list of the applications if there are several
 //   #/shards/NAME?show=lost&find=…  the shard pool of an application
+//   #/history/NAME?since=7d&shard=3 timelines and events; the application may be left out
 //   #/network?node=NAME             the nodes, with the named one first
 
 export function placeAt(hash) {
@@ -16,6 +17,7 @@ export function placeAt(hash) {
   if (parts.length === 2 && parts[0] === "cluster") return { page: "cluster", identity: parts[1], options };
   if (parts.length === 2 && parts[0] === "shards") return { page: "shards", name: parts[1], options };
   if (parts.length === 1 && parts[0] === "shards") return { page: "shards", options };
+  if (parts.length <= 2 && parts[0] === "history") return { page: "history", name: parts[1], options };
   if (parts.length === 1 && parts[0] === "network") return { page: "network", options };
   if (parts.length === 1 && parts[0] === "") return { page: "global", options };
   return { page: "nowhere", options };
@@ -33,6 +35,7 @@ export const clusterAt = (identity) => `#/cluster/${encodeURIComponent(identity)
 export const fleetAt = (name, options) => `#/fleet/${encodeURIComponent(name)}${query(options)}`;
 // Without a name: the pool of the only application.
 export const shardsAt = (name, options) => `${shards}${name === undefined ? "" : `/${encodeURIComponent(name)}`}${query(options)}`;
+export const historyAt = (name, options) => `#/history${name === undefined ? "" : `/${encodeURIComponent(name)}`}${query(options)}`;
 export const nodeAt = (name) => `${network}${query({ node: name })}`;
 
 function query(options = {}) {

@@ -10,7 +10,7 @@ struct Contacts: Sendable {
     /// Dial periods since the seeds were last resolved. It begins high, so that the first dial resolves them.
     private var dialsSinceSeeds = 1_000
     /// Whether any resolution gave an address.
-    private var areSeedsResolved = false
+    private(set) var areSeedsResolved = false
 
     /// If this node is not alone, the seeds are resolved in every tenth dial period.
     private static let seedSpacing = 10

@@ -3,6 +3,7 @@
 extension Node {
     /// Members from the store that are dialled in one gossip period.
     private static let verifyBatch = 4
+    private static let lookupSpan = Instant.Span.seconds(5)
 
     /// Runs once a dial period. It dials a random absent member, and has the seeds resolved when that is due.
     mutating func dial(into outbox: inout Outbox) {
@@ -29,6 +30,19 @@ extension Node {
     private var knowsOfPeers: Bool {
         configuration.hasSeeds && contacts.mayHaveSeeds || !contacts.unsigned.isEmpty
             || table.slots.contains { $0.record.state < .left }
+    }
+
+    /// Whether this node is a synchronised member of its mesh, or there is no other node yet that it could join.
+    ///
+    /// A node with a wrong key finds seeds that do not answer. The first node of a mesh finds no other seed.
+    package var hasJoined: Bool {
+        if !isAlone, isSynchronised, voting.hasMajority { return true }
+        // The name of this node may be resolved before the others.
+        let knowsSeeds = contacts.areSeedsResolved && now - startedAt >= Self.lookupSpan
+        guard !configuration.hasSeeds || knowsSeeds, isAlone || isSynchronised else { return false }
+        return contacts.seeds.allSatisfy { seed in
+            table.slots.contains { $0.record.gossip == seed && $0.record.state.isLiving && $0.isVerified }
+        }
     }
 
     /// Takes the addresses of the seeds, and dials those that no living member has.

@@ -26,6 +26,18 @@ extension Clusters {
         effects.append(.answer(id, .forget(.forgotten)))
     }
 
+    /// Notes whether a cluster's bot is without a shard. A cluster that goes down like that is retired.
+    ///
+    /// It is written at once, because the node may stop together with the bot. If another node was the home, the next heartbeat
+    /// moves the cluster back.
+    func mark(_ identity: String, isIdle: Bool, into effects: inout Effects) {
+        guard let index = shown(identity), self[index].entry.isIdle != isIdle else { return }
+        var entry = self[index].entry
+        entry.isIdle = isIdle
+        entry.isDown = state(index).downReason != nil
+        put(entry, of: self[index].identity, into: &effects)
+    }
+
     private func forget(_ index: Int, into effects: inout Effects) {
         let former = self[index].entry
         let entry = RegistrationEntry(

@@ -12,7 +12,8 @@ import GossipCore
 ///  then the hash of the lease 32, if flag 2 is set, of the former lease 32, if flag 4 is set, and the run 4,
 ///  if flag 8 is set
 /// ```
-/// Flag 1: down for missed beats. Flag 16: forgotten; former versions show such a cluster as down. The format is 1. Bytes after the end are of a later version, and are
+/// Flag 1: down for missed beats. Flag 16: forgotten; former versions show such a cluster as down. Flag 32: idle.
+/// The format is 1. Bytes after the end are of a later version, and are
 /// kept. The longest is 1 + 1 + 16 + 258 + 65 + 261 + 64 + 4 = 670 bytes (`Limits.entryPayloadBytesMax`).
 struct RegistrationEntry: Hashable, Sendable {
     static let space = Keyspace(rawValue: 1)
@@ -35,6 +36,8 @@ struct RegistrationEntry: Hashable, Sendable {
     var run: UInt32?
     /// Whether the cluster is gone for good. Then it is also down.
     var isForgotten = false
+    /// Whether its bot gave its shards back, or waits as a spare.
+    var isIdle = false
     /// Flags and trailing fields of a later release, which a rewrite keeps.
     private var unknownFlags: UInt8 = 0
     private var tail: [UInt8] = []
@@ -67,6 +70,7 @@ struct RegistrationEntry: Hashable, Sendable {
         static let formerLease: UInt8 = 4
         static let run: UInt8 = 8
         static let forgotten: UInt8 = 16
+        static let idle: UInt8 = 32
     }
 
     func encoded() -> [UInt8] {
@@ -75,7 +79,7 @@ struct RegistrationEntry: Hashable, Sendable {
         writer.byte(
             (isDown ? Flag.down : 0) | (leases == nil ? 0 : Flag.lease)
                 | (leases?.former == nil ? 0 : Flag.formerLease) | (run == nil ? 0 : Flag.run)
-                | (isForgotten ? Flag.forgotten : 0) | unknownFlags)
+                | (isForgotten ? Flag.forgotten : 0) | (isIdle ? Flag.idle : 0) | unknownFlags)
         writer.word64(since.milliseconds)
         writer.word64(lastSeen.milliseconds)
         writer.bytes(fleet.utf8)
@@ -118,7 +122,8 @@ struct RegistrationEntry: Hashable, Sendable {
             lastSeen: WallTime(milliseconds: lastSeen), version: version, scrapeTarget: scrapeTarget,
             leases: leases, run: run,
             isForgotten: flags & Flag.forgotten != 0)
-        unknownFlags = flags & ~31
+        isIdle = flags & Flag.idle != 0
+        unknownFlags = flags & ~63
         tail = reader.tail()
     }
 

@@ -59,7 +59,7 @@ enum ClusterProblems {
                 "Two bots use the identity of \(cluster: cluster)",
                 why:
                     "Both send heartbeats as \(cluster.identity). Its metrics are those of one or the other.",
-                remedy: "Give each bot a CLUSTER_ID of its own, and restart it.")
+                remedy: "Give each bot an identity of its own (ARGUS_CLUSTER_ID), and restart it.")
         }
     }
 }

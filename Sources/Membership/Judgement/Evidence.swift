@@ -27,7 +27,7 @@ struct Evidence {
         living = picture.members.lazy.map(\.record).filter { $0.state == .alive }
         deadNodes = Set(picture.members.lazy.filter { $0.record.state == .dead }.map(\.record.id))
         for fleet in picture.fleets {
-            for cluster in fleet.clusters {
+            for cluster in fleet.clusters where !cluster.isRetired {
                 if findings.sharedIdentities.contains(where: {
                     $0.text.utf8.elementsEqual(cluster.identity.utf8)
                 }) {

@@ -120,8 +120,9 @@ enum Headline {
 
     /// The answer for bots that take no shards from here.
     private static func clusters(_ evidence: Evidence, _ problems: [Problem]) -> Answer {
-        let total = evidence.picture.fleets.reduce(0) { $0 + $1.clusters.count }
+        let total = evidence.picture.fleets.reduce(0) { $0 + $1.clusters.count { !$0.isRetired } }
         guard total > 0 else {
+            guard evidence.picture.fleets.isEmpty else { return (.unknown, "All clusters are retired") }
             let isKnown = evidence.picture.status.hasMajority && evidence.findings.knowsShards
             return isKnown ? (.none, "No bot has connected yet") : noNews
         }

@@ -8,9 +8,10 @@ enum MassFailure {
         var rest = found
         var groups: [Problem] = []
         for state in [MemberState.dead, .suspect] {
-            let problems = found.filter { $0.member.state == state }.map(\.problem)
+            let problems = found.filter { $0.member.state == state && $0.problem.severity > .notice }.map(
+                \.problem)
             guard problems.count >= nodesMin else { continue }
-            rest.removeAll { $0.member.state == state }
+            rest.removeAll { $0.member.state == state && $0.problem.severity > .notice }
             groups.append(group(problems.sorted { $0.subject < $1.subject }, areDead: state == .dead))
         }
         return groups + rest.map(\.problem)

@@ -39,6 +39,12 @@ enum NodeProblems {
                 why: "It does not answer probes.",
                 remedy: "Check its load and its network. If it stays silent, it is called dead.")
         case .dead:
+            if losses.isEmpty, evidence.picture.nodeNotices.notice(of: member.record)?.isDrained == true {
+                return Problem(
+                    .nodeLeft, name, .notice, since: since, "Node \(node: name) was drained and switched off",
+                    why: "No shard ran there.",
+                    remedy: "If it is gone for good: \(command: Phrase.command("forget", [name]))")
+            }
             // Without a majority this node may be the one that is cut off. Then nobody should remove others.
             guard !losses.isEmpty || evidence.picture.status.hasMajority && !evidence.isReplaced(member)
             else { return nil }

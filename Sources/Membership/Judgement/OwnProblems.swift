@@ -68,7 +68,7 @@ enum OwnProblems {
             problems.append(
                 Problem(
                     .drained, own, .notice, "Node \(node: own) is drained", why: "It gives out no shards.",
-                    remedy: "Restart it when you are done."))
+                    remedy: "When you are done, restart it, or run \(command: "member-agent drain --undo")"))
         }
         return problems
     }

@@ -77,13 +77,19 @@ enum VoterProblems {
         let forget: Phrase =
             replaced.isEmpty ? "" : "First run \(command: Phrase.command("forget", replaced)). "
         let start: Phrase = off.isEmpty ? "" : "Of these, start your own again: \(.list(names)). "
+        let candidates = evidence.living.filter {
+            evidence.picture.status.voting.admitted?.contains($0.id) == false
+        }.map(\.name)
+        let admit: Phrase =
+            candidates.isEmpty
+            ? "Or add hosts with the code that \(command: "member-agent init") prints."
+            : "For other hosts of yours, run this at a voter, with only their names: \(command: Phrase.command("admit", candidates.sorted()))"
         return [
             Problem(
                 .voters, "admitted", .warning,
                 "Only \(.count(livingAdmitted, "living node can be a voter", "living nodes can be voters"))",
                 why: "If one more is lost, bots may get no shards.",
-                remedy:
-                    "\(forget)\(start)For other hosts of yours, run \(command: "member-agent admit NAME") at a voter."
+                remedy: "\(forget)\(start)\(admit)"
             )
         ]
     }

@@ -7,7 +7,8 @@ public import GossipCore
 /// ```
 /// format 1         1
 /// boot tag 4
-/// flags 1          1 can send notifications, 2 renews leases without a majority, 4 can read Prometheus
+/// flags 1          1 can send notifications, 2 renews leases without a majority, 4 can read Prometheus,
+///                  8 is drained, 16 leads a rolling restart
 /// version          varint length, ASCII
 /// keys             varint count, as many hints of 4; the first one seals
 /// promise, grace   varint, milliseconds
@@ -16,6 +17,7 @@ public import GossipCore
 /// commit           varint length, ASCII
 /// identifies       varint for each application, 0 if not set
 /// prometheus       with flag 4 (`PrometheusStatus`)
+/// restart          with flag 16: application 8 | serial varint
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -37,6 +39,8 @@ public struct NodeNotice: Hashable, Sendable {
     public var notifies = false
     /// nil unless the node can read Prometheus.
     var prometheus: PrometheusStatus?
+    package var isDrained = false
+    var restart: RestartOrder?
     /// What the node promises to the bots that hold shards.
     public var terms = ShardTerms()
     /// The applications whose shards the node gives out.
@@ -95,7 +99,9 @@ extension NodeNotice {
         var writer = PayloadWriter()
         writer.byte(Self.format)
         writer.word32(bootTag)
-        writer.byte((notifies ? 1 : 0) | (terms.runsWithoutMajority ? 2 : 0) | (prometheus == nil ? 0 : 4))
+        writer.byte(
+            (notifies ? 1 : 0) | (terms.runsWithoutMajority ? 2 : 0) | (prometheus == nil ? 0 : 4)
+                | (isDrained ? 8 : 0) | (restart == nil ? 0 : 16))
         writer.text(version?.text ?? "", max: AgentVersion.bytesMax)
         writer.varint(UInt64(keys.count))
         for key in keys { writer.word32(key.rawValue) }
@@ -117,6 +123,10 @@ extension NodeNotice {
             writer.text(commit?.text ?? "", max: AgentVersion.bytesMax)
             for application in applications { writer.varint(UInt64(application.identifies ?? 0)) }
             prometheus?.write(to: &writer)
+            if let restart {
+                writer.word64(restart.application.number)
+                writer.varint(restart.serial)
+            }
         }
         return writer.bytes
     }
@@ -131,6 +141,7 @@ extension NodeNotice {
         self.init(bootTag: tag, version: AgentVersion(version), keys: [])
         guard version.isEmpty == (self.version == nil) else { return nil }
         notifies = flags & 1 != 0
+        isDrained = flags & 8 != 0
         terms.runsWithoutMajority = flags & 2 != 0
         for _ in 0..<count {
             guard let hint = reader.word32() else { return nil }
@@ -152,6 +163,9 @@ extension NodeNotice {
                 &reader, max: ShardApplication.identifiesRange.upperBound)
         }
         if flags & 4 != 0 { prometheus = PrometheusStatus(from: &reader) }
+        if flags & 16 != 0, let application = reader.application(), let serial = reader.varint() {
+            restart = RestartOrder(application, serial: serial)
+        }
     }
 
     private static func application(_ reader: inout PayloadReader) -> Application? {

@@ -11,6 +11,8 @@ struct NoticeBoard: Sendable {
     private var own: NodeNotice
     private var writes = 0
     private(set) var notices = NodeNotices()
+    /// The rolling restarts by their leaders, and when this node heard of each.
+    private var restarts: [NodeID: (order: RestartOrder, since: WallTime)] = [:]
 
     init(_ id: NodeID, _ own: NodeNotice) {
         self.id = id
@@ -24,26 +26,32 @@ struct NoticeBoard: Sendable {
         effects.append(.put(.notice(of: id), payload: own.encoded(), token: nil))
     }
 
-    /// Tells the others that this node has other group keys now.
-    mutating func change(keys: [KeyHint], into effects: inout Effects) {
-        guard keys != own.keys else { return }
-        own.keys = keys
-        writes = 0
+    /// Tells the others of a change in this node's notice.
+    mutating func change<Value: Equatable>(
+        _ field: WritableKeyPath<NodeNotice, Value>, to value: Value, into effects: inout Effects
+    ) {
+        guard value != own[keyPath: field] else { return }
+        (own[keyPath: field], writes) = (value, 0)
         write(into: &effects)
     }
 
-    mutating func change(prometheus status: PrometheusStatus, into effects: inout Effects) {
-        guard status != own.prometheus else { return }
-        (own.prometheus, writes) = (status, 0)
-        write(into: &effects)
+    /// The rolling restart of an application that a living node leads.
+    func restart(of application: ApplicationID, at node: Node) -> ShardPool.Restart? {
+        restarts.lazy.compactMap { leader, known in
+            guard known.order.application == application, let member = node.member(leader)?.record,
+                !member.state.isGone, notices.notice(of: member) != nil
+            else { return nil }
+            return ShardPool.Restart(leader: member.name, since: known.since)
+        }.max { $0.since < $1.since }
     }
 
     /// Takes a notice from the map. It may be about this node itself.
-    mutating func take(_ entry: Entry, into effects: inout Effects) {
+    mutating func take(_ entry: Entry, at wall: WallTime, into effects: inout Effects) {
         let sender = entry.stamp.writer
         let notice = NodeNotice(decoding: entry.payload)
         if sender == id, notice?.bootTag != own.bootTag { return write(into: &effects) }
         guard let notice else { return notices.forget(sender) }  // Of a later version.
+        if notice.restart != restarts[sender]?.order { restarts[sender] = notice.restart.map { ($0, wall) } }
         notices.take(notice, of: sender, stamp: entry.stamp)
         for application in notice.applications { effects.append(.readWish(application.id)) }
     }
@@ -59,7 +67,10 @@ struct NoticeBoard: Sendable {
         }
     }
 
-    mutating func drop(_ member: NodeID) { notices.forget(member) }
+    mutating func drop(_ member: NodeID) {
+        notices.forget(member)
+        restarts[member] = nil
+    }
 
     /// Whether this node can notify people.
     var notifies: Bool { own.notifies }

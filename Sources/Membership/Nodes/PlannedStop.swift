@@ -26,6 +26,13 @@ extension Roster {
     /// Makes this node a candidate again, as a restart does. The simulator saves itself thousands of those.
     package mutating func stay() { node.prepare(nil) }
 
+    /// Undoes a drain. A `leave` that is under way goes on.
+    mutating func cancelStop() {
+        guard plannedStop?.isForGood != true else { return }
+        for id in plannedStop.take()?.requests ?? [] { effects.append(.answer(id, .mayStop(false))) }
+        stay()
+    }
+
     mutating func reviewStop(at now: Instant) {
         guard let stop = plannedStop, stop.dueAt <= now else { return }
         let standing = node.dispensability

@@ -35,6 +35,8 @@ struct Failover: Sendable {
         return rest
     }
 
+    func spareCount(at now: Instant) -> Int { spares.values.count { now - $0 < Self.eagerSpareLife } }
+
     func wasVacated(_ shard: Int) -> Bool { vacated[shard] != nil }
 
     mutating func onBeat(_ state: GatewayState?, of shard: Int, at now: Instant) {

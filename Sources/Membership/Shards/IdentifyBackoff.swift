@@ -72,6 +72,9 @@ struct IdentifyBackoff: Sendable {
         if streaks[shard]?.last.bot.instance == 0 { streaks[shard]?.last.bot.instance = .max }
     }
 
+    /// An operator's restart is no crash, and may bring a repair.
+    mutating func onRelease(of shard: Int) { streaks[shard] = nil }
+
     mutating func onBeat(_ state: GatewayState?, of shard: Int) {
         guard var streak = streaks[shard] else { return }
         if state?.closeCode?.isFatal == true {

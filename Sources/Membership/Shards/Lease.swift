@@ -38,6 +38,11 @@ struct Lease: Sendable {
     /// The request that got the last permit. If its node repeats it, the permit was lost.
     var permitted: UInt64?
     var isShort = false
+    /// Set when an operator wants the bot to give the shard back. After `until`, its beats are refused.
+    var leave: (reason: LeaveReason, until: Instant)?
+
+    /// A bot hears the wish with its next beat, and its handlers may take 10 s. Bots that do not know it are stopped afterwards.
+    static let leaveSpan = Instant.Span.seconds(20)
 
     /// When the shard is freed although no spare asks for it.
     var expiry: Instant { isShort && phase == .held ? deadline + ShortLease.lapse : deadline }

@@ -10,6 +10,8 @@ struct LeaseHealth: Sendable {
     private(set) var isStarting = false
     /// Whether the last beat was the first to say `connected`.
     private(set) var hasJustConnected = false
+    /// When it first said so.
+    private(set) var connectedAt: Instant?
     /// When the bot's turn to identify is expected.
     private(set) var waitsUntil = Instant.zero
     /// Whether it waits because of `IdentifyBackoff`.
@@ -62,6 +64,7 @@ struct LeaseHealth: Sendable {
             darkSince = now + (.zero - darkFor)
         }
         hasJustConnected = state == .connected && reported != .connected
+        if hasJustConnected { connectedAt = now }
         if case .hung = state {} else { isStarting = state == .starting }
         reported = state
         settle(at: now)

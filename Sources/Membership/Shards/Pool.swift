@@ -98,6 +98,8 @@ struct Pool: Sendable {
             answer = coordinator?.identify(session, turn, age: age, for: asker, at: now)
         case .resize(let shards, let mode):
             answer = coordinator?.resize(to: Int(clamping: shards), mode)
+        case .release(let shard, let since, let reason):
+            answer = coordinator?.release(shard, since: since, reason, at: now)
         }
         if let answer { outbox.replies.append((asker, answer)) }
         if case .beat = question { return true }

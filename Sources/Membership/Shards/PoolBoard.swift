@@ -102,6 +102,12 @@ extension PoolBoard {
         foreign(shards, at: now).allSatisfy { followers[$0]?.isLive(at: now) ?? false }
     }
 
+    func source(of application: ApplicationID, _ shards: Shards, at now: Instant) -> ShardPool.Source {
+        if shards.isServing(application, at: now) { return feeds[application] == nil ? .stale : .own }
+        return !shards.isWanted(application) || followers[application]?.isLive(at: now) == true
+            ? .followed : .stale
+    }
+
     /// How well this node knows each pool that it shows.
     func knowledge(_ shards: Shards, at now: Instant) -> [ApplicationID: Findings.Knowledge] {
         var knowledge = Dictionary(

@@ -12,6 +12,8 @@ package struct PoolConditions: Sendable {
     var mayGrow = true
     /// Whether the mesh and all voters have `Feature.extensibleFormats`.
     var mayExtendRegisters = true
+    /// Whether that may become true within seconds, as in a new mesh.
+    var isLevelSettling = false
 
     package init() {}
 }

@@ -53,6 +53,7 @@ struct PoolCoordinator: Sendable {
     /// For how long no bot had held a shard, and when that was; nil while one does, and if none ever did.
     private var idle: (milliseconds: UInt64, at: Instant)?
     private var wasHeld = false
+    private var lastRelease: ShardPool.Release?
     /// Shards that changed since the last `takeChanges`. `ShardRow.poolKey` stands for the pool itself.
     private var changed: Set<Int> = [ShardRow.poolKey]
 
@@ -106,12 +107,13 @@ struct PoolCoordinator: Sendable {
             return .pool(
                 PoolSummary(
                     size: size, term: term, discord: discord, resize: progress, idleSince: idleSince,
-                    health: supervisor.health))
+                    health: supervisor.health, lastRelease: lastRelease))
         }
         guard key < leases.reach, let lease = leases[key], lease.phase != .granting else {
             return .free(shard: key)
         }
         var holding = ShardHolding(lease, at: moment)
+        holding.count = resize.counts.count(of: lease.session)
         // A bot that crashes right after READY would look connected until it is silent, again and again.
         if lease.health.hasJustConnected, supervisor.backoff.hasRestarted(key) {
             holding.report.gateway = .starting
@@ -151,7 +153,8 @@ struct PoolCoordinator: Sendable {
         }
         changed.insert(session.shard)
         // A renewal tells this bot that nobody else had its shard, which is unknown if grants were lost.
-        if lease.isShort, now < grantsFrom, !terms.runsWithoutMajority {
+        let isUncertain = lease.isShort && now < grantsFrom && !terms.runsWithoutMajority
+        if isUncertain || lease.leave.map({ $0.until <= now }) == true {
             leases.end(session.shard, deadline: lease.deadline)
             return .notFound
         }
@@ -172,7 +175,9 @@ struct PoolCoordinator: Sendable {
         supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
         supervisor.backoff.onBeat(report.gateway, of: session.shard)
         switch resize.step(on: session.shard, leases, at: now) {
-        case .goOn(let order): return .renewed(promise: promiseMilliseconds(of: lease), order)
+        case .goOn(let order):
+            return .renewed(
+                promise: promiseMilliseconds(of: lease), order ?? lease.leave.map { .leave($0.reason) })
         case .hasMoved:
             leases.move(session.shard, to: resize.counts.generation)
             resize.noteChange(at: now)
@@ -242,6 +247,22 @@ struct PoolCoordinator: Sendable {
         return .ended
     }
 
+    /// An operator wants the bot whose session began at `since` to give its shard back.
+    mutating func release(_ shard: Int, since: WallTime, _ reason: LeaveReason, at now: Instant)
+        -> CoordinatorAnswer
+    {
+        guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
+            return .notFound
+        }
+        if lease.leave == nil {
+            leases.update(shard) { $0.leave = (reason, now + Lease.leaveSpan) }
+            supervisor.backoff.onRelease(of: shard)
+            lastRelease = ShardPool.Release(since: since, reason: reason)
+            changed.insert(ShardRow.poolKey)
+        }
+        return .ended
+    }
+
     /// A node has told the bot of this request to ask again, so nobody runs a shard that is granted to it.
     mutating func giveBack(_ request: SessionID, at now: Instant) -> CoordinatorAnswer? {
         connects[request.request]?.isGivenUp = true
@@ -306,6 +327,8 @@ struct PoolCoordinator: Sendable {
             return answer(lease, to: connect, size, at: now)
         }
         guard now >= grantsFrom else { return .later(5_000) }
+        // The bot would keep a long lease for as long as it runs.
+        if connect.abilities.contains(.shortLease), conditions.isLevelSettling { return nil }
         if leases.hasEnded(request) { return .later(1_000) }
         // A bot that resumes needs no identify.
         let mayResume = connect.abilities.contains(.resume) && handovers.isWaiting(at: now)

@@ -24,6 +24,7 @@ struct PoolHealth: Hashable, Sendable {
     var stall: ResizeStall?
     /// The first `loopsMax`.
     var loops: [Loop] = []
+    var spares = 0
 
     static let loopsMax = 8
 }
@@ -46,6 +47,7 @@ extension PoolHealth {
             writer.varint(UInt64(loop.shard))
             writer.node(loop.node)
         }
+        writer.varint(UInt64(spares))
     }
 
     init(from reader: inout PayloadReader) {
@@ -64,5 +66,6 @@ extension PoolHealth {
             guard let shard = reader.varint(), let node = reader.node() else { return }
             loops.append(Loop(shard: Int(shard), node: node))
         }
+        spares = Int(reader.varint() ?? 0)
     }
 }

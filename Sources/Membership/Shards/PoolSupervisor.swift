@@ -51,7 +51,7 @@ struct PoolSupervisor: Sendable {
             assumedBudget: budget.shown(pacer), fatalCode: failover.fatalCode,
             isMassFailure: failover.isMassFailure,
             refusedToken: discord.refused.min(), stall: resizeWatch.stall,
-            loops: Array(backoff.loops.prefix(PoolHealth.loopsMax)))
+            loops: Array(backoff.loops.prefix(PoolHealth.loopsMax)), spares: failover.spareCount(at: now))
         return health == former ? ended : ended + [ShardRow.poolKey]
     }
 }

@@ -63,6 +63,7 @@ struct PoolTable: Sendable {
         pool.term = summary?.term
         pool.health = summary?.health ?? PoolHealth()
         pool.resize = summary?.resize
+        pool.lastRelease = summary?.lastRelease
         pool.idleSince = summary?.idleSince
         pool.configuredShards = application.shards
         pool.growsTo = application.growsTo
@@ -71,7 +72,9 @@ struct PoolTable: Sendable {
             let next = wall < holding.endsAt ? holding.endsAt : holding.freeAt
             var holder = Self.holder(holding, at: wall, holding.node.map(node), cluster(holding.cluster))
             let (state, end) = holding.state(at: wall, isNodeGone: holder.state == .lost)
-            holder.shardState = state
+            (holder.shardState, holder.count, holder.connectedAt) = (
+                state, holding.count, holding.connectedAt
+            )
             if holding.darkSince.milliseconds > 0 { holder.darkSince = holding.darkSince }
             until = min(until ?? next, end ?? next, next)
             pool.holders.append(holder)

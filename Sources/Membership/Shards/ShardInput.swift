@@ -29,6 +29,7 @@ package enum ShardInput: Sendable {
     case discord(ApplicationID, GatewayInfo)
     /// This node takes no new sessions, and another voter coordinates in its place if there is one.
     case drain
+    case undrain
     /// This node stops: another voter can take over at once.
     case resign
 }

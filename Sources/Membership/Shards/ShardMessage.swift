@@ -44,6 +44,8 @@ package enum ShardQuestion: Hashable, Sendable {
     case identify(SessionID, age: UInt64, IdentifyTurn = IdentifyTurn())
     /// An operator wants another number of shards (`Resize`).
     case resize(UInt64, ResizeMode)
+    /// An operator wants a shard back from the session that began at `since` (`Rollout`).
+    case release(Int, since: WallTime, LeaveReason)
 }
 
 package enum CoordinatorAnswer: Hashable, Sendable {
@@ -188,6 +190,11 @@ extension ShardQuestion {
             writer.byte(6)
             writer.varint(shards)
             writer.byte(mode.rawValue)
+        case .release(let shard, let since, let reason):
+            writer.byte(7)
+            writer.varint(UInt64(shard))
+            writer.varint(since.milliseconds)
+            writer.byte(reason == .restart ? 1 : 0)
         }
     }
 
@@ -198,6 +205,12 @@ extension ShardQuestion {
                 let mode = reader.byte().flatMap(ResizeMode.init(rawValue:))
             else { return nil }
             self = .resize(shards, mode)
+            return
+        }
+        if kind == 7 {
+            guard let shard = reader.varint(), let since = reader.varint(), let restarts = reader.flag()
+            else { return nil }
+            self = .release(Int(shard), since: WallTime(milliseconds: since), restarts ? .restart : .move)
             return
         }
         guard let session = reader.session() else { return nil }

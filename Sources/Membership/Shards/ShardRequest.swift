@@ -12,6 +12,8 @@ public enum ShardRequest: Hashable, Sendable {
     case identify(ApplicationID, SessionID, IdentifyTurn = IdentifyTurn())
     /// `POST /v1/shards/{application}/resize`.
     case resize(ApplicationID, shards: Int, ResizeMode)
+    /// A step of a restart or an evacuation. `since` names the session (`ShardPool.Holder.since`).
+    case release(ApplicationID, shard: Int, since: WallTime, LeaveReason)
 }
 
 /// What a bot can do, as the headers of its `/connect` say.

@@ -26,6 +26,8 @@ struct PoolSummary: Hashable, Sendable {
     /// Since when no bot has held a shard; nil while one does, and if none ever did.
     var idleSince: WallTime?
     var health = PoolHealth()
+    /// It is not sent.
+    var lastRelease: ShardPool.Release?
 }
 
 /// A session on its shard. Times are by this node's own clock.
@@ -50,6 +52,9 @@ struct ShardHolding: Hashable, Sendable {
     var isFromSnapshot = false
     /// Since when the bot has not been connected; zero if it is, or does not report.
     var darkSince = WallTime(milliseconds: 0)
+    /// As in `ShardPool.Holder`. They are not sent.
+    var count = 0
+    var connectedAt: WallTime?
 
     /// - Parameter moment: ties the two clocks together.
     init(_ lease: Lease, at moment: Moment) {
@@ -69,6 +74,7 @@ struct ShardHolding: Hashable, Sendable {
         report = lease.report
         report.gateway = lease.health.shown(at: moment.now)
         isFromSnapshot = lease.health.isFromSnapshot
+        connectedAt = lease.health.connectedAt.map(wall)
         if let since = lease.health.darkSince { darkSince = wall(since) }
     }
 }

@@ -121,6 +121,7 @@ package struct Shards: Sendable {
         case .drain:
             isDraining = true
             if voters.contains(where: { $0 != own && !dead.contains($0) }) { resign(at: now, into: &outbox) }
+        case .undrain: isDraining = false
         case .resign: resign(at: now, into: &outbox)
         }
         deliver(at: now, into: &outbox)
@@ -147,7 +148,7 @@ extension Shards {
     ) {
         switch request {
         case .connect where isDraining || isYielding, .beat where isYielding, .identify where isYielding,
-            .resize where isYielding:
+            .resize where isYielding, .release where isYielding:
             outbox.answers.append((id, .unavailable(retryAfter: 5)))
         case .connect(let application, let instance, let cluster, let abilities):
             let question = ShardQuestion.connect(
@@ -164,6 +165,8 @@ extension Shards {
             ask(id, application, .identify(session, age: 0, turn), at: now)
         case .resize(let application, let shards, let mode):
             ask(id, application, .resize(UInt64(max(shards, 1)), mode), at: now)
+        case .release(let application, let shard, let since, let reason):
+            ask(id, application, .release(shard, since: since, reason), at: now)
         }
     }
 

@@ -34,6 +34,8 @@ public struct Switching: Hashable, Sendable {
         case now
         /// Begin with the events of this time, in Discord's milliseconds.
         case at(UInt64)
+        /// Give the shard back, with a handover if possible. This one is also for bots outside a resize.
+        case leave(LeaveReason)
     }
 }
 
@@ -51,7 +53,7 @@ extension Switching {
     }
 }
 
-/// `0`, or a byte 1 to 3 for the order, and its number as a varint
+/// `0`, or a byte 1 to 3 for the order, and its number as a varint; or 4 to restart, 5 to move
 extension Switching.Order {
     static func write(_ order: Switching.Order?, to writer: inout PayloadWriter) {
         switch order {
@@ -63,6 +65,7 @@ extension Switching.Order {
         case .at(let time):
             writer.byte(3)
             writer.varint(time)
+        case .leave(let reason): writer.byte(reason == .restart ? 4 : 5)
         }
     }
 
@@ -73,6 +76,8 @@ extension Switching.Order {
         case 1: reader.varint().map { .prepare(shards: $0) }
         case 2: .some(.now)
         case 3: reader.varint().map { .at($0) }
+        case 4: .some(.leave(.restart))
+        case 5: .some(.leave(.move))
         default: nil
         }
     }

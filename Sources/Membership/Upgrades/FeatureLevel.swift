@@ -17,10 +17,12 @@ public enum Feature: String, CaseIterable, Sendable {
     case extensibleFormats = "extensible formats"
     case shardStates = "shard states"
     case pruning
+    case history
+    case actions
 
     public var level: FeatureLevel {
         switch self {
-        case .extensibleFormats, .shardStates, .pruning: FeatureLevel(2)
+        case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
         }
     }
 }

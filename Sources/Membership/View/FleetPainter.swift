@@ -79,6 +79,6 @@ struct FleetPainter: Sendable {
             lastSeen: max(entry.lastSeen, report?.lastSeen ?? entry.lastSeen), home: record.home,
             version: entry.version, scrapeTarget: entry.scrapeTarget, metrics: report?.metrics,
             shards: report?.shards ?? [], history: reports.history(of: record.identity), isUp: state == .up,
-            sources: report?.sources ?? MetricSources())
+            sources: report?.sources ?? MetricSources(), isRetired: entry.isIdle && state.downReason != nil)
     }
 }

@@ -12,6 +12,8 @@ extension FleetPicture {
         public let isUp: Bool
         /// nil unless it is known to be down.
         public let down: DownReason?
+        /// Whether it is down, and had given its shards back or was a spare. That is no problem.
+        public let isRetired: Bool
         /// Since when up or down.
         public let since: WallTime
         public let lastSeen: WallTime
@@ -32,8 +34,9 @@ extension FleetPicture {
             identity: String, fleet: String, number: ClusterNumber?, down: DownReason?, since: WallTime,
             lastSeen: WallTime, home: NodeID, version: String, scrapeTarget: String, metrics: Metrics?,
             shards: [DiscordShard], history: History, isUp: Bool? = nil,
-            sources: MetricSources = MetricSources()
+            sources: MetricSources = MetricSources(), isRetired: Bool = false
         ) {
+            self.isRetired = isRetired
             self.identity = identity
             self.fleet = fleet
             self.number = number

@@ -27,6 +27,8 @@ public struct FleetPicture: Sendable {
     public var judgement = Judgement()
     /// The feature level that the mesh has reached.
     public var meshLevel = FeatureLevel.current
+    /// The time by most clocks of the mesh, to the minute.
+    var commonTime: WallTime?
 
     public init(
         version: UInt64, generatedAt: WallTime, global: Metrics?, trend: Trend = Trend(), fleets: [Fleet],
@@ -106,6 +108,9 @@ public struct FleetPicture: Sendable {
         public var voting: VotingStatus
         /// Whether this node sends the notifications of the mesh.
         public var isNotifier: Bool
+        /// `Node.hasJoined`.
+        package var hasJoined = true
+        package var isDrained = false
 
         public init(
             own: MemberRecord, startedAt: WallTime, isSynchronised: Bool, hasMajority: Bool,

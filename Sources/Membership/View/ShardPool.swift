@@ -19,6 +19,10 @@ public struct ShardPool: Sendable {
     /// `--grow-to` of this node.
     var growsTo: Int?
     var health = PoolHealth()
+    var source = Source.followed
+    package var restart: Restart?
+    /// Only the coordinator knows it.
+    var lastRelease: Release?
     /// Since when no bot has held a shard; nil while one does, and if none ever did.
     public var idleSince: WallTime?
     /// Ordered by shard; each shard at most once. A shard below `size` that is not here is free.
@@ -34,6 +38,18 @@ public struct ShardPool: Sendable {
         self.discord = discord
         self.holders = holders
     }
+
+    /// How a node knows a pool.
+    enum Source: Sendable {
+        /// It is the coordinator.
+        case own
+        case followed
+        /// It has no news of the last seconds.
+        case stale
+    }
+
+    /// How many bots wait for a shard. Those without an instance name count once for each node.
+    package var spares: Int { health.spares }
 
     /// Whether a bot ever had a shard.
     public var wasUsed: Bool { idleSince != nil || !holders.isEmpty }
@@ -70,6 +86,12 @@ public struct ShardPool: Sendable {
         public var shardState: ShardState
         /// Since when its bot has reported no connection.
         var darkSince: WallTime?
+        /// The number of shards that its session has, and when its bot last connected. Only the coordinator knows them.
+        var count = 0
+        var connectedAt: WallTime?
+        var isRunning: Bool {
+            (shardState == .connected || shardState == .held) && report.switching?.isStandby != true
+        }
         public var closeCode: CloseCode? { report.gateway?.closeCode }
         var isHung: Bool { if case .hung = report.gateway { true } else { false } }
 

@@ -9,12 +9,17 @@ struct ClusterStates {
     /// Up, without a number.
     var pending = 0
     var down = 0
+    /// Not part of the total.
+    var retired = 0
     /// Discord shards of clusters that are not down.
     var shardsUp = 0
     var shardsTotal = 0
 
     mutating func count(_ cluster: FleetPicture.Cluster, suspects: Set<NodeID>) {
         switch cluster.down {
+        case _ where cluster.isRetired:
+            retired += 1
+            return
         case .missedBeats:
             down += 1
             return
@@ -40,6 +45,7 @@ struct ClusterStates {
         ClusterStates(
             up: left.up + right.up, suspect: left.suspect + right.suspect,
             pending: left.pending + right.pending, down: left.down + right.down,
+            retired: left.retired + right.retired,
             shardsUp: left.shardsUp + right.shardsUp, shardsTotal: left.shardsTotal + right.shardsTotal)
     }
 }
@@ -59,6 +65,7 @@ extension JSONWriter {
             json.field("pending", states.pending)
             json.field("down", states.down)
         }
+        field("clusters_retired", states.retired)
         field("shards_up", states.shardsUp)
         field("shards_total", states.shardsTotal)
     }

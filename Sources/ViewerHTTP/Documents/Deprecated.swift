@@ -25,7 +25,7 @@ enum Deprecated {
             json.field(
                 "state", (picture.members.first { $0.record.id == voter }?.record.state ?? .forgotten).label)
         }
-        let all = picture.fleets.flatMap(\.clusters)
+        let all = picture.fleets.flatMap(\.clusters).filter { !$0.isRetired }
         let down = all.filter { $0.down == .missedBeats }.sorted { $0.since > $1.since }
         let pending = all.filter { $0.down == nil && $0.number == nil }.sorted { $0.since < $1.since }
         json.key("troubles")

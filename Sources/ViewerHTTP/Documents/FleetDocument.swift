@@ -52,6 +52,10 @@ enum FleetDocument {
                 json.array { row(cluster, homes, &$0) }
             }
         }
+        json.key("retired")
+        json.array { json in
+            for cluster in fleet.clusters where cluster.isRetired { json.string(cluster.identity) }
+        }
         // Not in the rows: a suspect node changes the state of many clusters, but must not change their rows.
         json.key("suspect_homes")
         json.array { json in

@@ -41,7 +41,8 @@ enum FleetsDocument {
     /// Pending clusters are also counted by their status.
     private static func counts(_ clusters: [FleetPicture.Cluster], _ json: inout JSONWriter) {
         json.field("clusters_up", clusters.count(where: \.isUp))
-        json.field("clusters_down", clusters.count { $0.status == "down" })
+        json.field("clusters_down", clusters.count { $0.status == "down" && !$0.isRetired })
+        json.field("clusters_retired", clusters.count(where: \.isRetired))
         json.field("clusters_unknown", clusters.count { $0.status == "unknown" })
         json.field("clusters_pending", clusters.count { $0.number == nil })
         json.field("clusters_total", clusters.count)
@@ -60,6 +61,7 @@ enum FleetsDocument {
             json.field("fleet", cluster.fleet)
             json.field("status", cluster.status)
             json.field("down_reason", cluster.down?.label)
+            json.field("retired", cluster.isRetired)
             json.field("since", cluster.since)
             json.field("last_seen", cluster.lastSeen)
             json.field("home", homes[cluster.home])

@@ -42,6 +42,8 @@ extension JSONWriter {
         } else {
             null()
         }
+        field("spares", pool.spares)
+        field("restart_led_by", pool.restart?.leader)
         key("counts")
         object { json in
             for (state, count) in tally.byState { json.field(state, count) }

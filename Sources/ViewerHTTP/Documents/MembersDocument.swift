@@ -5,6 +5,10 @@ import Membership
 enum MembersDocument {
     static func render(_ picture: FleetPicture) -> JSONWriter {
         let (voters, admitted) = (picture.status.voting.voters, picture.status.voting.admitted)
+        var clusters: [NodeID: Int] = [:]
+        for cluster in picture.fleets.lazy.flatMap(\.clusters) where cluster.down == nil {
+            clusters[cluster.home, default: 0] += 1
+        }
         var document = JSONWriter(capacity: 64 + 400 * picture.members.count)
         document.array { json in
             for member in picture.members where member.record.state != .forgotten {
@@ -25,6 +29,8 @@ enum MembersDocument {
                     json.field("incarnation", member.record.incarnation.number)
                     json.field("voter", voters.contains(member.record.id))
                     json.field("admitted", admitted?.contains(member.record.id) ?? true)
+                    json.field("drained", notice?.isDrained == true)
+                    json.field("clusters", clusters[member.record.id] ?? 0)
                     json.field("since", member.sinceWall)
                     json.field("rtt_seconds", member.roundTrip?.seconds)
                     json.field("max_seconds", terms?.promise.seconds)

@@ -66,15 +66,17 @@ enum NodeMetrics {
     private static func clusters(_ fleets: [FleetPicture.Fleet], _ text: inout PrometheusText) {
         text.family("rollcall_clusters", .gauge, "Clusters by fleet and state; pending ones have no number.")
         for fleet in fleets {
-            for state in ["up", "down", "unknown", "pending"] {
-                let count = fleet.clusters.count { ($0.number == nil ? "pending" : $0.status) == state }
+            for state in ["up", "down", "unknown", "pending", "retired"] {
+                let count = fleet.clusters.count {
+                    ($0.isRetired ? "retired" : $0.number == nil ? "pending" : $0.status) == state
+                }
                 text.sample("rollcall_clusters", [("fleet", fleet.name), ("state", state), mesh], count)
             }
         }
         text.family(
             "rollcall_cluster_down", .gauge,
             "1 for each cluster that is down, or not heard since its node died.")
-        for cluster in fleets.flatMap(\.clusters) where cluster.down != nil {
+        for cluster in fleets.flatMap(\.clusters) where cluster.down != nil && !cluster.isRetired {
             let labels = [
                 ("fleet", cluster.fleet), ("cluster", cluster.identity),
                 ("number", cluster.number.map { String($0.value) } ?? ""), mesh,

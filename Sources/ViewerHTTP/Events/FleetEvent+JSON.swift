@@ -33,9 +33,10 @@ extension JSONWriter {
         switch change {
         case .registered: field("change", "registered")
         case .up: field("change", "up")
-        case .down(let reason):
+        case .down(let reason, let isRetired):
             field("change", "down")
             field("down_reason", reason.label)
+            if isRetired { field("retired", true) }
         case .moved(let former):
             field("change", "moved")
             field("from", former)

@@ -56,7 +56,7 @@ struct FleetEvent: Sendable {
     enum ClusterChange: Sendable {
         case registered
         case up
-        case down(DownReason)
+        case down(DownReason, isRetired: Bool = false)
         /// Moved to another node; with the name of the former one, if known.
         case moved(from: String?)
         /// Moved to another fleet.

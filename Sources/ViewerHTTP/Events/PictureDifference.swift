@@ -131,7 +131,7 @@ struct PictureDifference {
         if old.number != new.number, new.number != nil { news.append(.number(about)) }
         // A restart of its node is no change of a cluster that is up again in time.
         if old.down != new.down, new.isKnown {
-            news.append(.cluster(about, new.down.map { .down($0) } ?? .up))
+            news.append(.cluster(about, new.down.map { .down($0, isRetired: new.isRetired) } ?? .up))
         }
     }
 
@@ -144,7 +144,9 @@ struct PictureDifference {
                 news.append(.cluster(about, .registered))
             }
             if cluster.number != nil { news.append(.number(about)) }
-            if let reason = cluster.down { news.append(.cluster(about, .down(reason))) }
+            if let reason = cluster.down {
+                news.append(.cluster(about, .down(reason, isRetired: cluster.isRetired)))
+            }
         }
     }
 

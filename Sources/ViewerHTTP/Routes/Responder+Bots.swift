@@ -35,7 +35,11 @@ extension Responder {
         guard instance.utf8.count <= ViewerLimits.instanceBytesMax else {
             return .now(.unprocessable([.longInstance]))
         }
-        // Only the view uses this; it ignores unknown identities.
+        if isOutdated(call) {
+            return .now(
+                .detail("No Shards Available", .unauthorized, more: [Self.header(for: .leave(.restart))]))
+        }
+        // Unknown identities are ignored.
         let cluster = call.head.headers.first(name: "rollcall-cluster") ?? ""
         var abilities: BotAbilities = []
         if call.head.headers.contains(name: "rollcall-handover") { abilities.insert(.resume) }
@@ -47,6 +51,16 @@ extension Responder {
             call.bots, instance: instance.isEmpty ? nil : instance, cluster: cluster.isEmpty ? nil : cluster,
             can: abilities)
         return ask(request, call, loop)
+    }
+
+    /// Whether a spare says that its process is older than a rolling restart that is under way.
+    private func isOutdated(_ call: Call) -> Bool {
+        guard let uptime = call.head.headers.first(name: "rollcall-uptime").flatMap({ Double($0) }) else {
+            return false
+        }
+        guard let restart = service.picture.pools.first(where: { $0.application == call.bots })?.restart
+        else { return false }
+        return uptime * 1_000 > Double(Clocks.wall().earlier(by: restart.since.milliseconds).milliseconds)
     }
 
     private func wantsShortLease(_ call: Call) -> Bool {
@@ -118,11 +132,26 @@ extension Responder {
     }
 
     private func ask(_ request: ShardRequest, _ call: Call, _ loop: any EventLoop) -> Answering {
-        later(loop) { [service, lifelines = configuration.lifelines] in
+        later(loop) {
+            [
+                service, clusterSessions, lifelines = configuration.lifelines,
+                operations = configuration.operations
+            ] in
             guard let answer = await service.shard(request) else { return Self.stopping(call) }
             var reply = Self.reply(answer, to: call.route)
+            let named = call.head.headers.first(name: "rollcall-cluster").flatMap {
+                ClusterIdentity($0)?.text
+            }
+            if let (cluster, isIdle) = clusterSessions.take(
+                request, answer, named: named, at: Clocks.nanoseconds())
+            {
+                operations?.mark(cluster: cluster, isIdle: isIdle)
+            }
             let session: SessionID
             switch (request, answer) {
+            case (.connect, .unavailable) where service.picture.status.isDrained:
+                reply.headers.append(("Rollcall-Drained", "1"))
+                return reply
             case (.beat(_, let renewed, _), .renewed): session = renewed
             case (.connect(_, _, _, let abilities), .connected(let granted, _, _, _, let promise, _, _)):
                 session = granted
@@ -143,7 +172,7 @@ extension Responder {
         case .done: .noContent
         case .renewed(let promise, let order):
             Reply(
-                status: .noContent, headers: [runSeconds(promise)] + (order.map { [switching($0)] } ?? []),
+                status: .noContent, headers: [runSeconds(promise)] + (order.map { [header(for: $0)] } ?? []),
                 body: nil)
         case .connected(
             let session, let shard, let shards, let sleepSeconds, let promise, let handover, let isStandby):
@@ -187,15 +216,14 @@ extension Responder {
         return ("Rollcall-Run-Seconds", String(whole))
     }
 
-    /// The header that tells a bot what to do in a live resize (docs/bots.md).
-    private static func switching(_ order: Switching.Order) -> (name: String, value: String) {
-        let value =
-            switch order {
-            case .prepare(let shards): "prepare \(shards)"
-            case .now: "now"
-            case .at(let time): "at \(time)"
-            }
-        return ("Rollcall-Switch", value)
+    /// The header that tells a bot what to do in a live resize, or to leave (docs/bots.md).
+    private static func header(for order: Switching.Order) -> (name: String, value: String) {
+        switch order {
+        case .prepare(let shards): ("Rollcall-Switch", "prepare \(shards)")
+        case .now: ("Rollcall-Switch", "now")
+        case .at(let time): ("Rollcall-Switch", "at \(time)")
+        case .leave(let reason): ("Rollcall-Leave", reason.rawValue)
+        }
     }
 
     private static func permit(_ seconds: Double) -> Reply {

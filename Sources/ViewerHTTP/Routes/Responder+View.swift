@@ -91,7 +91,7 @@ extension Responder {
 }
 
 extension Reply {
-    fileprivate static func json(
+    static func json(
         _ document: JSONWriter, _ coding: ContentCoding, more: [(name: String, value: String)]
     ) -> Reply {
         let more = more + [("Vary", "Accept-Encoding")]

@@ -17,6 +17,7 @@ struct Responder: Sendable {
     let page: PageAssets
     let counters = RequestCounters()
     let refusals = Refusals()
+    let clusterSessions = ClusterSessions()
     /// Places for connections that have not shown a right secret yet.
     let unauthenticated = ConnectionQuota(min(ViewerLimits.unauthenticatedMax, OpenFiles.connectionsMax / 4))
     /// Memory for bodies that are being read.
@@ -88,6 +89,17 @@ struct Responder: Sendable {
         case .resize: resize(call, loop)
         case .rotateKey: rotateKey(call, loop)
         case .admit: admit(call, loop)
+        case .history, .availability: history(call, loop)
+        case .restart: restart(call, loop)
+        case .evacuate: start(.evacuate, call, loop)
+        case .undrain: undrain(call, loop)
+        case .action, .cancelAction: action(call, loop)
+        case .joined:
+            .now(
+                service.picture.status.hasJoined
+                    ? health("joined")
+                    : .text(
+                        "not joined, or not in sync: see `member-agent doctor`", status: .serviceUnavailable))
         case .health: .now(health("ok"))
         case .ready: .now(health("ready"))
         case .page: .now(page.shell(call, gate, isSecure: configuration.certificate != nil))

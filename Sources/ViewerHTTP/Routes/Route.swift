@@ -6,7 +6,8 @@ enum Route: Int, CaseIterable, Sendable {
     case connect, beat, disconnect, handover, identify, shardStatus
     case status, members, fleets, overview, fleet, oneCluster, shards, scale, events
     case leave, drain, forget, forgetCluster, resize, rotateKey, admit
-    case metrics, health, ready
+    case history, availability, restart, evacuate, undrain, action, cancelAction
+    case metrics, health, ready, joined
     case page, asset
 
     /// - Returns: nil for an unknown path.
@@ -37,6 +38,13 @@ enum Route: Int, CaseIterable, Sendable {
         case "/v1/drain": self = .drain
         case "/v1/rotate-key": self = .rotateKey
         case "/v1/admit": self = .admit
+        case "/v1/history": self = .history
+        case "/v1/availability": self = .availability
+        case "/v1/evacuate": self = .evacuate
+        case "/v1/undrain": self = .undrain
+        case "/v1/action": self = .action
+        case "/v1/action/cancel": self = .cancelAction
+        case "/readyz/joined": self = .joined
         case "/metrics": self = .metrics
         case "/healthz": self = .health
         case "/readyz": self = .ready
@@ -52,6 +60,8 @@ enum Route: Int, CaseIterable, Sendable {
                 self = .forgetCluster
             } else if Self.resizedName(in: path) != nil {
                 self = .resize
+            } else if Self.restartedName(in: path) != nil {
+                self = .restart
             } else {
                 return nil
             }
@@ -89,6 +99,14 @@ enum Route: Int, CaseIterable, Sendable {
         case .resize: "/v1/shards/{application}/resize"
         case .rotateKey: "/v1/rotate-key"
         case .admit: "/v1/admit"
+        case .history: "/v1/history"
+        case .availability: "/v1/availability"
+        case .evacuate: "/v1/evacuate"
+        case .undrain: "/v1/undrain"
+        case .action: "/v1/action"
+        case .cancelAction: "/v1/action/cancel"
+        case .joined: "/readyz/joined"
+        case .restart: "/v1/shards/{application}/restart"
         case .metrics: "/metrics"
         case .health: "/healthz"
         case .ready: "/readyz"
@@ -101,7 +119,7 @@ enum Route: Int, CaseIterable, Sendable {
     var method: HTTPMethod {
         switch self {
         case .register, .heartbeat, .leave, .drain, .forget, .forgetCluster, .resize, .rotateKey, .admit,
-            .beat, .handover, .identify:
+            .beat, .handover, .identify, .restart, .evacuate, .undrain, .cancelAction:
             .POST
         default: .GET
         }
@@ -129,7 +147,7 @@ enum Route: Int, CaseIterable, Sendable {
     /// Whether it needs no token and has no rate limit: probes, and the files of the page, which contain no secrets.
     var isOpen: Bool {
         switch self {
-        case .health, .ready, .asset: true
+        case .health, .ready, .joined, .asset: true
         default: false
         }
     }
@@ -137,9 +155,14 @@ enum Route: Int, CaseIterable, Sendable {
     /// Whether a request is admitted only with a right secret, if one is set.
     var provesClient: Bool { !isOpen && self != .shardStatus }
 
-    /// Whether it decides who belongs to the mesh. For that, a client needs the token in the node's state directory. Bots
-    /// and all other hosts have the operator's token.
-    var needsHost: Bool { self == .rotateKey || self == .admit }
+    /// Whether it decides who belongs to the mesh, or stops bots. For that, a client needs the token in the node's state
+    /// directory. Bots and all other hosts have the operator's token.
+    var needsHost: Bool {
+        switch self {
+        case .rotateKey, .admit, .restart, .evacuate, .undrain, .cancelAction: true
+        default: false
+        }
+    }
 
     /// The name in `/v1/members/{name}/forget`, decoded.
     static func forgottenName(in path: Substring) -> String? {
@@ -154,6 +177,10 @@ enum Route: Int, CaseIterable, Sendable {
     /// The application in `/v1/shards/{application}/resize`, decoded.
     static func resizedName(in path: Substring) -> String? {
         name(in: path.utf8, between: "/v1/shards/".utf8, and: "/resize".utf8)
+    }
+
+    static func restartedName(in path: Substring) -> String? {
+        name(in: path.utf8, between: "/v1/shards/".utf8, and: "/restart".utf8)
     }
 
     private static func name(

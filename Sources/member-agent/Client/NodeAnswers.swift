@@ -76,6 +76,9 @@ struct MemberAnswer: Decodable {
     var maxSeconds: Double? = nil
     var leaseGrace: Double? = nil
     var featureLevel: Int? = nil
+    var drained: Bool? = nil
+    /// How many clusters send their heartbeats to it.
+    var clusters: Int? = nil
 }
 
 /// The part of `GET /v1/fleets` that commands use.
@@ -104,6 +107,7 @@ struct ClusterAnswer: Decodable {
     var metrics: ClusterMetricsAnswer
     var shards: [DiscordShardAnswer]? = nil
     var unreported: [String]? = nil
+    var retired: Bool? = nil
 
     /// - Returns: nil if nobody reports the metric with this name.
     func known<Value>(_ name: String, _ value: Value?) -> Value? {

@@ -25,7 +25,9 @@ struct ShardClient: Sendable {
         /// When to ask again.
         var retryAfter = Instant.Span.seconds(1)
         /// Whether another node may do better.
-        var isOfNode: Bool { status == nil || status == 503 }
+        var isOfNode: Bool { (status == nil || status == 503) && !isHostDrained }
+        /// Whether this host is to get no shards, from any node.
+        var isHostDrained = false
     }
 
     /// Which of the nodes is asked.
@@ -38,6 +40,8 @@ struct ShardClient: Sendable {
     let secret: Secret
     /// Names the program, if it has a name.
     var instance: String?
+    /// The identity under which the program reports to Argus's routes, if it is known.
+    var cluster: String?
     var wantsShortLease = false
     var lifelines: Lifelines?
     let choice = Choice()
@@ -69,9 +73,9 @@ struct ShardClient: Sendable {
         _ = try await send(HTTPRequest(method: .POST, path: path), within: .seconds(50))
     }
 
-    /// - Returns: until when the bot may run the shard now.
+    /// - Returns: until when the bot may run the shard now, and whether an operator wants it back.
     func beat(_ session: String, health: ProgramHealth.State?, within limit: Instant.Span)
-        async throws(Refusal) -> Instant
+        async throws(Refusal) -> (end: Instant, isAskedToLeave: Bool)
     {
         let fields =
             switch health {
@@ -93,7 +97,7 @@ struct ShardClient: Sendable {
         }
         let (answer, end) = try await send(request, within: .nanoseconds(limit.nanoseconds))
         lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
-        return end
+        return (end, answer.headers.contains(name: "Rollcall-Leave"))
     }
 
     /// Gives the shard back. If that fails, it becomes free by itself.
@@ -125,6 +129,7 @@ struct ShardClient: Sendable {
     ) async throws(Refusal) -> (answer: HTTPResponse, end: Instant) {
         var request = request
         request.headers.add(name: "Authorization", value: secret.text)
+        if let cluster { request.headers.add(name: "Rollcall-Cluster", value: cluster) }
         // A lease counts from here, because the answer may be read much later than it was given.
         let sentAt = Clocks.monotonic()
         let answer: HTTPResponse
@@ -135,7 +140,9 @@ struct ShardClient: Sendable {
         }
         guard (200..<300).contains(answer.status) else {
             let seconds = answer.headers.first(name: "Retry-After").flatMap(Int.init) ?? 2
-            throw Refusal(status: answer.status, text: answer.text, retryAfter: .seconds(seconds))
+            throw Refusal(
+                status: answer.status, text: answer.text, retryAfter: .seconds(seconds),
+                isHostDrained: node.endpoint.isLoopback && answer.headers.contains(name: "Rollcall-Drained"))
         }
         return (answer, sentAt + ConnectAnswer.span(in: answer))
     }

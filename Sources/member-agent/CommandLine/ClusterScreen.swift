@@ -9,7 +9,7 @@ struct ClusterScreen {
     /// The state of a cluster, as on the page. The raw value is its rank when the worst come first.
     private enum State: Int {
         /// `unheard`: its node is suspect or gone, or was restarted.
-        case down, unheard, pending, up
+        case down, unheard, pending, up, retired
     }
 
     private struct Row {
@@ -35,6 +35,7 @@ struct ClusterScreen {
     }
 
     private static func state(of cluster: ClusterAnswer, _ suspects: Set<String>) -> State {
+        if cluster.retired == true { return .retired }
         if cluster.status == "down" { return .down }
         if cluster.status == "unknown" { return .unheard }
         if cluster.number == nil { return .pending }
@@ -47,7 +48,7 @@ struct ClusterScreen {
             return Screen([TerminalText(noneInFleet ?? "No cluster has registered yet.")])
         }
         var shown = rows
-        if selection.onlyTroubled { shown.removeAll { $0.state == .up } }
+        if selection.onlyTroubled { shown.removeAll { $0.state == .up || $0.state == .retired } }
         if worstFirst {
             // With the offset, because `sort` is not guaranteed to be stable.
             let ranked = shown.enumerated().sorted {
@@ -67,9 +68,13 @@ struct ClusterScreen {
     private var headline: TerminalText {
         let count = { state in rows.count { $0.state == state } }
         let (down, unheard, pending) = (count(.down), count(.unheard), count(.pending))
-        let all = Figures.plural(rows.count, "cluster", "clusters")
+        let (retired, active) = (count(.retired), rows.count - count(.retired))
+        guard active > 0 else { return TerminalText("All clusters are retired.") }
+        let all = Figures.plural(active, "cluster", "clusters")
         let place = " in " + Figures.plural(fleets, "fleet", "fleets")
-        let waiting = pending > 0 ? TerminalText(" \(pending) without a number.", .warning) : TerminalText()
+        let waiting =
+            (pending > 0 ? TerminalText(" \(pending) without a number.", .warning) : TerminalText())
+            + TerminalText(retired > 0 ? " \(retired) retired." : "", .faint)
         if down > 0 {
             return TerminalText("\(down) of \(all)\(place) \(down == 1 ? "is" : "are") down.", .bad) + waiting
         }
@@ -78,7 +83,7 @@ struct ClusterScreen {
             return TerminalText("\(unheard) of \(all)\(place) \(are) not heard.", .warning) + waiting
         }
         return TerminalText(
-            rows.count == 1 ? "The only cluster is up." : "All \(all)\(place) are up.", .good) + waiting
+            active == 1 ? "The only cluster is up." : "All \(all)\(place) are up.", .good) + waiting
     }
 
     private func cells(_ row: Row) -> [TerminalText] {
@@ -94,6 +99,7 @@ struct ClusterScreen {
                 )
             case .pending: ("up, no number: \(cluster.pendingReason ?? "deciding")", .warning)
             case .up: ("up", .good)
+            case .retired: ("retired", .faint)
             }
         /// A reported value; in parentheses if it is old.
         func reported(_ text: String?) -> TerminalText {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Membership
 import NIOCore
 
 struct DrainCommand: AsyncParsableCommand {
@@ -6,14 +7,42 @@ struct DrainCommand: AsyncParsableCommand {
         commandName: "drain",
         abstract: "Stop giving out shards on the local node.",
         discussion: """
-            Use this before you take a host down. Bots at this node keep running until you stop them. If the node \
-            coordinates a pool, another voter takes over within a second. The node stays in the mesh and gives out \
-            shards again after a restart. If the majority needs its vote, as with two hosts, it hands that over.
+            Use this before you take a host down. Without --evacuate, bots at this node keep running until you stop them. If \
+            the node coordinates a pool, another voter takes over within a second. The node stays in the mesh and gives out \
+            shards again after --undo or a restart. If the majority needs its vote, as with two hosts, it hands that over.
             """)
+
+    @Flag(
+        help:
+            "Move this node's shards to spares one by one, and return when its host can be switched off. Needs sudo."
+    )
+    var evacuate = false
+
+    @Flag(help: "Give out shards again, and end an evacuation. Needs sudo.")
+    var undo = false
+
+    @Option(
+        help: .init(
+            "With --evacuate: how long each shard may take. [default: \(Rollout.timeoutSeconds)s]",
+            valueName: "duration"))
+    var timeout: String?
 
     @OptionGroup var client: ClientOptions
 
+    func validate() throws {
+        if evacuate, undo { throw ValidationError("Give either --evacuate or --undo.") }
+        if timeout != nil, !evacuate { throw ValidationError("--timeout is for --evacuate.") }
+    }
+
     func run() async throws {
+        if evacuate { return try await client.hostClient().perform("/v1/evacuate?", timeout: timeout) }
+        if undo {
+            let client = try client.hostClient()
+            _ = try await client.change("/v1/undrain")
+            return print(
+                "The node at \(client.endpoint) gives out shards again. Those that have moved stay where they are."
+            )
+        }
         var client = try client.client()
         client.patience = .seconds(90)
         let response = try await client.post("/v1/drain?strict=true", allowing: [409])

@@ -121,6 +121,8 @@ struct ExecCommand: AsyncParsableCommand {
             environment,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 })
         (client.wantsShortLease, client.lifelines) = (shortLease, Lifelines())
+        client.cluster = ["ARGUS_FLEET_ID", "ARGUS_CLUSTER_ID"].lazy.compactMap { environment[$0] }
+            .first { !$0.isEmpty && $0 == TerminalText.printable($0) }
         ProcessLog.start(LogSettings(format: .text, level: .info))
         // The guard of the program may end before this process notices it.
         signal(SIGPIPE, SIG_IGN)

@@ -1,4 +1,5 @@
 import ArgumentParser
+import FoundationEssentials
 
 struct ForgetCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -10,24 +11,47 @@ struct ForgetCommand: AsyncParsableCommand {
             """)
 
     @Argument(help: .init("Names of the nodes, as `members` shows them.", valueName: "name"))
-    var names: [String]
+    var names: [String] = []
 
+    @OptionGroup var options: ForgetOptions
     @OptionGroup var client: ClientOptions
+
+    func validate() throws {
+        if names.isEmpty, options.downFor == nil {
+            throw ValidationError("Name the nodes, or give --down-for.")
+        }
+    }
 
     func run() async throws {
         let client = try client.client()
-        for name in names { try await forget(name, client) }
+        var gone: [MemberAnswer] = []
+        if options.downFor != nil {
+            gone = try NodeClient.decode([MemberAnswer].self, from: try await client.get("/v1/members"))
+                .filter { ["dead", "left"].contains($0.state) }
+        }
+        let old = gone.filter { options.isOldEnough(since: $0.since, Moment(Date())) }
+        try await options.forgetEach(names.isEmpty ? Set(old.map(\.name)).sorted() : names) { name in
+            let isNamed = { (member: MemberAnswer) in member.name == name || member.nodeId == name }
+            guard gone.contains(where: isNamed) else { return try await forget(name, client) }
+            guard old.contains(where: isNamed) else {
+                return "\(name) has not been down for \(options.downFor ?? "")."
+            }
+            // By id, because a younger node may have the same name.
+            for member in old.filter(isNamed) {
+                if let refusal = try await forget(member.nodeId, client) { return refusal }
+            }
+            return nil
+        }
     }
 
-    private func forget(_ name: String, _ client: NodeClient) async throws {
+    private func forget(_ name: String, _ client: NodeClient) async throws -> String? {
         let path = "/v1/members/\(PercentEncoding.segment(name))/forget"
-        let response = try await client.post(path, allowing: [400, 404, 409])
-        switch response.status {
-        case 200..<300: print("\(name) is forgotten.")
-        case 409:
-            throw Failure.failed(
-                "\(name) is still alive. Only a node that is dead or has left can be forgotten.")
-        default: throw Failure.failed("No node is called \(name). `member-agent members` lists the names.")
+        return switch try await client.post(path, allowing: [400, 404, 409]).status {
+        case 200..<300: nil
+        case 409: "\(name) is still alive. Only a node that is dead or has left can be forgotten."
+        case _ where name.contains("#"):
+            "No node is called \(name). For a cluster, use `member-agent forget-cluster`."
+        default: "No node is called \(name). `member-agent members` lists the names."
         }
     }
 }

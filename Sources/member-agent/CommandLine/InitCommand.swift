@@ -274,5 +274,6 @@ struct InitCommand: AsyncParsableCommand {
               ARGUS_FLEET_TOKEN=\(code.token.prefix { $0 != "," })
               ARGUS_FLEET_GROUP=\(try setup.region())
             """)
+        if code.maxShards != nil { print("\nFor a shard, the bot also needs that token as SECRET_KEY.") }
     }
 }

@@ -15,17 +15,22 @@ struct MembersCommand: AsyncParsableCommand {
         } screen: { _ async throws(Failure) in
             let members = try await client.get("/v1/members")
             let status = try await client.get("/v1/status")
+            let shards = try await client.get("/v1/shards")
             return Self.screen(
                 try NodeClient.decode([MemberAnswer].self, from: members),
-                try NodeClient.decode(StatusAnswer.self, from: status), Moment(Date()))
+                try NodeClient.decode(StatusAnswer.self, from: status), Moment(Date()),
+                pools: try NodeClient.decode(ShardsAnswer.self, from: shards).applications)
         }
     }
 
     /// The output: a summary, a row for each node with dead and suspect ones first, then the voters.
-    static func screen(_ members: [MemberAnswer], _ status: StatusAnswer, _ moment: Moment) -> Screen {
+    static func screen(
+        _ members: [MemberAnswer], _ status: StatusAnswer, _ moment: Moment, pools: [PoolAnswer] = []
+    ) -> Screen {
+        let shards = shardsByNode(pools)
         var table = TextTable([
             "NAME", "STATE", .figures("FOR"), "REGION", "VERSION", "ADDRESS", .figures("RTT"),
-            "VOTER", .figures("INCARNATION"),
+            "VOTER", .figures("INCARNATION"), .figures("CLUSTERS"), "SHARDS",
         ])
         let order = ["dead": 0, "suspect": 1, "alive": 2]
         let sorted = members.sorted {
@@ -35,11 +40,15 @@ struct MembersCommand: AsyncParsableCommand {
             let tone = tone(of: member.state)
             table.add([
                 TerminalText(member.name, member.nodeId == status.nodeId ? .strong : .plain),
-                TerminalText(member.state, tone), TerminalText(moment.age(of: member.since)),
+                member.drained == true
+                    ? TerminalText("\(member.state), drained", .warning) : TerminalText(member.state, tone),
+                TerminalText(moment.age(of: member.since)),
                 TerminalText(member.region), TerminalText(member.version ?? "-"),
                 TerminalText(member.address),
                 TerminalText(member.rttSeconds.map { Figures.duration($0) } ?? "-"),
                 TerminalText(member.voter == true ? "yes" : "no"), TerminalText(String(member.incarnation)),
+                TerminalText(member.clusters.map(String.init) ?? "-"),
+                TerminalText(shards[member.name]?.joined(separator: "; ") ?? "-"),
             ])
         }
         let counts = Dictionary(grouping: members, by: \.state).mapValues(\.count)
@@ -47,6 +56,31 @@ struct MembersCommand: AsyncParsableCommand {
         let versions = RunningVersions(members)
         if versions.areSeveral { lines.append(TerminalText(versions.sentence, .warning)) }
         return Screen(lines + upgrade(status.upgrade, members).map { TerminalText($0, .warning) })
+    }
+
+    /// For each node a text for each application, such as `music 0-3, 8`.
+    private static func shardsByNode(_ pools: [PoolAnswer]) -> [String: [String]] {
+        var texts: [String: [String]] = [:]
+        for pool in pools {
+            for (node, held) in Dictionary(
+                grouping: pool.shards.filter { [.held, .lost].contains($0.state) }, by: \.holder)
+            {
+                let runs: [(first: Int, last: Int)] = held.map(\.shard).reduce(into: []) { runs, shard in
+                    if runs.last?.last == shard - 1 {
+                        runs[runs.count - 1].last = shard
+                    } else {
+                        runs.append((shard, shard))
+                    }
+                }
+                let list = runs.prefix(8).map {
+                    $0.first == $0.last ? "\($0.first)" : "\($0.first)-\($0.last)"
+                }.joined(separator: ", ")
+                texts[node ?? "", default: []].append(
+                    (pool.name == "default" ? "" : pool.name + " ") + list
+                        + (runs.count > 8 ? " and more, \(held.count) in all" : ""))
+            }
+        }
+        return texts
     }
 
     private static func upgrade(_ upgrade: UpgradeAnswer?, _ members: [MemberAnswer]) -> [String] {

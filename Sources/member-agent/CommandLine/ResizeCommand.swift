@@ -47,7 +47,9 @@ struct ResizeCommand: AsyncParsableCommand {
             "\(application) goes from \(reply.from) to \(Figures.plural(reply.to, "shard", "shards")). "
                 + "`member-agent shards` shows the progress.")
         if reply.to > reply.from {
-            print("Start \(reply.to - reply.from) more bots, if they do not run yet.")
+            print(
+                "Start \(Figures.plural(reply.to - reply.from, "more bot", "more bots")), unless so many spares are waiting."
+            )
         }
     }
 }

@@ -31,7 +31,7 @@ enum Demo {
                 agent.httpService(
                     on: loops, beginLeave: { gossip.leave(within: GossipService.goodbyeMax) },
                     log: log))
-            services.append(GossipService(gossip: gossip))
+            services += [GossipService(gossip: gossip), agent.operations.historyService]
         }
         services.append(SampleBots(bots: bots(at: agents), group: loops.http))
         printAddresses(of: agents)

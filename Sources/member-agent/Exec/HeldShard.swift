@@ -81,8 +81,12 @@ final class HeldShard: Sendable {
                 let left = end - Clocks.monotonic()
                 let new = try await client.beat(
                     lease.session, health: sent, within: min(Self.beatTimeout, left))
-                guard extend(to: new) else { return }
+                guard extend(to: new.end) else { return }
                 troubles.end()
+                if new.isAskedToLeave {
+                    troubles.noteReleased(lease.shard)
+                    return lose()
+                }
             } catch {
                 // The program has ended, and gave the shard back.
                 if isLost { return }
@@ -250,10 +254,14 @@ final class Troubles: Sendable {
     private static let lost =
         "A shard is lost. If this repeats, another program may have the same --instance."
 
+    func noteReleased(_ shard: Int) { log.notice("An operator has asked for shard \(shard) back.") }
+
     func note(_ refusal: ShardClient.Refusal) {
         let text =
             switch refusal.status {
             case 401: "No shard is free. This program waits as a spare."
+            case 503 where refusal.isHostDrained:
+                "The node on this host is drained. This program gets no shard meanwhile."
             case 403: "The node refuses the secret. Set SECRET_KEY to the shard secret of the nodes."
             case 404: Self.lost
             case 503: "The node gives out no shards now. If this lasts, run `member-agent doctor`."

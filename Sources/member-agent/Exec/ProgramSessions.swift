@@ -53,7 +53,8 @@ struct Sidecar: Codable {
         for address in SettingsReader.parts(TypedText.value(http ?? environment["ROLLCALL_URL"] ?? "")) {
             guard http != nil || Endpoint.ofNode(address) != nil else {
                 throw .usage(
-                    "ROLLCALL_URL must be addresses such as http://127.0.0.1:9190, separated by commas.")
+                    "ROLLCALL_URL must be addresses such as http://127.0.0.1:9190, without a path and separated by commas."
+                )
             }
             flags[.http] = address
             nodes.append(

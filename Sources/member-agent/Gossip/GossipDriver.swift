@@ -18,6 +18,7 @@ final class GossipDriver {
         var askDiscord: (ApplicationID) -> Void
         /// Stores group keys, and posts them to the mailbox.
         var keepKeys: (Keyring) -> Void
+        var historyMessages: AsyncStream<(NodeID, [UInt8])>.Continuation
         /// Called when the node has said goodbye, or must not go on.
         var end: (Result<Void, any Error>) -> Void
     }
@@ -171,6 +172,14 @@ final class GossipDriver {
             handle(.webhookFailures(failures))
         case .drain:
             handle(.drain)
+        case .undrain:
+            handle(.undrain)
+        case .leadRestart(let application):
+            handle(.leadRestart(application))
+        case .clusterIdle(let identity, let isIdle):
+            handle(.clusterIdle(identity: identity, isIdle))
+        case .history(let target, let message):
+            handle(.history(to: target, message))
         case .prepareStop(let isForGood, let reply):
             handle(.prepareStop(requests.open(for: .stop(reply)), isForGood: isForGood))
         case .keyring(let keyring):
@@ -206,6 +215,7 @@ final class GossipDriver {
             case .resolveSeeds: services.resolveSeeds()
             case .discordIsDue(let application): services.askDiscord(application)
             case .keyring(let keyring): services.keepKeys(keyring)
+            case .history(let sender, let message): services.historyMessages.yield((sender, message))
             case .startedOver:
                 requests.cancelAll()
                 services.known.removeAll()

@@ -30,6 +30,8 @@ final class GossipLoop: Sendable {
     let known: KnownClusters
     let pulse: Pulse
     let looks = LookClock()
+    /// For the `HistoryService`, with their senders. It drops what does not fit, as the network may.
+    let historyMessages: AsyncStream<(NodeID, [UInt8])>
     /// Ends with the node: when it has said goodbye, or with a `Failure` if it must not go on.
     private let end: EventLoopPromise<Void>
     private let loop: any EventLoop
@@ -47,6 +49,7 @@ final class GossipLoop: Sendable {
         let mailbox = Mailbox()
         store.open(.reporting(to: mailbox, log: log))
         let known = KnownClusters()
+        let history = AsyncStream<(NodeID, [UInt8])>.makeStream(bufferingPolicy: .bufferingOldest(512))
         let end = loop.makePromise(of: Void.self)
         let asker = DiscordAsker(
             applications: plan.applications, address: plan.discord, client: web, mailbox: mailbox, log: log)
@@ -69,7 +72,7 @@ final class GossipLoop: Sendable {
                         }
                     }
                 },
-                end: { end.completeWith($0) })
+                historyMessages: history.continuation, end: { end.completeWith($0) })
             let driver = GossipDriver(
                 roster: roster, loop: loop, services: services, founder: plan.founder, log: log)
             try driver.attach(channel, bound: plan.bound)
@@ -77,7 +80,8 @@ final class GossipLoop: Sendable {
         }.get()
         let gossip = GossipLoop(
             mailbox: mailbox, pictures: pictures, known: known,
-            pulse: Pulse(on: loop, store: store, mailbox: mailbox), end: end, loop: loop, driver: driver)
+            pulse: Pulse(on: loop, store: store, mailbox: mailbox), historyMessages: history.stream, end: end,
+            loop: loop, driver: driver)
         mailbox.open { loop.execute { driver.value.openMail() } }
         try await loop.submit { driver.value.start() }.get()
         return gossip
@@ -85,6 +89,7 @@ final class GossipLoop: Sendable {
 
     private init(
         mailbox: Mailbox, pictures: PictureBox, known: KnownClusters, pulse: Pulse,
+        historyMessages: AsyncStream<(NodeID, [UInt8])>,
         end: EventLoopPromise<Void>,
         loop: any EventLoop, driver: NIOLoopBound<GossipDriver>
     ) {
@@ -92,6 +97,7 @@ final class GossipLoop: Sendable {
         self.pictures = pictures
         self.known = known
         self.pulse = pulse
+        self.historyMessages = historyMessages
         self.end = end
         self.loop = loop
         self.driver = driver

@@ -28,6 +28,10 @@ final class Mailbox: Sendable {
         case advertise(Address, http: Address)
         case webhookFailures([Findings.WebhookFailure])
         case drain
+        case undrain
+        case leadRestart(ApplicationID?)
+        case clusterIdle(identity: String, Bool)
+        case history(to: NodeID, [UInt8])
         case prepareStop(isForGood: Bool, Reply<Bool>)
         case keyring(Keyring)
         /// Changes the group key of the mesh. `without` has the names of nodes that do not get the new one.

@@ -60,7 +60,7 @@ extension Mailbox.Letter {
         case .rotateKey(_, let reply): reply.resume(returning: nil)
         case .admit(_, let reply), .beAdmitted(_, let reply): reply.resume(returning: nil)
         case .scraped, .prometheus, .persisted, .seeds, .leave, .discord, .tokenRefused, .refusals,
-            .weakSecrets, .diskError, .drain,
+            .weakSecrets, .diskError, .drain, .undrain, .leadRestart, .clusterIdle, .history,
             .keyring,
             .webhookFailures, .diskDelay, .advertise:
             break

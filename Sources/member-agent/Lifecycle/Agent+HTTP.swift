@@ -19,7 +19,7 @@ extension Agent {
         quiet.logLevel = max(log.logLevel, .notice)
         let name = certificate == nil ? "HTTP" : "HTTPS"
         var configuration = viewerConfiguration(settings)
-        configuration.lifelines = lifelines
+        (configuration.lifelines, configuration.operations) = (lifelines, operations)
         return ViewerServer(
             configuration: configuration, service: service, eventLoopGroup: loops.http,
             logger: quiet

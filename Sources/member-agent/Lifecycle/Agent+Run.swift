@@ -46,7 +46,7 @@ extension Agent {
             on: loops, beginLeave: leave, argusImport: argusImport,
             lifelines: await agent.lifelineServer(on: loops, log: log), log: log)
         var services: [any Service] = [
-            http, GossipService(gossip: agent.gossip),
+            http, GossipService(gossip: agent.gossip), agent.operations.historyService,
             ReloadService(
                 agent: agent, http: http, hangups: hangups, readSettings: readSettings, disk: loops.disk,
                 terminate: { ending.begin() }, log: log),

@@ -14,6 +14,7 @@ struct Agent: Sendable {
     let gossipAddress: Address
     let httpAddress: Address
     let gossip: GossipLoop
+    let operations: AgentOperations
     /// The client for other services: Discord and webhooks.
     let web: WebClient
     let exposure: Exposure
@@ -86,7 +87,9 @@ struct Agent: Sendable {
                 ])
             return Agent(
                 settings: settings, id: identity.id, gossipAddress: plan.bound, httpAddress: httpAddress,
-                gossip: gossip, web: web, exposure: exposure, certificate: certificate,
+                gossip: gossip,
+                operations: AgentOperations(gossip: gossip, directory: directory.path, log: log), web: web,
+                exposure: exposure, certificate: certificate,
                 localAccess: localAccess, store: writer,
                 directory: directory, log: log)
         } catch {

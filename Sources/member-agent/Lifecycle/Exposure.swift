@@ -14,6 +14,13 @@ struct Exposure {
             gossip = isDual ? .everyInterface.withPort(gossip.port) : Address(ipv4: 0, port: gossip.port)
         }
         http = try Self.bindAddress(settings.http, flag: Setting.http)
+        if http.isWildcard, http.ipv4 == nil {
+            // So one configuration fits all hosts: with IPv4 alone, `[::]` cannot be bound.
+            let addresses = Resolver.interfaceAddresses().filter { !$0.isLoopback }
+            if !Resolver.supportsIPv6 || !addresses.isEmpty && addresses.allSatisfy({ $0.ipv4 != nil }) {
+                http = Address(ipv4: 0, port: http.port)
+            }
+        }
         try check(settings)
     }
 

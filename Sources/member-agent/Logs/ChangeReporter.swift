@@ -77,6 +77,7 @@ struct ChangeReporter {
             log.debug("asking Discord", metadata: ["application": "\(name(application))"])
         case .shard(let application, let shard, let change):
             report(change, of: shard, of: name(application))
+        case .history: break
         case .left:
             log.info("left the mesh")
         }

@@ -83,7 +83,8 @@ struct DeprecatedChanges {
                     subject: .number(cluster.identity), item: cluster.number == nil ? nil : numbered,
                     since: cluster.since),
                 Sighting(
-                    subject: .health(cluster.identity), item: cluster.isKnown ? health : nil,
+                    subject: .health(cluster.identity),
+                    item: cluster.isKnown && !cluster.isRetired ? health : nil,
                     since: cluster.since),
             ]
         }

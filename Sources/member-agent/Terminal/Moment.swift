@@ -11,9 +11,10 @@ struct Moment {
     init(_ now: Date) { self.now = now }
 
     /// The time since then, or a dash if unknown.
-    func age(of time: String?) -> String {
-        guard let now, let then = time.flatMap(Self.date) else { return "-" }
-        return Figures.age(now.timeIntervalSince(then))
+    func age(of time: String?) -> String { seconds(since: time).map(Figures.age) ?? "-" }
+
+    func seconds(since time: String?) -> Double? {
+        time.flatMap(Self.date).flatMap { now?.timeIntervalSince($0) }
     }
 
     /// The time until then, or a dash if unknown.

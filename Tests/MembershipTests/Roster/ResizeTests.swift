@@ -218,6 +218,7 @@ extension ResizeTests.Bot {
         case .at(let time):
             switching = Switching(shards: UInt64(shards))
             switching?.since = time
+        case .leave: Issue.record("a resize asks no bot to leave")
         }
     }
 }

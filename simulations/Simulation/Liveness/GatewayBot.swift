@@ -36,6 +36,7 @@ struct GatewayBot {
     /// Whether it lost its last shard while it was not connected.
     var hasFailed = false
     var wantsShortLease = false
+    var obeysLeave = true
     var fault: (kind: Fault, since: Double)?
     var run: Run?
     /// When each call is due. While its answer is awaited, this is its timeout.
@@ -71,7 +72,9 @@ struct GatewayBot {
     /// Follows an order of a live resize. `ShardWorld` checks the timing of the switch; here it takes no time.
     mutating func follow(_ order: Switching.Order, at now: Double) {
         guard var run else { return }
-        if case .prepare(let shards) = order {
+        if case .leave = order {
+            if obeysLeave { run.stopsAt = now }
+        } else if case .prepare(let shards) = order {
             if run.switching.readyFor != shards { run.preparesFor = shards }
         } else if run.switching.readyFor > 0 {
             run.shard.count = Int(run.switching.readyFor)

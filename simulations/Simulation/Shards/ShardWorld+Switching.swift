@@ -29,6 +29,7 @@ extension ShardWorld {
             begin(bot, ShardChecker.Shard(number: shard.number, count: Int(next)), at: time + 5_000_000_000)
         case .at(let milliseconds):
             if isStandby { begin(bot, shard, at: milliseconds * 1_000_000) }
+        case .leave: bots[bot].isLeaving = true
         }
     }
 

@@ -1,0 +1,99 @@
+package import GossipCore
+
+/// Copies the logbooks of other nodes, and lets them copy this node's.
+package struct HistorySync: Sendable {
+    package typealias Message = (to: NodeID, bytes: [UInt8])
+
+    private struct Source: Sendable {
+        var askedAt: Instant?
+        /// When it last answered, or became a source.
+        var heardAt: Instant
+        /// Whether its last answer held all that this node lacked.
+        var isExhausted = false
+    }
+
+    /// Up to which position each node's logbook was copied.
+    package private(set) var cursors: [NodeID: UInt64]
+    private var sources: [NodeID: Source] = [:]
+    private var sent = (second: UInt64(0), pages: 0)
+
+    static let period = Instant.Span.seconds(2)
+    private static let retry = Instant.Span.milliseconds(400)
+    /// After this silence, readers no longer wait for a source.
+    private static let patience = Instant.Span.seconds(3)
+    private static let pagesPerAnswer = 32
+    /// 300 KB a second. Beats share the node's quota for messages, which is 1 MiB or more.
+    private static let pagesPerSecond = 512
+    private static let cursorsMax = 64
+
+    init(cursors: [NodeID: UInt64]) { self.cursors = cursors }
+
+    /// Whether this node has all records of the sources that answer.
+    /// - Parameter isKeeper: whether its own copy is enough if none does.
+    func isComplete(isKeeper: Bool, at now: Instant) -> Bool {
+        let answering = sources.values.filter { now - $0.heardAt < Self.patience }
+        return answering.allSatisfy(\.isExhausted) && (isKeeper || !answering.isEmpty)
+    }
+
+    /// Asks those of `nodes` that are due, and stops copying from all others.
+    mutating func follow(_ nodes: [NodeID], at now: Instant) -> [Message] {
+        sources = Dictionary(nodes.map { ($0, sources[$0] ?? Source(heardAt: now)) }) { first, _ in first }
+        if cursors.count > Self.cursorsMax { cursors = cursors.filter { sources[$0.key] != nil } }
+        return nodes.compactMap { node in
+            guard let source = sources[node] else { return nil }
+            let isBusy = !source.isExhausted && now - source.heardAt < Self.patience
+            let isDue = source.askedAt.map { now - $0 >= (isBusy ? Self.retry : Self.period) } ?? true
+            return isDue ? ask(node, at: now) : nil
+        }
+    }
+
+    mutating func receive(
+        _ bytes: [UInt8], from sender: NodeID, _ book: inout Logbook, time: WallTime, at now: Instant
+    ) -> [Message] {
+        switch HistoryMessage(encoded: bytes) {
+        case .ask(let after): return answer(after, book, at: now).map { (sender, $0.encoded) }
+        case .page(let after, let until, let rest, let records):
+            // After a lost page, the next request starts at the gap.
+            guard sources[sender] != nil, after == cursors[sender] ?? 0 else { return [] }
+            for record in records.compactMap(HistoryRecord.init) { book.merge(record, at: time) }
+            cursors[sender] = until
+            sources[sender]?.heardAt = now
+            sources[sender]?.isExhausted = rest == .nothing
+            return rest == .onRequest ? [ask(sender, at: now)] : []
+        case nil: return []
+        }
+    }
+
+    private mutating func ask(_ node: NodeID, at now: Instant) -> Message {
+        sources[node]?.askedAt = now
+        return (node, HistoryMessage.ask(after: cursors[node] ?? 0).encoded)
+    }
+
+    private mutating func answer(_ cursor: UInt64, _ book: Logbook, at now: Instant) -> [HistoryMessage] {
+        let second = now.nanoseconds / 1_000_000_000
+        if sent.second != second { sent = (second, 0) }
+        // The reader knew a former logbook of this node.
+        guard cursor <= book.newest else { return [.page(after: cursor, until: 0, .onRequest, [])] }
+        // A first page always leaves, so that one large copy does not starve the others.
+        let pagesMax = max(1, min(Self.pagesPerAnswer, Self.pagesPerSecond - sent.pages))
+        var pages: [HistoryMessage] = []
+        var (after, until, records, size) = (cursor, cursor, [[UInt8]](), 0)
+        defer { sent.pages += pages.count }
+        for entry in book.entries(after: cursor) {
+            let bytes = entry.record.encoded
+            if size + bytes.count + 2 > HistoryMessage.pageBytes {
+                let isLast = pages.count + 1 == pagesMax
+                // Over the quota, the reader is left to its retry.
+                let isInvited = isLast && pagesMax == Self.pagesPerAnswer
+                pages.append(
+                    .page(after: after, until: until, isInvited ? .onRequest : .furtherPages, records))
+                if isLast { return pages }
+                (after, records, size) = (until, [], 0)
+            }
+            records.append(bytes)
+            (until, size) = (entry.position, size + bytes.count + 2)
+        }
+        pages.append(.page(after: after, until: until, .nothing, records))
+        return pages
+    }
+}

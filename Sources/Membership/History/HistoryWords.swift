@@ -1,0 +1,90 @@
+/// What an event of the history says. The raw values are stored, and are the `change` of `/v1/history`.
+enum HistoryChange: String, Sendable {
+    case started, stopped, dead, back, drained, undrained
+    case restartBegan = "restart began"
+    case restartEnded = "restart ended"
+    case up, down, retired
+    case voters = "changed"
+    case majority
+    case noMajority = "no majority"
+    case granted
+    case resizeBegan = "resize began"
+    case resizeEnded = "resize ended"
+}
+
+/// Why a shard had no connected bot. The raw values are stored, and are the `cause` of `/v1/history`.
+enum OutageCause: String, Sendable {
+    case noBot = "no bot"
+    case starting
+    case botEnded = "bot ended"
+    case silent
+    case nodeDown = "node down"
+    case disconnected, hung
+    case crashLoop = "crash loop"
+    case resize, restart, evacuation
+
+    /// Whether the bot was only not heard, and may have run on.
+    var isSilence: Bool { self == .silent || self == .nodeDown }
+
+    /// An outage keeps its first cause, unless a later one explains more.
+    func explainsMore(than other: OutageCause) -> Bool { rank > other.rank }
+
+    private var rank: Int {
+        switch self {
+        case .noBot, .starting: 0
+        case .silent: 1
+        case .botEnded, .resize, .restart, .evacuation, .disconnected, .hung: 2
+        case .nodeDown: 3
+        case .crashLoop: 4
+        }
+    }
+}
+
+extension HistoryRecord {
+    /// The record in words, without its times.
+    package var sentence: String {
+        let pool = application == ShardApplication.defaultName ? "" : " of \(application)"
+        let shard = "Shard \(shard ?? 0)\(pool)"
+        let bot = (cluster.isEmpty ? "its bot" : cluster) + (node.isEmpty ? "" : " at \(node)")
+        if kind == .outage {
+            return "\(shard) was offline: \(cause(bot))\(detail.isEmpty ? "" : " (\(detail))")"
+        }
+        return switch HistoryChange(rawValue: what) {
+        case .started: "Node \(node) started"
+        case .stopped: "Node \(node) was stopped"
+        case .dead: "Node \(node) stopped answering"
+        case .back: "Node \(node) answers again"
+        case .drained: "Node \(node) was drained"
+        case .undrained: "Node \(node) gives out shards again"
+        case .restartBegan: "A rolling restart began at \(node)"
+        case .restartEnded: "The rolling restart at \(node) ended"
+        case .up: "Cluster \(bot) came up"
+        case .down: "Cluster \(bot) went down"
+        case .retired: "Cluster \(bot) retired"
+        case .voters: "The voters are now \(detail)"
+        case .majority: "Node \(node) has a majority again"
+        case .noMajority: "Node \(node) has no majority"
+        case .granted: "\(shard) went to \(cluster.isEmpty ? "a bot" : cluster) at \(node)"
+        case .resizeBegan: "The pool\(pool) began to resize from \(detail) shards"
+        case .resizeEnded: "The pool\(pool) now has \(detail) shards"
+        case nil: what
+        }
+    }
+
+    private func cause(_ bot: String) -> String {
+        switch OutageCause(rawValue: what) {
+        case .noBot: "it had no bot"
+        case .starting: "\(bot) was starting"
+        case .botEnded: "\(bot) stopped or crashed"
+        case .silent: "\(bot) sent no beats"
+        case .nodeDown: "node \(node) was down"
+        case .disconnected: "\(bot) was disconnected from Discord"
+        case .hung: "\(bot) hung"
+        case .crashLoop: "it was in a crash loop"
+        case .resize: "the pool was resized"
+        case .restart: "an operator restarted it"
+        case .evacuation: "node \(node) was evacuated"
+        case nil: what
+        }
+    }
+}

@@ -1,0 +1,53 @@
+import ArgumentParser
+import Membership
+
+struct RestartCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restart",
+        abstract: "Restart the bot of one shard, or of all shards in turn.",
+        discussion: """
+            With --all, the spares restart first. Then each shard follows when the one before is connected again. The first \
+            failure ends the restart, so a broken version reaches one shard at most.
+
+            Run it with sudo on any host of the mesh. The node goes on after Ctrl-C; repeat the command to watch it again.
+            """)
+
+    @Option(help: .init("The shard to restart.", valueName: "n"))
+    var shard: UInt16?
+
+    @Flag(help: "Restart all shards in turn.")
+    var all = false
+
+    @Flag(help: "End the restart or evacuation that this node leads.")
+    var cancel = false
+
+    @Option(help: .init("The application, as `shards` shows it.", valueName: "name"))
+    var application = ShardApplication.defaultName
+
+    @Option(
+        help: .init(
+            "How long each shard may take. [default: \(Rollout.timeoutSeconds)s]", valueName: "duration"))
+    var timeout: String?
+
+    @OptionGroup var client: ClientOptions
+
+    func validate() throws {
+        guard [shard != nil, all, cancel].count(where: { $0 }) == 1 else {
+            throw ValidationError("Give one of --shard N, --all and --cancel.")
+        }
+    }
+
+    func run() async throws {
+        let client = try client.hostClient()
+        guard !cancel else {
+            let action = try NodeClient.decode(
+                ActionAnswer.self, from: try await client.change("/v1/action/cancel"))
+            return print(
+                (action.state == "cancelled" ? "" : "It had ended already. ")
+                    + TerminalText.printable(action.message) + ".")
+        }
+        let query = shard.map { "shard=\($0)" } ?? "all=true"
+        try await client.perform(
+            "/v1/shards/\(PercentEncoding.segment(application))/restart?\(query)", timeout: timeout)
+    }
+}

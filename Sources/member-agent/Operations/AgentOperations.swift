@@ -1,0 +1,81 @@
+import GossipCore
+import Logging
+import Membership
+import ViewerHTTP
+
+/// Drives this node's `Rollout`, one at a time, and serves the history.
+actor AgentOperations: OperationsService {
+    private(set) var action: Action?
+    private nonisolated let node: AgentNodeService
+    nonisolated let historyService: HistoryService
+    private let log: Logger
+    private var driving: Task<Void, Never>?
+
+    init(gossip: GossipLoop, directory: String, log: Logger) {
+        node = AgentNodeService(gossip: gossip, beginLeave: {})
+        historyService = HistoryService(gossip: gossip, directory: directory, log: log)
+        self.log = log
+    }
+
+    nonisolated func history() async -> (book: Logbook, isComplete: Bool) { await historyService.read() }
+
+    nonisolated func mark(cluster identity: String, isIdle: Bool) {
+        node.gossip.mailbox.post(.clusterIdle(identity: identity, isIdle))
+    }
+
+    func start(_ goal: Rollout.Goal, timeout: Instant.Span) async throws(Rollout.Refusal) -> Action {
+        await node.gatherMetrics(for: nil)
+        if let action, action.rollout.state == .running {
+            guard action.rollout.goal == goal else {
+                throw Rollout.Refusal(
+                    "this node leads another restart or evacuation: wait for it, or cancel it")
+            }
+            return action
+        }
+        let started = Action(
+            try Rollout(goal, node.picture, timeout: timeout, at: Clocks.monotonic()),
+            startedAt: Clocks.wall())
+        action = started
+        log.notice("an action began", metadata: ["goal": "\(goal)"])
+        driving?.cancel()
+        driving = Task { [former = driving] in
+            await former?.value
+            await drive(goal)
+        }
+        return started
+    }
+
+    func cancelAction() { action?.rollout.cancel() }
+
+    func undrain() {
+        if action?.rollout.goal == .evacuate { cancelAction() }
+        node.gossip.mailbox.post(.undrain)
+    }
+
+    private func drive(_ goal: Rollout.Goal) async {
+        let mailbox = node.gossip.mailbox
+        if action?.rollout.state == .running {
+            if case .restart(let name, shard: nil) = goal {
+                mailbox.post(.leadRestart(ApplicationID(name: name)))
+            }
+            if goal == .evacuate { mailbox.post(.drain) }
+        }
+        while action?.rollout.state == .running, !Task.isCancelled {
+            // Keeps this node subscribed to the pools.
+            _ = node.look(at: nil)
+            if let request = action?.rollout.advance(node.picture, at: Clocks.monotonic()) {
+                _ = await node.shard(request)
+            }
+            if action?.rollout.isFinishing == true {
+                let mayStop = await node.prepareStop(isForGood: false) != false
+                if !Task.isCancelled { action?.rollout.finish(mayStop: mayStop) }
+            }
+            try? await Task.sleep(for: .milliseconds(200))
+        }
+        mailbox.post(.leadRestart(nil))
+        guard !Task.isCancelled, let rollout = action?.rollout else { return }
+        log.log(
+            level: rollout.state == .failed ? .warning : .notice, "the action ended",
+            metadata: ["result": "\(rollout.message)"])
+    }
+}

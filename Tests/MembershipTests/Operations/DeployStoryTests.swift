@@ -1,0 +1,56 @@
+import GossipCore
+import Testing
+
+@testable import Membership
+@testable import Simulation
+
+@Suite("Deploys raise no alarm")
+struct DeployStoryTests {
+    @Test(
+        "A cluster that stops without a shard is retired and keeps its number, and one that crashes is down",
+        arguments: [0, 1])
+    func retired(shardNode: Int) {
+        var world = World(3)
+        world.run(for: .seconds(5))
+        for identity in ["old", "crashed"] { world.register(0, identity) }
+        world.run(for: .seconds(5))
+        world.input(.clusterIdle(identity: "old", true), to: shardNode)
+        world.run(for: .seconds(1))
+        world.beat(0, "old")
+        #expect(world.cluster(2, "old")?.isRetired == false)
+        world.run(for: .seconds(60))
+        #expect(world.cluster(2, "old")?.isRetired == true && world.cluster(2, "old")?.number != nil)
+        #expect(
+            world.picture(2)?.judgement.problems.map(\.remedy.plain).map {
+                $0.hasSuffix("forget-cluster crashed")
+            } == [true])
+        world.register(0, "old")
+        world.run(for: .seconds(60))
+        #expect(world.cluster(2, "old")?.down == .missedBeats && world.cluster(2, "old")?.isRetired == false)
+    }
+
+    @Test("A host that stalls during a decision loses no majority, and voters whose disks hang do")
+    func stall() throws {
+        var settings = Settings()
+        settings.applications = [ShardApplication(shards: 4, buckets: 4)]
+        var world = World(5, settings: settings)
+        for round in 0..<3 {
+            world.run(for: .seconds(15))
+            let host = try #require(world.coordinator(of: ShardApplication().id))
+            world.changes = []
+            world.ask(host, .connect(ShardApplication().id, instance: nil))
+            for other in 0..<5 where other != host {
+                if round < 2 {
+                    world.perform(.pause(other, for: .milliseconds(1_200)))
+                } else {
+                    world.hosts[other].commitMilliseconds = 600_000...600_000
+                }
+            }
+            world.run(for: .seconds(30))
+            let hasLost = world.changes.contains {
+                if case .votersChanged(let voting) = $0.change { !voting.hasMajority } else { false }
+            }
+            #expect(hasLost == (round == 2))
+        }
+    }
+}

@@ -1,0 +1,109 @@
+import GossipCore
+import Testing
+
+@testable import Membership
+@testable import Simulation
+
+@Suite("The history tells what happened")
+struct HistoryStoryTests {
+    @Test(
+        "The outage of a dead host has its start, end and cause at every node", arguments: [false, true],
+        1...3 as ClosedRange<UInt64>)
+    func deadHost(isCoordinator: Bool, seed: UInt64) throws {
+        var stage = OperationsStage(bots: [], seed: seed)
+        let coordinator = try #require(stage.world.meshCoordinator)
+        let victim = isCoordinator ? coordinator : (coordinator + 1) % 4
+        for host in [victim, (coordinator + 2) % 4, (coordinator + 3) % 4] {
+            stage.world.bots.append(GatewayBot(host: host, instance: nil))
+            stage.run(seconds: 15)
+        }
+        let since = stage.wall
+        stage.crash(victim)
+        stage.run(seconds: 100)
+        stage.start(victim)
+        stage.run(seconds: 10)
+        let truth = try #require(stage.dark[0].last)
+        for host in 0..<4 {
+            let outages = stage.outages(at: host, since: since)
+            let outage = try #require(outages.first)
+            #expect(outages.count == 1 && outage.state == .over)
+            #expect(
+                outage.record.sentence == "Shard 0 of simulated was offline: node host-\(victim) was down")
+            #expect(abs(Int64(outage.record.start.milliseconds) - Int64(truth.lowerBound)) <= 6_000)
+            #expect(abs(Int64(outage.record.lastAt.milliseconds) - Int64(truth.upperBound)) <= 2_000)
+            let events = stage.historians[host].book.entries().map(\.record).filter {
+                $0.kind == .node && $0.start > since
+            }
+            #expect(events.map(\.what).sorted() == ["dead", "started"])
+        }
+    }
+
+    @Test("It survives the loss of any one node's disk, also of the only voter's", arguments: [2, 4])
+    func lostDisk(hosts: Int) throws {
+        var stage = OperationsStage(hosts: hosts, bots: [0, 1, 1])
+        let since = stage.wall
+        stage.world.bots[0].fault = (.refused, stage.world.now)
+        stage.run(seconds: 60)
+        stage.world.mesh?.lose(0.2)
+        for host in 0..<hosts {
+            stage.historians[host] = Historian()
+            stage.run(seconds: 20)
+            #expect(stage.outages(at: host, since: since).first?.record.what == "disconnected")
+        }
+    }
+
+    @Test(
+        "Time in which all nodes were stopped is unknown, and so is a silence after which the same bot is back"
+    )
+    func unobserved() throws {
+        var stage = OperationsStage(bots: [0, 1])
+        let since = stage.wall
+        for host in 0..<4 { stage.world.mesh?.crash(host) }
+        stage.historians = stage.historians.map { Historian(Logbook(Array($0.book.entries()))) }
+        stage.run(seconds: 30)
+        stage.world.mesh?.startAll()
+        stage.run(seconds: 30)
+        let quiet = stage.wall
+        stage.world.bots[0].due[.beat] = stage.world.now + 25
+        stage.run(seconds: 40)
+        #expect(stage.outages(at: 0, since: since).isEmpty)
+        let history = PoolHistory(OperationsStage.application, in: stage.historians[0].book, at: stage.wall)
+        let timeline = history.timeline(of: 0, in: since.milliseconds..<stage.wall.milliseconds)
+        try #require(timeline.map(\.kind) == [.unknown, .unknown])
+        #expect(
+            (30_000...45_000).contains(timeline[0].time.count)
+                && (25_000...31_000).contains(timeline[1].time.count))
+        #expect(timeline[1].time.upperBound > quiet.milliseconds)
+        var availability = Availability()
+        availability.add(timeline, in: since.milliseconds..<stage.wall.milliseconds)
+        #expect(availability.share == 1 && availability.unknown >= 55_000)
+    }
+
+    @Test("An outage that outlasts its coordinator is one outage")
+    func takeover() throws {
+        var stage = OperationsStage(bots: [])
+        let coordinator = try #require(stage.world.meshCoordinator)
+        let other = (coordinator + 1) % 4
+        stage.world.bots = (0..<2).map { GatewayBot(host: other, instance: "bot-\($0)") }
+        stage.run(seconds: 30)
+        let since = stage.wall
+        stage.world.bots[0].fault = (.refused, stage.world.now)
+        stage.run(seconds: 20)
+        stage.crash(coordinator)
+        stage.run(seconds: 40)
+        let outages = stage.outages(at: other, since: since)
+        #expect(outages.map(\.state) == [.ongoing] && outages.first?.record.what == "disconnected")
+        #expect(outages.first.map { $0.record.start.age(of: since) < 2_000 } == true)
+    }
+
+    @Test("A node that is no keeper copies nothing until somebody reads there")
+    func ordinaryNode() throws {
+        var stage = OperationsStage(bots: [0, 1])
+        let keepers = Historian.keepers(in: try #require(stage.mesh.picture(0)))
+        let host = try #require(stage.mesh.hosts.firstIndex { !keepers.contains($0.key.id) })
+        stage.historians[host] = Historian()
+        stage.run(seconds: 30)
+        #expect(keepers.count == 3 && stage.historians[host].book.count == 0)
+        #expect(stage.read(at: host).entries().count { $0.record.kind == .shard } == 2)
+    }
+}
