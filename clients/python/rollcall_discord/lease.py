@@ -39,6 +39,8 @@ class Lease:
     """What the last answer to a beat told the bot to do, while the number of shards changes."""
     hold_seconds: float = 0.0
     """For so long after `ends_at`, a short lease has only lapsed, and a beat can still renew it. 0 for other leases."""
+    leave: str = ""
+    """`restart` or `move` if an operator wants the shard back. After 20 s, beats are refused."""
 
     def __post_init__(self) -> None:
         self.gateway_state: GatewayState | None = None

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import asyncio
+import os
 from typing import TYPE_CHECKING, Any
 
 import discord
 
+from . import restarting
 from .guilds import GUILDS_A_SECOND, Pace
 from .shard_run import ShardRun
 from .shard_table import ShardTable
-from .sidecar import Sidecar
+from .sidecar import Sidecar, log
 
 if TYPE_CHECKING:
     from .client import Client
@@ -29,6 +31,10 @@ class Runner:
         self._fetch_pace = Pace(GUILDS_A_SECOND, burst=2)
         self._places: list[asyncio.Task[None]] = []
         self._runs: set[ShardRun] = set()
+        self._cluster = os.environ.get("ARGUS_FLEET_ID") or os.environ.get("ARGUS_CLUSTER_ID") or ""
+        self.restarts = False
+        """Whether it ends because an operator restarts it."""
+        sidecar._more_headers = self._headers
         loop = asyncio.get_running_loop()
         self._granted: asyncio.Future[None] = loop.create_future()
         self._ended: asyncio.Future[Exception | None] = loop.create_future()
@@ -100,9 +106,26 @@ class Runner:
                 self._runs.add(run := ShardRun(self.table, self._sidecar, lease, self._fetch_pace, self.end))
                 if not self._granted.done():
                     self._granted.set_result(None)
-                await asyncio.shield(run.beats)
+                await asyncio.wait({run.beats, run.asked_to_leave}, return_when=asyncio.FIRST_COMPLETED)
+                if run.beats.done():
+                    run.beats.result()
+                if lease.leave == "restart":
+                    raise restarting.RestartOrdered
                 await run.leave()
                 await run.release()
                 self._runs.remove(run)
+        except restarting.RestartOrdered:
+            if not self._ended.done():
+                log.info("An operator restarts this bot")
+                self.restarts = True
+                self.end()
         except Exception as error:
             self.end(error)
+
+    def _headers(self) -> dict[str, str]:
+        # Argus has its identity only while its cog is loaded, and that ends before the shards are given back.
+        argus = getattr(getattr(self._bot, "cogs", {}).get("ArgusCog"), "_fleet_client", None)
+        self._cluster = getattr(argus, "identity", self._cluster)
+        headers = {"Rollcall-Cluster": self._cluster} if self._cluster and self._cluster.isprintable() else {}
+        # A process with a shard is no spare, and restarts when that shard has its turn.
+        return headers if self._runs else headers | {"Rollcall-Uptime": f"{restarting.uptime():.1f}"}

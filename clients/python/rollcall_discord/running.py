@@ -11,7 +11,7 @@ from collections.abc import Callable
 
 import discord
 
-from . import settings
+from . import restarting, settings
 from .client import Client
 from .runner import Runner
 from .sidecar import Sidecar
@@ -27,6 +27,8 @@ def run(create_bot: Client | Callable[[], Client], token: str | None = None, sid
 
     With `early_setup`, the bot logs in and runs `setup_hook` before it asks for a shard, so a spare takes over at once.
     That is the default for an instance. With a class or function the default is False, so `setup_hook` can use `lease`.
+
+    It also returns for `member-agent restart`. The process then starts again when the program has ended.
 
     If no logging is set up, this sets up that of discord.py. An error that ends the bot is raised here.
     """
@@ -57,13 +59,16 @@ async def start(create_bot: Client | Callable[[], Client], token: str | None = N
         bot = create_bot() if callable(create_bot) else create_bot
         if not isinstance(bot, Client):
             raise TypeError("Create your bot with rollcall_discord.Bot instead of commands.Bot, or with "
-                            f"rollcall_discord.Client instead of discord.Client. Its class is {type(bot).__name__}.")
+                            f"rollcall_discord.Client instead of discord.Client. "
+                            f"Its class is {type(bot).__module__}.{type(bot).__name__}.")
         if bot._rollcall is not None:
             raise RuntimeError("This bot has been started before. Create a new one.")
         if bot._ready is discord.utils.MISSING:  # The caller may be inside `async with bot`.
             await bot._async_setup_hook()
         bot._rollcall = Runner(bot, sidecar, place_count)
         await bot._rollcall.run(token, early_setup=bot is create_bot if early_setup is None else early_setup)
+        if bot._rollcall.restarts:
+            restarting.restart_at_exit()
 
 
 def reset_signals() -> None:

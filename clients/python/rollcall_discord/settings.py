@@ -50,8 +50,13 @@ def parse_url(address: str) -> str:
             return str(url.with_host({"0.0.0.0": "127.0.0.1", "::": "::1"}.get(host, host))).rstrip("/")
     except ValueError:
         pass
-    raise ValueError(f"The address of a sidecar must begin with http:// or be HOST:PORT, and is {address!r}. "
-                     "Correct ROLLCALL_URL or ROLLCALL_HTTP, and put commas between several addresses.")
+    raise ValueError(f"The address of a sidecar must begin with http:// or be HOST:PORT, without a path, and is "
+                     f"{address!r}. Correct ROLLCALL_URL or ROLLCALL_HTTP, and put commas between several addresses.")
+
+
+def is_loopback(url: str) -> bool:
+    host = yarl.URL(url).host or ""
+    return host in ("localhost", "::1") or host.startswith("127.")
 
 
 def urls() -> str:
@@ -75,7 +80,8 @@ def secret() -> str:
             path = path if os.path.exists(path) else unquote(path)
             origin = f"The file {path}, set by {name}_FILE,"
             return first_secret(without_comments(read_file(path, origin)), origin)
-    raise RuntimeError("SECRET_KEY is not set. Set it to the shard secret of the sidecars, or set SECRET_KEY_FILE.")
+    raise RuntimeError("SECRET_KEY is not set. Set it to the shard secret of the sidecars, which is their token "
+                       "unless they have --shard-secret. Or set SECRET_KEY_FILE.")
 
 
 def first_secret(text: str, origin: str) -> str:

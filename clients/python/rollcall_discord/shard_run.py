@@ -40,6 +40,7 @@ class ShardRun:
             lease.handover = None
         self.beats = asyncio.create_task(self._keep())
         """Ends when the lease is lost."""
+        self.asked_to_leave: asyncio.Future[None] = asyncio.get_running_loop().create_future()
 
     async def leave(self) -> None:
         """Closes the connections to Discord. The beats go on, because handlers may take some seconds."""
@@ -111,6 +112,8 @@ class ShardRun:
     def _on_renewed(self, order: str) -> None:
         self._inbox.drain()
         self._resize.follow(order)
+        if self.lease.leave and not self.asked_to_leave.done():
+            self.asked_to_leave.set_result(None)
 
     def _details(self) -> dict[str, Any]:
         """What each beat says. Figures of the whole process are replaced by those of this shard."""

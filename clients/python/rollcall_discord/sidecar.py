@@ -16,6 +16,7 @@ import aiohttp
 from . import lifelines, settings
 from .addresses import Addresses
 from .lease import Lease, now
+from .restarting import RestartOrdered
 from .settings import DEFAULT_URL
 
 BEAT_SECONDS = 5.0
@@ -36,7 +37,6 @@ YIELD_SECONDS = 5.0
 DELAY_BEATS = 60
 """How many beats the average delay of the event loop covers."""
 REMEDIES = {
-    401: "No shard is free. This bot waits as a spare.",
     403: "Set SECRET_KEY to the shard secret of the sidecars, and restart this bot.",
     503: "If this lasts, run `member-agent doctor` beside a sidecar.",
 }
@@ -59,10 +59,13 @@ class Answer:
     order: str = ""
     hold_seconds: float = 0.0
     lifeline: str = ""
+    leave: str = ""
+    is_host_drained: bool = False
+    """Whether the sidecar on this host is drained. The bot must not take a shard from another one then."""
 
     def is_unavailable(self) -> bool:
         """Whether another sidecar might do better. A proxy answers 502 or 504 for one that is down."""
-        return self.status in (None, 502, 503, 504)
+        return self.status in (None, 502, 503, 504) and not self.is_host_drained
 
 
 class Sidecar:
@@ -108,6 +111,7 @@ class Sidecar:
             self._headers["Rollcall-Instance"] = instance
         if hands_over:
             self._headers["Rollcall-Handover"] = "1"
+        self._more_headers: Callable[[], dict[str, str]] = dict
         self._http: aiohttp.ClientSession | None = None
         self._problems: dict[tuple[str, bool], str] = {}
         self._yields_until = 0.0
@@ -156,12 +160,15 @@ class Sidecar:
         self._waiting_places.append(place)
         try:
             while (answer := await self._ask_for_shard(headers)).status != 200:
+                if answer.leave == "restart":
+                    raise RestartOrdered
                 await self._pause_after(answer, place)
         finally:
             self._waiting_places.remove(place)
         self._grants += 1
         shard = json.loads(answer.text)
-        log.info("Got shard %d of %d", shard["shard_id"], shard["max_shards"])
+        log.info("Got shard %d of %d%s", shard["shard_id"], shard["max_shards"],
+                 ", with a short lease" if answer.hold_seconds else "")
         lease = Lease(
             session_id=shard["session_id"], shard_id=shard["shard_id"], shard_count=shard["max_shards"],
             identify_at=now() + shard["sleep_duration"], ends_at=answer.run_until, handover=shard.get("handover"),
@@ -239,7 +246,7 @@ class Sidecar:
 
     def _renew(self, lease: Lease, answer: Answer) -> None:
         lease.extend(answer.run_until)
-        lease.order = answer.order
+        lease.order, lease.leave = answer.order, answer.leave
         if self.lifelines and not lease.is_lost():
             lifelines.attach(lease, answer.lifeline)
 
@@ -318,15 +325,16 @@ class Sidecar:
         sent_at = now()  # A lease counts from here, because the answer may be read much later than it was given.
         try:
             async with self._http.request(
-                    method, url + path, timeout=aiohttp.ClientTimeout(timeout), headers=self._headers | (headers or {}),
-                    **options) as response:
+                    method, url + path, timeout=aiohttp.ClientTimeout(timeout),
+                    headers=self._more_headers() | self._headers | (headers or {}), **options) as response:
                 answer = Answer(
                     response.status, await response.text(),
                     retry_seconds=float(response.headers.get("Retry-After", 2)),
                     run_until=sent_at + float(response.headers.get("Rollcall-Run-Seconds", 0)),
                     order=response.headers.get("Rollcall-Switch", ""),
                     hold_seconds=float(response.headers.get("Rollcall-Hold-Seconds", 0)),
-                    lifeline=response.headers.get("Rollcall-Lifeline", ""))
+                    lifeline=response.headers.get("Rollcall-Lifeline", ""), leave=response.headers.get("Rollcall-Leave", ""),
+                    is_host_drained="Rollcall-Drained" in response.headers and settings.is_loopback(url))
         except asyncio.TimeoutError:
             answer = Answer(None, "no answer in time")
         except (aiohttp.ClientError, ValueError) as error:  # A ValueError means that something else answered.
@@ -338,12 +346,17 @@ class Sidecar:
         if answer.status in (200, 204):
             problem = ""
         elif answer.status is None:
-            problem = f"does not answer: {answer.text}. Start `member-agent` at {url}, or set ROLLCALL_URL."
+            remedy = "If it has no HTTPS, write http:// in" if "WRONG_VERSION" in answer.text else "Start it, or correct"
+            problem = f"does not answer at {url}: {answer.text}. {remedy} ROLLCALL_URL."
+        elif (answer.status, path) == (401, "/connect"):
+            problem = "has no free shard. This bot waits as a spare."
+        elif answer.is_host_drained:
+            problem = "has drained this host. This bot gets no shard meanwhile."
         else:
             problem = f"refuses: {answer.status} {answer.text}. {REMEDIES.get(answer.status, '')}".rstrip()
         topic = (url, path == "/connect")  # A process may beat for one shard while it is refused another.
         if problem and problem != self._problems.get(topic):
-            log.warning("Rollcall %s", problem)
+            log.log(logging.INFO if answer.status == 401 else logging.WARNING, "Rollcall %s", problem)
         elif self._problems.get(topic) and not problem:
             log.info("Rollcall accepts requests again")
         self._problems[topic] = problem
