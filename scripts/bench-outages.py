@@ -1,4 +1,4 @@
-"""Runs the rows of bench_faults.py and bench_failover.py, each in its own network namespace. Exits with 1 on a missed goal."""
+"""Runs the rows of bench_faults.py and its siblings, each in its own network namespace. Exits with 1 on a missed goal."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import bench_failover  # noqa: F401 (adds its rows)
+import bench_operations  # noqa: F401
 import judge
 from bench_faults import ROWS, Row
 from drill import Drill

@@ -56,7 +56,8 @@ def coordinator(drill: Drill) -> AgentPlane:
 def dropping(*rules: str) -> Iterator[None]:
     """Drops datagrams in this row's network namespace. HTTP and the fake Discord stay in reach."""
     chain = "".join(f"{rule} drop; " for rule in rules)
-    subprocess.run(["nft", f"table inet faults {{ chain input {{ type filter hook input priority 0; {chain}}}; }}"], check=True)
+    subprocess.run(["nft", f"table inet faults {{ chain input {{ type filter hook input priority 0; {chain}}}; }}"],
+                   check=True)
     try:
         yield
     finally:
@@ -185,7 +186,7 @@ def exec_killed(drill: Drill) -> str:
 
 @row(dark_max=None)
 def etcd_lock(drill: Drill) -> str:
-    """for comparison: kill -9 of the holder of `etcdctl lock`, with leases of 10 and 60 s, until the next one has the lock"""
+    """for comparison: kill -9 of the holder of `etcdctl lock`, with leases of 10 and 60 s, until the next one has it"""
     drill.start(1, spares=0, nodes=1)
     with contextlib.ExitStack() as stack:
         def start(*command: str) -> subprocess.Popen[bytes]:

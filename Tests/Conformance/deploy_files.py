@@ -29,8 +29,7 @@ def manifests(text: str) -> dict[str, dict]:
 
 def for_ipv6(text: str) -> str:
     """A file with the changes that its comments ask for."""
-    text = re.sub(r"10\.0\.0\.(\d):", r"[fd00::\1]:", text).replace("10.0.0.", "fd00::")
-    return text.replace('"0.0.0.0:9190"', '"[::]:9190"')
+    return re.sub(r"10\.0\.0\.(\d):", r"[fd00::\1]:", text).replace("10.0.0.", "fd00::")
 
 
 def header_commands(path: Path) -> list[list[str]]:

@@ -43,7 +43,7 @@ def stays_taken(node):
 @pytest.mark.parametrize("has_path", [False, True])
 def test_only_the_end_of_a_lifeline_at_the_bot_frees_its_shard(new_mesh, tmp_path_factory, has_path):
     path = {"lifeline_socket": tmp_path_factory.mktemp("run") / "a b"} if has_path else {}
-    node = new_mesh(POOL | path).add()
+    node = new_mesh(**POOL | path).add()
     tie(take(node)).close()
     granted = take(node)
     for change in (lambda ticket: "x" + ticket, lambda ticket: ticket * 9, lambda ticket: ""):
@@ -62,13 +62,13 @@ def test_only_the_end_of_a_lifeline_at_the_bot_frees_its_shard(new_mesh, tmp_pat
 def test_a_file_in_place_of_the_socket_is_kept_and_named(new_mesh, tmp_path_factory):
     path = tmp_path_factory.mktemp("run") / "file"
     path.write_text("mine")
-    mesh = new_mesh(POOL | {"lifeline_socket": path})
+    mesh = new_mesh(**POOL | {"lifeline_socket": path})
     assert "Rollcall-Lifeline" not in take(mesh.add()).headers
     assert path.read_text() == "mine" and "--lifeline-socket" in mesh.logs()
 
 
 def test_a_spare_follows_a_killed_exec_also_after_a_restart_of_the_node(new_mesh, start):
-    node = new_mesh(POOL).add()
+    node = new_mesh(**POOL).add()
     first = start(node)
     eventually("it runs", first.runs, within=30)
     # The guard and the program are older than the lifeline to the restarted node.
@@ -84,7 +84,7 @@ def test_a_spare_follows_a_killed_exec_also_after_a_restart_of_the_node(new_mesh
 
 
 def test_a_process_that_outlives_exec_and_its_guard_keeps_the_shard(new_mesh, start):
-    node = new_mesh(POOL).add()
+    node = new_mesh(**POOL).add()
     program = start(node, 'sleep 600 & echo $! >"$LOG"; wait')
     survivor = int(eventually("it runs", program.log.read_text, within=30))
     try:
@@ -100,33 +100,35 @@ def test_a_process_that_outlives_exec_and_its_guard_keeps_the_shard(new_mesh, st
 
 
 def test_only_bots_that_ask_get_a_short_lease_and_it_lapses_until_a_spare_comes(new_mesh):
-    node = new_mesh(POOL | {"max_shards": 3, "failover": "fast"}).add()
-    plain = take(node)
-    eventually("the mesh has its level", lambda: node.status()["mesh_level"] >= 2)
+    node = new_mesh(**POOL | {"max_shards": 3, "failover": "fast"}).add()
+    # The first request may come before the new mesh has its feature level.
     back, gone = (take(node, **{"Rollcall-Lease": "short"}) for _ in range(2))
+    plain = take(node)
     assert [(it.headers["Rollcall-Run-Seconds"], it.headers.get("Rollcall-Hold-Seconds")) for it in (plain, back, gone)] == [
         ("600", None), ("10", "50"), ("10", "50")]
     stays_taken(node)
-    eventually("all are shown", lambda: len(shards.board(node)) == 3)
-    throughout("nobody needs the shards", lambda: len(shards.board(node)) == 3, seconds=12)
+    eventually("the short ones have lapsed", lambda: list(shards.board(node)) == [plain.json()["shard_id"]], within=15)
     assert shards.beat(node, back.json()["session_id"]).headers["Rollcall-Run-Seconds"] == "10"
     assert take(node).json()["shard_id"] == gone.json()["shard_id"]
     shards.says(shards.beat(node, gone.json()["session_id"]), 404)
 
 
 def test_a_node_without_fast_failover_gives_no_short_lease(new_mesh):
-    headers = take(new_mesh(POOL).add(), **{"Rollcall-Lease": "short"}).headers
+    headers = take(new_mesh(**POOL).add(), **{"Rollcall-Lease": "short"}).headers
     assert headers["Rollcall-Run-Seconds"] == "600" and "Rollcall-Hold-Seconds" not in headers
 
 
 def test_exec_outlives_its_sidecar_and_returns_to_it(new_mesh, start):
-    mesh = new_mesh(POOL).grow(2)
+    mesh = new_mesh(**POOL).grow(2)
     voter, own = mesh.nodes
     program = start(voter, 'echo started >>"$LOG"; exec sleep 600', ROLLCALL_URL=f"{own.url}/, {voter.host}:{voter.port}\r")
 
+    def holder():
+        [pool] = voter.native("/v1/shards")["applications"]
+        return pool["rows"][0][pool["columns"].index("holder")]
+
     def beats_at(node):
-        eventually(f"it beats at {node.name}", within=40,
-                   probe=lambda: voter.native("/v1/shards")["applications"][0]["shards"][0]["node"] == node.name)
+        eventually(f"it beats at {node.name}", lambda: holder() == node.name, within=40)
     beats_at(own)
     own.kill()
     beats_at(voter)
@@ -136,9 +138,10 @@ def test_exec_outlives_its_sidecar_and_returns_to_it(new_mesh, start):
 
 
 def test_the_first_identify_uses_the_turn_of_exec_and_the_second_waits(new_mesh, start):
-    node = new_mesh(POOL).add()
+    node = new_mesh(**POOL).add()
     program = start(node, """
-        for turn in 1 2; do ROLLCALL_FIRST_IDENTIFY=1 member-agent identify 0 && date +%s.%N >>"$LOG"; done; exec sleep 600""")
+        for turn in 1 2; do ROLLCALL_FIRST_IDENTIFY=1 member-agent identify 0 && date +%s.%N >>"$LOG"; done
+        exec sleep 600""")
     eventually("it has both turns", lambda: len(program.log.read_text().split()) == 2, within=60)
     first, second = map(float, program.log.read_text().split())
     assert second - first >= 5

@@ -1,13 +1,15 @@
 """A bot that answers each message with its number, so the fake's log shows what users would see.
 
 KIND says how it gets its shard: `package`, `exec`, `plain` (shardman's requests only) or `argus` (plain, with Argus).
-While the file FAULT exists, the bot has the fault that it names: `hang`, `crash` or `linger`.
+While the file FAULT exists, the bot has the fault that it names: `hang`, `crash`, `crash SHARD`, `linger` or `fork`.
+`broken` and `unstartable` stand for a new version: they count only when the program starts.
 """
 
 from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import os
 import sys
 import time
@@ -28,12 +30,24 @@ def has_fault(name: str) -> bool:
     return False
 
 
+IS_BROKEN = has_fault("broken")
+
+
+@functools.cache
+def fork_worker() -> None:
+    if os.fork() == 0:
+        time.sleep(600)
+        os._exit(0)
+
+
 class Answering:
     async def on_message(self, message: discord.Message) -> None:
         while has_fault("hang"):
             time.sleep(0.2)
-        if has_fault("crash"):
+        if IS_BROKEN or has_fault("crash") or message.guild and has_fault(f"crash {message.guild.shard_id}"):
             os._exit(1)
+        if has_fault("fork"):
+            fork_worker()
         await message.channel.send(message.content)
 
 
@@ -75,6 +89,9 @@ async def run_plain(*, with_argus: bool) -> None:
 
 
 if __name__ == "__main__":
+    if has_fault("unstartable"):
+        sys.exit("This version cannot start.")
+    print("The program has started")
     match os.environ["KIND"]:
         case "package":
             rollcall_discord.run(PackageBot)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import subprocess
 import time
 from collections.abc import Callable
 from pathlib import Path
@@ -30,6 +31,7 @@ class Drill:
         self.fake = Fake(directory / "discord", host="0.0.0.0", heartbeat_ms=41_250)
         self.bots: list[BotProcess] = []
         self.restarts_bots = True
+        self.bot_environment: dict[str, str] = {}
         self.events: list[judge.Event] = []
         """The fake's log without messages and replies."""
         self.replies = Replies()
@@ -43,7 +45,7 @@ class Drill:
         self._partial_line = ""
 
     def start(self, shard_count: int = 4, *, spares: int = 2, kind: str = "package", nodes: int = 3, guilds: int = 0,
-              concurrency: int = 1, with_token: bool = False, **settings: Any) -> None:
+              concurrency: int = 1, with_token: bool = False, at: int | None = None, **settings: Any) -> None:
         """Starts everything, and returns when each shard has a session. `settings` are flags of the nodes."""
         self.kind, self.guilds = kind, guilds or shard_count
         self.fake.control("set", json={"shards": shard_count, "guilds": self.guilds, "max_concurrency": concurrency})
@@ -53,8 +55,8 @@ class Drill:
         if with_token:
             (self.directory / "bot-token").write_text(TOKEN)
             self.mesh.settings |= {"bot_token_file": self.directory / "bot-token", "discord_url": f"{self.fake.url}/api/v10"}
-        self.mesh.grow(nodes).wait_voters(nodes)
-        self.add_bots(shard_count + spares)
+        self.mesh.grow(nodes).wait_voters(nodes - 1 + nodes % 2)
+        self.add_bots(shard_count + spares, at=at)
         self.wait("all bots have started", lambda: kind != "package" or all(bot.tail() for bot in self.bots))
         self._on_launched()
         self.wait_pool(shard_count, 120 + 10 * shard_count)
@@ -69,7 +71,7 @@ class Drill:
             name, node = f"bot-{i}", self.mesh.nodes[(i if at is None else at) % len(self.mesh.nodes)]
             environment = {
                 "KIND": self.kind, "FAULT": str(self.directory / f"{name}.fault"), "SECRET_KEY": shards.SECRET,
-                "ROLLCALL_URL": node.url, "ROLLCALL_HTTP": f"{node.host}:{node.port}"}
+                "ROLLCALL_URL": node.url, "ROLLCALL_HTTP": f"{node.host}:{node.port}"} | self.bot_environment
             if named:
                 environment["ROLLCALL_INSTANCE"] = name
             if self.kind == "argus":
@@ -109,6 +111,20 @@ class Drill:
         assert said.returncode == 0, said.stderr
         self.wait(f"the resize to {count} ends", lambda: sum(size == count for _, size in self.live()) == count
                   and self.pool()["resize"] is None, 180 + 15 * count)
+
+    def operate(self, node: planes.AgentPlane, *command: str) -> tuple[int, str]:
+        """Runs a long command on the host of a node, and returns its exit code and output."""
+        with subprocess.Popen([planes.agent_binary(), *command, "--state-dir", node.state_dir], text=True,
+                              env=planes.clean_environment(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+            try:
+                self.wait(f"{command[0]} ends", lambda: process.poll() is not None, 600)
+            finally:
+                process.kill()
+            return process.returncode, process.communicate()[0]
+
+    def starts(self, bot: BotProcess) -> int:
+        """How often its program has started."""
+        return bot.log.read_text(errors="replace").count("The program has started")
 
     # What the nodes say
 

@@ -35,10 +35,6 @@ class OrdinaryStage(Stage):
         eventually("the bot asks for a shard", lambda: re.search("Got shard|waits as a spare", bot.tail(100)), within=20)
         return bot
 
-    def wait_short_leases(self) -> None:
-        eventually("the mesh can grant short leases",
-                   lambda: all(node.status()["mesh_level"] >= 2 for node in self.mesh.nodes), within=20)
-
     def wait_ready(self, bot: BotProcess, times: int = 1) -> BotProcess:
         eventually("on_ready runs", lambda: len(printed(bot, "on_ready")) == times, within=30)
         return bot

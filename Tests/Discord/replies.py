@@ -9,12 +9,15 @@ from collections import Counter
 
 from judge import Event
 
+OUTAGE_SECONDS = 2.0
+
 
 class Replies:
     def __init__(self) -> None:
         self._counts: Counter[int] = Counter()
         self._waiting_since: dict[int, float] = {}
         self._longest_wait = 0.0
+        self._outages: list[tuple[int, float, float]] = []
         self.replied_at: dict[int, float] = {}
         """The last reply in each guild."""
 
@@ -25,7 +28,15 @@ class Replies:
         elif event["event"] == "reply":
             self._counts[int(event["content"])] += 1
             self.replied_at[event["guild"]] = at = event["at"]
-            self._longest_wait = max(self._longest_wait, at - self._waiting_since.pop(event["guild"], at))
+            since = self._waiting_since.pop(event["guild"], at)
+            self._longest_wait = max(self._longest_wait, at - since)
+            if at - since >= OUTAGE_SECONDS:
+                self._outages.append((event["guild"], since, at))
+
+    def outages(self, now: float) -> list[tuple[int, float, float]]:
+        """The guild, start and end of each."""
+        return self._outages + [(guild, since, now) for guild, since in self._waiting_since.items()
+                                if now - since >= OUTAGE_SECONDS]
 
     def dark_seconds(self, now: float) -> float:
         """The age of the oldest outage that still lasts."""

@@ -154,7 +154,6 @@ def test_a_bot_identifies_if_more_guilds_are_active_than_it_may_fetch(world):
 @pytest.mark.long
 @staged(failover="fast", profile="lan")
 def test_a_short_lease_survives_a_blocked_loop(world):
-    world.wait_short_leases()
     bot = world.wait_ready(world.add())
     world.add()
     for times in (1, 2):
@@ -168,7 +167,6 @@ def test_a_short_lease_survives_a_blocked_loop(world):
 @pytest.mark.long
 @staged(nodes=3, failover="fast", profile="lan")
 def test_a_bot_outlives_its_own_sidecar_and_30_s_without_a_majority(world):
-    world.wait_short_leases()
     nodes = world.mesh.nodes
     bot = world.wait_ready(world.add(ROLLCALL_URL=",".join(node.url for node in nodes)))
     world.fake.control("talk", rate=2)

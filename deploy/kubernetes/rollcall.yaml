@@ -75,8 +75,7 @@ spec:
             - {name: ROLLCALL_MAX_SHARDS, value: "2"} # your shards
             # IPv4, and IPv6 if there is any. The node finds the pod's address itself.
             - {name: ROLLCALL_GOSSIP, value: "[::]:9189"}
-            # If your pods have IPv6 as their first address: "[::]:9190"
-            - {name: ROLLCALL_HTTP, value: "0.0.0.0:9190"}
+            - {name: ROLLCALL_HTTP, value: "[::]:9190"}
             - {name: ROLLCALL_JOIN, value: "bot-0.rollcall:9189,bot-1.rollcall:9189,bot-2.rollcall:9189"}
             # Otherwise bot-0 would found a second mesh if it lost its disk and could not reach the others.
             - {name: ROLLCALL_BOOTSTRAP_EXPECT, value: "3"}

@@ -100,10 +100,10 @@ job "bot" {
         ROLLCALL_GROUP_KEY_FILE = "${NOMAD_SECRETS_DIR}/group-key"
         ROLLCALL_TOKEN_FILE     = "${NOMAD_SECRETS_DIR}/token"
 
-        # With IPv6, write the clients as [fd00::1]:9189, and set ROLLCALL_HTTP to [::]:9190.
+        # With IPv6, write the clients as [fd00::1]:9189.
         ROLLCALL_JOIN   = "10.0.0.1:9189,10.0.0.2:9189,10.0.0.3:9189" # your clients
         ROLLCALL_GOSSIP = "0.0.0.0:9189"
-        ROLLCALL_HTTP   = "0.0.0.0:9190"
+        ROLLCALL_HTTP   = "[::]:9190"
 
         # Otherwise the first client would found a second mesh if it lost its disk and could not reach the others.
         ROLLCALL_BOOTSTRAP_EXPECT = "3"
