@@ -209,7 +209,7 @@ struct VotersTests {
         world.settle(voters: 3)
         world.cut([0])
         #expect(world.decide("a", "x", at: 1) == "x")
-        for _ in 0..<3 { #expect(world.decide("b", "y", at: 0) == nil) }
+        for _ in 0..<4 { #expect(world.decide("b", "y", at: 0) == nil) }
         #expect(!world.hosts[0].voting.hasMajority)
         world.run(for: .seconds(30))
         #expect(!world.hosts[0].voting.hasMajority && world.hosts[1].voting.hasMajority)
