@@ -16,7 +16,7 @@ struct PageAssets: Sendable {
             }, uniquingKeysWith: { first, _ in first })
     }()
 
-    /// The page. If the address contains a valid token, a redirect to the address without it, with the token in a cookie.
+    /// The page. If the address contains a valid token, a redirect to the address without it, with its hash in a cookie.
     /// - Parameter isSecure: whether the node has HTTPS.
     func shell(_ call: Call, _ gate: Gate, isSecure: Bool) -> Reply {
         if let token = call.target.first("token"), gate.isViewerToken(token) {

@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 
 /// The addresses that the node binds. Beyond loopback it needs a token and a group key
-/// (docs/operators.md, Secrets).
+/// (docs/secrets.md).
 struct Exposure {
     var gossip: Address
     var http: Address
