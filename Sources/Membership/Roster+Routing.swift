@@ -108,9 +108,8 @@ extension Roster {
             withShards(.undrain, at: now)
             noticeBoard.change(\.isDrained, to: false, into: &effects)
             cancelStop()
-        case .leadRestart(let application):
-            let order = application.map { RestartOrder($0, serial: moment.wall.milliseconds) }
-            noticeBoard.change(\.restart, to: order, into: &effects)
+        case .leadRestart(let application, let state):
+            noticeBoard.lead(application, state, at: moment.wall, into: &effects)
         case .clusterIdle(let identity, let isIdle):
             if meshLevel.level >= Feature.extensibleFormats.level {
                 clusters.mark(identity, isIdle: isIdle, into: &effects)

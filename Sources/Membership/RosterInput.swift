@@ -38,8 +38,8 @@ public enum RosterInput {
     /// Give out no more shards, and let another voter coordinate. This node's bots run on.
     case drain
     case undrain
-    /// This node leads a rolling restart of an application; nil when that is over.
-    case leadRestart(ApplicationID?)
+    /// This node has begun or ended a rolling restart of an application.
+    case leadRestart(ApplicationID, RestartState)
     /// Whether the bot of a cluster is without a shard, because it gave its shards back or waits as a spare.
     case clusterIdle(identity: String, Bool)
     /// A message of this node's `Historian` for that of another.

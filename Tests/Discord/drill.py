@@ -112,12 +112,13 @@ class Drill:
         self.wait(f"the resize to {count} ends", lambda: sum(size == count for _, size in self.live()) == count
                   and self.pool()["resize"] is None, 180 + 15 * count)
 
-    def operate(self, node: planes.AgentPlane, *command: str) -> tuple[int, str]:
+    def operate(self, node: planes.AgentPlane, *command: str,
+                meanwhile: Callable[[], None] = lambda: None) -> tuple[int, str]:
         """Runs a long command on the host of a node, and returns its exit code and output."""
         with subprocess.Popen([planes.agent_binary(), *command, "--state-dir", node.state_dir], text=True,
                               env=planes.clean_environment(), stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             try:
-                self.wait(f"{command[0]} ends", lambda: process.poll() is not None, 600)
+                self.wait(f"{command[0]} ends", lambda: meanwhile() or process.poll() is not None, 600)
             finally:
                 process.kill()
             return process.returncode, process.communicate()[0]

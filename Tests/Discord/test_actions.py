@@ -1,6 +1,7 @@
 """Real bots with handover through a restart and an evacuation. `scripts/bench-outages` does the same with ten."""
 
 import judge
+import shards
 import test_outages
 
 world = test_outages.world
@@ -36,6 +37,16 @@ def test_a_restart_and_an_evacuation_lose_no_event_and_a_broken_version_stops_th
     assert world.operate(other, "drain", "--undo")[0] == 0
     world.wait("the spare waits again", lambda: world.pool()["spares"] == 1)
     world.set_fault(spare, "unstartable")
-    code, said = world.operate(own, "restart", "--all", "--timeout", "15s")
-    assert code == 1 and "Waiting for a restarted spare for over 15 s" in said, said
+    refusals = []
+
+    def cancel_elsewhere():
+        if not refusals and (done := shards.operate(other, "restart", "--cancel")).returncode:
+            refusals.append(done.stderr)
+
+    code, said = world.operate(own, "restart", "--all", "--timeout", "15s", meanwhile=cancel_elsewhere)
+    assert code == 1 and "Gave up waiting for a restarted spare after 15 s" in said, said
+    assert f"{own.name} leads the restart" in refusals[0]
+    code, said = world.operate(own, "restart", "--all")
+    assert code == 1 and "the spares have not come back" in said, said
+    assert world.operate(own, "restart", "--cancel") == (0, "This node leads no restart or evacuation.\n")
     assert grants(world) == [2, 1] and world.starts(first) == 2

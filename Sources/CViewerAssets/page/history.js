@@ -125,10 +125,18 @@ function timeline(stretches, since, until) {
     }));
 }
 
-const signs = { dead: "down", down: "down", "no majority": "down", stopped: "pending", drained: "pending", retired: "pending" };
+const signs = {
+  dead: "down", down: "down", "no majority": "down", "restart failed": "down",
+  stopped: "pending", drained: "pending", retired: "pending", "restart cancelled": "pending",
+};
+
+function signOf({ kind, change, cause, state, seconds }) {
+  if (kind !== "outage") return signs[change] ?? "up";
+  return ["restart", "evacuation", "resize"].includes(cause) && state === "over" && seconds < 20 ? "pending" : "down";
+}
 
 function ending({ state, seconds }) {
-  const length = seconds < 1 ? "under 1 s" : seconds < 600 ? `${Math.round(seconds)} s` : duration(seconds);
+  const length = seconds < 1 ? "less than 1 s" : seconds < 600 ? `${Math.round(seconds)} s` : duration(seconds);
   return state === "ongoing" ? `Still offline after ${length}.` : state === "over" ? `Over after ${length}.` : `Not observed after ${length}.`;
 }
 
@@ -137,7 +145,7 @@ function eventList({ events, omitted }) {
   return h("ul", { class: "events dated" },
     [...events].reverse().map((it) => h("li", { key: it.id },
       h("time", { datetime: it.at, title: exactly(Date.parse(it.at)) }, dayAndTime.format(Date.parse(it.at))),
-      h("span", {}, sign(it.kind === "outage" ? "down" : signs[it.change] ?? "up"), it.text,
+      h("span", {}, sign(signOf(it)), it.text,
         it.kind === "outage" && [". ", h("b", {}, ending(it))]))),
     omitted > 0 && h("li", { key: "omitted", class: "quiet" }, `${plural(omitted, "earlier event is", "earlier events are")} left out. Choose a shard, or use `,
       h("code", {}, "member-agent events"), "."));

@@ -8,16 +8,21 @@ public enum LeaveReason: String, Hashable, Sendable {
     case move
 }
 
+/// How far a rolling restart is. The raw values are on the wire.
+public enum RestartState: UInt8, Sendable {
+    case running, done, failed, cancelled
+    /// It failed because its spares did not come back.
+    case lostSpares
+}
+
 /// A node's announcement that it restarts all bots of an application. It is part of that node's notice. All nodes then send
 /// older spares to restart, because these would carry the former code onto a shard.
-package struct RestartOrder: Hashable, Sendable {
-    package var application: ApplicationID
-    /// Tells the orders of one run apart.
-    package var serial: UInt64
-
-    package init(_ application: ApplicationID, serial: UInt64) {
-        (self.application, self.serial) = (application, serial)
-    }
+/// It stays in the notice when it has ended, and then tells how.
+struct RestartOrder: Hashable, Sendable {
+    var application: ApplicationID
+    /// When it began, by its leader's clock. This tells the orders of one run apart.
+    var serial: UInt64
+    var state: RestartState
 }
 
 extension ShardPool {
@@ -33,5 +38,16 @@ extension ShardPool {
         package var leader: String
         /// When this node heard of it.
         package var since: WallTime
+    }
+}
+
+extension FleetPicture {
+    /// Whether the spares of an application were lost in its last rolling restart, and that began within an hour.
+    func hasLostSpares(of application: ApplicationID) -> Bool {
+        let orders = members.compactMap { nodeNotices.notice(of: $0.record)?.restart }
+        guard let last = orders.filter({ $0.application == application }).max(by: { $0.serial < $1.serial })
+        else { return false }
+        return last.state == .lostSpares
+            && generatedAt.age(of: WallTime(milliseconds: last.serial)) < 3_600_000
     }
 }

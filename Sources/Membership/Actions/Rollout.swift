@@ -37,11 +37,15 @@ package struct Rollout: Sendable {
     package let goal: Goal
     package private(set) var state = State.running
     /// What it is waiting for, or how it ended.
-    package private(set) var message = "Waiting for the spares"
+    package var message: String { ending ?? "Waiting for \(awaited)" }
     /// What it has done so far, as sentences.
     package private(set) var steps: [String] = []
     package private(set) var done = 0
     package private(set) var total = 0
+    private var awaited = "the spares"
+    private var ending: String?
+    /// The node of the last bot on the shard that is moving.
+    private var lastHome: String?
     private var phase = Phase.settling
     private var phaseSince: Instant
     private var askedAt = Instant.zero
@@ -53,6 +57,7 @@ package struct Rollout: Sendable {
     private static let settlingSpan = Instant.Span.seconds(7)
     /// A bot that crashes right after READY must not count as a success.
     private static let stableSpan = Instant.Span.seconds(5)
+    private static let restartedSpare = "a restarted spare"
     private static let repetition = Instant.Span.seconds(2)
     package static let timeoutSeconds = 180
 
@@ -95,7 +100,30 @@ package struct Rollout: Sendable {
         }
         total = targets.count
         needsSpare = shard == nil && pool.health.spares > 0
-        if shard != nil { phase = .choosing }
+        guard shard == nil else {
+            phase = .choosing
+            return
+        }
+        // Otherwise each repetition of a failed restart would bring the broken version to a further shard.
+        let running = Set(pool.holders.lazy.filter(\.isRunning).map(\.shard))
+        if let dark = (0..<size).first(where: { !running.contains($0) }) {
+            throw Refusal("shard \(dark) is offline: bring it back first, or restart single shards")
+        }
+        if !needsSpare, picture.hasLostSpares(of: pool.application) {
+            throw Refusal(
+                "the spares have not come back since the last restart: start one first, or restart single shards"
+            )
+        }
+    }
+
+    /// What the other nodes learn of a rolling restart.
+    package var orderState: RestartState {
+        switch state {
+        case .running: .running
+        case .done: .done
+        case .cancelled: .cancelled
+        case .failed: awaited == Self.restartedSpare ? .lostSpares : .failed
+        }
     }
 
     /// Whether all shards have left this node. The caller then makes sure of its vote, and calls `finish`.
@@ -122,9 +150,9 @@ package struct Rollout: Sendable {
             if case .restart(let name, _) = goal { pool.name == name } else { true }
         }
         if !picture.status.hasMajority || pools.contains(where: \.isUnsettled) {
-            message = "Waiting for the coordinator"
+            awaited = "the coordinator"
         } else if pools.contains(where: { $0.resize != nil }) {
-            message = "Waiting for the end of a resize"
+            awaited = "the end of a resize"
         } else {
             switch phase {
             case .settling: if now - phaseSince >= Self.settlingSpan { enter(.choosing, at: now) }
@@ -136,7 +164,7 @@ package struct Rollout: Sendable {
             }
         }
         if state == .running, now - phaseSince > timeout {
-            fail("\(message) for over \(Int(timeout.seconds)) s")
+            fail("Gave up waiting for \(awaited) after \(Int(timeout.seconds)) s")
         }
         return request
     }
@@ -156,12 +184,11 @@ package struct Rollout: Sendable {
             if goal != .evacuate {
                 return end(.done, "Restarted \(total == 1 ? "1 shard" : "\(total) shards")")
             }
-            message = "Handing over the vote"
+            awaited = "another node to take over the vote"
             return enter(.finishing, at: now)
         }
         guard !needsSpare || pool.health.spares > 0 else {
-            message =
-                goal == .evacuate ? "Waiting for a spare on another host" : "Waiting for a restarted spare"
+            awaited = goal == .evacuate ? "a spare on another host" : Self.restartedSpare
             return
         }
         let others = pool.holders.filter { $0.isRunning && $0.shard != target.shard }.map(\.shard)
@@ -174,8 +201,9 @@ package struct Rollout: Sendable {
         at now: Instant
     ) -> ShardRequest? {
         let holder = pool.holders.first { $0.shard == target.shard }
+        lastHome = holder?.homeName ?? lastHome
         if holder?.since == target.since {
-            message = "Waiting for the bot of \(target.name) to stop"
+            awaited = "the bot of \(target.name) to stop"
             guard now - askedAt >= Self.repetition else { return nil }
             askedAt = now
             return .release(
@@ -184,9 +212,7 @@ package struct Rollout: Sendable {
         }
         guard let holder, holder.isRunning else {
             phase = .moving(target, others: others, successor: nil)
-            message =
-                holder == nil
-                ? "Waiting for a bot to take \(target.name)" : "Waiting for \(target.name) to connect"
+            awaited = holder == nil ? "a bot to take \(target.name)" : "\(target.name) to connect"
             if let code = pool.health.fatalCode {
                 fail("Discord refuses \(target.name) with close code \(code.number)")
             }
@@ -199,9 +225,9 @@ package struct Rollout: Sendable {
         phase = .moving(target, others: others, successor: (holder.since, runsSince))
         let running = Set(pool.holders.lazy.filter(\.isRunning).map(\.shard))
         if let dark = others.first(where: { !running.contains($0) }) {
-            message = "Waiting for shard \(dark) to connect"
+            awaited = "shard \(dark) to connect"
         } else if now - runsSince < Self.stableSpan {
-            message = "Waiting for \(target.name) to stay up"
+            awaited = "\(target.name) to stay up"
         } else {
             done += 1
             steps.append(
@@ -220,13 +246,21 @@ package struct Rollout: Sendable {
     private var progress: String { "\(done) of \(total == 1 ? "1 shard" : "\(total) shards")" }
 
     private mutating func enter(_ next: Phase, at now: Instant) {
-        (phase, phaseSince, askedAt) = (next, now, .zero)
+        (phase, phaseSince, askedAt, lastHome) = (next, now, .zero, nil)
     }
 
-    private mutating func fail(_ reason: String) { end(.failed, "Stopped after \(progress). \(reason)") }
+    private mutating func fail(_ reason: String) {
+        var sentences = ["Stopped after \(progress)", reason]
+        if let lastHome { sentences.append("Read the log of the shard's last bot, at \(lastHome)") }
+        if awaited == Self.restartedSpare {
+            sentences.append("Read the spares' logs. Those at a drained node do not count")
+        }
+        if goal == .evacuate { sentences.append("The node stays drained until `member-agent drain --undo`") }
+        end(.failed, sentences.joined(separator: ". "))
+    }
 
     private mutating func end(_ state: State, _ message: String) {
-        (self.state, self.message) = (state, message)
+        (self.state, ending) = (state, message)
     }
 }
 

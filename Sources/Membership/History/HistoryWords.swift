@@ -3,6 +3,8 @@ enum HistoryChange: String, Sendable {
     case started, stopped, dead, back, drained, undrained
     case restartBegan = "restart began"
     case restartEnded = "restart ended"
+    case restartFailed = "restart failed"
+    case restartCancelled = "restart cancelled"
     case up, down, retired
     case voters = "changed"
     case majority
@@ -58,6 +60,8 @@ extension HistoryRecord {
         case .undrained: "Node \(node) gives out shards again"
         case .restartBegan: "A rolling restart began at \(node)"
         case .restartEnded: "The rolling restart at \(node) ended"
+        case .restartFailed: "The rolling restart at \(node) failed"
+        case .restartCancelled: "The rolling restart at \(node) was cancelled"
         case .up: "Cluster \(bot) came up"
         case .down: "Cluster \(bot) went down"
         case .retired: "Cluster \(bot) retired"

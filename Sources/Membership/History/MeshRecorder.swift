@@ -68,8 +68,13 @@ struct MeshRecorder: Sendable {
                     seen.isDrained ? .drained : .undrained,
                     "\(picture.nodeNotices.stamp(of: node.id)?.ticks ?? 0)")
             }
-            if former.restart != seen.restart, let order = seen.restart ?? former.restart {
-                add(seen.restart == nil ? .restartEnded : .restartBegan, "\(order.serial)")
+            guard let order = seen.restart, order != former.restart else { continue }
+            if order.serial != former.restart?.serial { add(.restartBegan, "\(order.serial)") }
+            switch order.state {
+            case .running: break
+            case .done: add(.restartEnded, "\(order.serial)")
+            case .failed, .lostSpares: add(.restartFailed, "\(order.serial)")
+            case .cancelled: add(.restartCancelled, "\(order.serial)")
             }
         }
         members = present
@@ -115,15 +120,17 @@ struct MeshRecorder: Sendable {
             clusters[cluster.identity] = (change, cluster.since)
             // An imported number is down without ever having been up.
             guard change == .up || known != nil else { continue }
-            // Each node has its own time for the departure of another.
+            // A cluster that went and came back with its node still has the time of its first start.
+            let isBack = cluster.isUp && known.map { $0.change != .up && cluster.since < $0.since } == true
+            // Each node has its own time for the departure and the return of another.
+            let home = picture.members.first { $0.record.id == cluster.home }?.record
             let occasion =
-                cluster.isUp || cluster.down == .missedBeats
-                ? "\(cluster.since.milliseconds)" : "\(cluster.home)"
+                cluster.isUp && !isBack || cluster.down == .missedBeats
+                ? "\(cluster.since.milliseconds)" : "\(cluster.home) \(home?.bootTag ?? 0)"
             var record = HistoryRecord(
-                .cluster, key: "\(change.rawValue) \(occasion) \(cluster.identity)", at: cluster.since,
-                change.rawValue)
-            record.cluster = cluster.identity
-            record.node = picture.members.first { $0.record.id == cluster.home }?.record.name ?? ""
+                .cluster, key: "\(change.rawValue) \(occasion) \(cluster.identity)",
+                at: isBack ? picture.generatedAt : cluster.since, change.rawValue)
+            (record.cluster, record.node) = (cluster.identity, home?.name ?? "")
             records.append(record)
         }
         return records

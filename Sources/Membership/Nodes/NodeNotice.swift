@@ -8,7 +8,7 @@ public import GossipCore
 /// format 1         1
 /// boot tag 4
 /// flags 1          1 can send notifications, 2 renews leases without a majority, 4 can read Prometheus,
-///                  8 is drained, 16 leads a rolling restart
+///                  8 is drained, 16 leads or has led a rolling restart
 /// version          varint length, ASCII
 /// keys             varint count, as many hints of 4; the first one seals
 /// promise, grace   varint, milliseconds
@@ -17,7 +17,7 @@ public import GossipCore
 /// commit           varint length, ASCII
 /// identifies       varint for each application, 0 if not set
 /// prometheus       with flag 4 (`PrometheusStatus`)
-/// restart          with flag 16: application 8 | serial varint
+/// restart          with flag 16: application 8 | serial varint | state 1
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -126,6 +126,7 @@ extension NodeNotice {
             if let restart {
                 writer.word64(restart.application.number)
                 writer.varint(restart.serial)
+                writer.byte(restart.state.rawValue)
             }
         }
         return writer.bytes
@@ -163,8 +164,10 @@ extension NodeNotice {
                 &reader, max: ShardApplication.identifiesRange.upperBound)
         }
         if flags & 4 != 0 { prometheus = PrometheusStatus(from: &reader) }
-        if flags & 16 != 0, let application = reader.application(), let serial = reader.varint() {
-            restart = RestartOrder(application, serial: serial)
+        if flags & 16 != 0, let application = reader.application(), let serial = reader.varint(),
+            let state = reader.byte().flatMap(RestartState.init)
+        {
+            restart = RestartOrder(application: application, serial: serial, state: state)
         }
     }
 

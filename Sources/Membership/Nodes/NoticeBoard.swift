@@ -35,10 +35,22 @@ struct NoticeBoard: Sendable {
         write(into: &effects)
     }
 
+    /// Tells the others that this node has begun or ended a rolling restart.
+    mutating func lead(
+        _ application: ApplicationID, _ state: RestartState, at wall: WallTime,
+        into effects: inout Effects
+    ) {
+        let serial = state == .running ? wall.milliseconds : own.restart?.serial ?? 0
+        change(
+            \.restart, to: RestartOrder(application: application, serial: serial, state: state),
+            into: &effects)
+    }
+
     /// The rolling restart of an application that a living node leads.
     func restart(of application: ApplicationID, at node: Node) -> ShardPool.Restart? {
         restarts.lazy.compactMap { leader, known in
-            guard known.order.application == application, let member = node.member(leader)?.record,
+            guard known.order.application == application, known.order.state == .running,
+                let member = node.member(leader)?.record,
                 !member.state.isGone, notices.notice(of: member) != nil
             else { return nil }
             return ShardPool.Restart(leader: member.name, since: known.since)

@@ -72,7 +72,12 @@ enum HistoryDocument {
                 && query.shard.map { $0 == item.record.shard } ?? true
                 && query.application.map { $0 == item.record.application } ?? true
         }
-        items.sort { ($0.record.start, $0.record.id) < ($1.record.start, $1.record.id) }
+        // An outage comes before the grant that ends it.
+        items.sort {
+            ($0.record.start, $0.record.kind.rawValue, $0.record.id) < (
+                $1.record.start, $1.record.kind.rawValue, $1.record.id
+            )
+        }
         var document = JSONWriter(capacity: 256 + 320 * min(items.count, query.limit))
         document.object { json in
             json.field("generated_at", query.now)

@@ -18,12 +18,13 @@ struct PoolAnswer: Decodable {
     var shouldGrow: Bool?
     var largestGuildCount: Int?
     var identify: IdentifyAnswer?
+    var restartLedBy: String?
     /// In order. Shards that are not listed are free.
     var shards: [PoolShardAnswer]
 
     private enum CodingKeys: CodingKey {
         case name, totalShards, hasMajority, source, resize, recommendedShards, wishedShards, shouldGrow,
-            largestGuildCount, identify, columns, rows, shardStates
+            largestGuildCount, identify, restartLedBy, columns, rows, shardStates
     }
 
     init(from decoder: any Decoder) throws {
@@ -32,6 +33,7 @@ struct PoolAnswer: Decodable {
         totalShards = try values.decodeIfPresent(Int.self, forKey: .totalShards)
         hasMajority = try values.decodeIfPresent(Bool.self, forKey: .hasMajority)
         source = try values.decodeIfPresent(String.self, forKey: .source)
+        restartLedBy = try values.decodeIfPresent(String.self, forKey: .restartLedBy)
         resize = try values.decodeIfPresent(ResizeAnswer.self, forKey: .resize)
         recommendedShards = try values.decodeIfPresent(Int.self, forKey: .recommendedShards)
         wishedShards = try values.decodeIfPresent(Int.self, forKey: .wishedShards)

@@ -23,7 +23,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @Option(
         help: .init(
-            "With --evacuate: how long each shard may take. [default: \(Rollout.timeoutSeconds)s]",
+            "With --evacuate: how long each shard may take, at least 15s. [default: \(Rollout.timeoutSeconds)s]",
             valueName: "duration"))
     var timeout: String?
 

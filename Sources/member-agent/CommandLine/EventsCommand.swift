@@ -125,7 +125,8 @@ struct EventsCommand: AsyncParsableCommand {
         let time = TerminalText("\(event.at.prefix(10)) \(event.at.dropFirst(11).prefix(8))Z  ", .faint)
         guard let seconds = event.seconds else { return time + TerminalText(event.text) }
         let length =
-            seconds < 1 ? "under 1 s" : seconds < 600 ? "\(Int(seconds.rounded())) s" : Figures.age(seconds)
+            seconds < 1
+            ? "less than 1 s" : seconds < 600 ? "\(Int(seconds.rounded())) s" : Figures.age(seconds)
         let end = (event.end ?? "").dropFirst(11).prefix(8)
         let ending =
             switch event.state {

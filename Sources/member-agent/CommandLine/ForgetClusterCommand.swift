@@ -51,7 +51,8 @@ struct ForgetClusterCommand: AsyncParsableCommand {
             let path = "/v1/clusters/\(PercentEncoding.segment(cluster?.identity ?? name))/forget"
             return switch try await client.post(path, allowing: [400, 404, 409]).status {
             case 200..<300: nil
-            case 409: "\(name) is not down. Only a cluster that is down can be forgotten."
+            case 409:
+                "\(name) is not down. Only a cluster that is down can be forgotten, by default 45 s after it stopped."
             case _ where answer.fleets.contains { $0.name == name }:
                 "\(name) is a fleet. Put a cluster's name in quotes, as in '\(name) #1': a shell drops all after #."
             default: "No cluster has the identity \(name). `member-agent view` lists them."

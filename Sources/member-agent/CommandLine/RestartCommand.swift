@@ -26,7 +26,8 @@ struct RestartCommand: AsyncParsableCommand {
 
     @Option(
         help: .init(
-            "How long each shard may take. [default: \(Rollout.timeoutSeconds)s]", valueName: "duration"))
+            "How long each shard may take, at least 15s. [default: \(Rollout.timeoutSeconds)s]",
+            valueName: "duration"))
     var timeout: String?
 
     @OptionGroup var client: ClientOptions
@@ -39,15 +40,26 @@ struct RestartCommand: AsyncParsableCommand {
 
     func run() async throws {
         let client = try client.hostClient()
-        guard !cancel else {
-            let action = try NodeClient.decode(
-                ActionAnswer.self, from: try await client.change("/v1/action/cancel"))
-            return print(
-                (action.state == "cancelled" ? "" : "It had ended already. ")
-                    + TerminalText.printable(action.message) + ".")
-        }
+        if cancel { return try await cancelAction(at: client) }
         let query = shard.map { "shard=\($0)" } ?? "all=true"
         try await client.perform(
             "/v1/shards/\(PercentEncoding.segment(application))/restart?\(query)", timeout: timeout)
+    }
+
+    private func cancelAction(at client: NodeClient) async throws {
+        let response = try await client.get("/v1/action", allowing: [404])
+        guard response.status != 404,
+            try NodeClient.decode(ActionAnswer.self, from: response).state == "running"
+        else {
+            let pools = try NodeClient.decode(ShardsAnswer.self, from: try await client.get("/v1/shards"))
+            guard let leader = pools.applications.compactMap(\.restartLedBy).first else {
+                return print("This node leads no restart or evacuation.")
+            }
+            throw Failure.failed(
+                "\(TerminalText.printable(leader)) leads the restart. Cancel it on that host.")
+        }
+        let action = try NodeClient.decode(
+            ActionAnswer.self, from: try await client.change("/v1/action/cancel"))
+        print(TerminalText.printable(action.message) + ".")
     }
 }

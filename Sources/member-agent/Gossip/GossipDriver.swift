@@ -174,8 +174,8 @@ final class GossipDriver {
             handle(.drain)
         case .undrain:
             handle(.undrain)
-        case .leadRestart(let application):
-            handle(.leadRestart(application))
+        case .leadRestart(let application, let state):
+            handle(.leadRestart(application, state))
         case .clusterIdle(let identity, let isIdle):
             handle(.clusterIdle(identity: identity, isIdle))
         case .history(let target, let message):

@@ -29,7 +29,7 @@ final class Mailbox: Sendable {
         case webhookFailures([Findings.WebhookFailure])
         case drain
         case undrain
-        case leadRestart(ApplicationID?)
+        case leadRestart(ApplicationID, RestartState)
         case clusterIdle(identity: String, Bool)
         case history(to: NodeID, [UInt8])
         case prepareStop(isForGood: Bool, Reply<Bool>)

@@ -54,25 +54,29 @@ actor AgentOperations: OperationsService {
 
     private func drive(_ goal: Rollout.Goal) async {
         let mailbox = node.gossip.mailbox
-        if action?.rollout.state == .running {
-            if case .restart(let name, shard: nil) = goal {
-                mailbox.post(.leadRestart(ApplicationID(name: name)))
-            }
-            if goal == .evacuate { mailbox.post(.drain) }
+        guard action?.rollout.state == .running, !Task.isCancelled else { return }
+        if goal == .evacuate { mailbox.post(.drain) }
+        var announced: RestartState?
+        func announce(_ state: RestartState?) {
+            guard case .restart(let name, shard: nil) = goal, let state, state != announced else { return }
+            announced = state
+            mailbox.post(.leadRestart(ApplicationID(name: name), state))
         }
+        announce(.running)
         while action?.rollout.state == .running, !Task.isCancelled {
             // Keeps this node subscribed to the pools.
             _ = node.look(at: nil)
-            if let request = action?.rollout.advance(node.picture, at: Clocks.monotonic()) {
-                _ = await node.shard(request)
-            }
+            let request = action?.rollout.advance(node.picture, at: Clocks.monotonic())
+            // Before the next wait, in which another action may begin.
+            announce(action?.rollout.orderState)
+            if let request { _ = await node.shard(request) }
             if action?.rollout.isFinishing == true {
                 let mayStop = await node.prepareStop(isForGood: false) != false
                 if !Task.isCancelled { action?.rollout.finish(mayStop: mayStop) }
             }
             try? await Task.sleep(for: .milliseconds(200))
         }
-        mailbox.post(.leadRestart(nil))
+        if announced == .running { announce(.cancelled) }
         guard !Task.isCancelled, let rollout = action?.rollout else { return }
         log.log(
             level: rollout.state == .failed ? .warning : .notice, "the action ended",

@@ -29,6 +29,26 @@ struct DeployStoryTests {
         #expect(world.cluster(2, "old")?.down == .missedBeats && world.cluster(2, "old")?.isRetired == false)
     }
 
+    @Test("The history tells each time that a cluster retires with its host, and comes back")
+    func returns() {
+        var stage = OperationsStage(bots: [])
+        stage.world.mesh?.register(3, "spare")
+        for _ in 0..<2 {
+            stage.run(seconds: 5)
+            stage.world.mesh?.input(.clusterIdle(identity: "spare", true), to: 3)
+            stage.run(seconds: 3)
+            stage.crash(3)
+            stage.run(seconds: 20)
+            stage.start(3)
+            stage.run(seconds: 5)
+            stage.world.mesh?.register(3, "spare")
+        }
+        stage.run(seconds: 5)
+        let records = stage.read(at: 0).entries().map(\.record).filter { $0.kind == .cluster }
+        #expect(
+            records.sorted { $0.start < $1.start }.map(\.what) == ["up", "retired", "up", "retired", "up"])
+    }
+
     @Test("A host that stalls during a decision loses no majority, and voters whose disks hang do")
     func stall() throws {
         var settings = Settings()

@@ -78,7 +78,9 @@ struct OperationsStage {
         guard let host = rollout?.host, let picture = mesh.picture(host) else { return }
         world.mesh?.request(at: host) { .look($0, nil) }
         let now = now(at: host)
+        let former = rollout?.value.state
         if let request = rollout?.value.advance(picture, at: now) { world.mesh?.ask(host, request) }
+        if rollout?.value.state != former { announce() }
         if rollout?.value.isFinishing == true { rollout?.value.finish(mayStop: true) }
     }
 
@@ -87,6 +89,12 @@ struct OperationsStage {
         let picture = try #require(mesh.picture(host))
         rollout = (host, try Rollout(goal, picture, timeout: .seconds(60), at: now(at: host)))
         if goal == .evacuate { world.mesh?.input(.drain, to: host) }
+        announce()
+    }
+
+    private mutating func announce() {
+        guard let rollout, case .restart(let name, shard: nil) = rollout.value.goal else { return }
+        world.mesh?.input(.leadRestart(ApplicationID(name: name), rollout.value.orderState), to: rollout.host)
     }
 
     @discardableResult

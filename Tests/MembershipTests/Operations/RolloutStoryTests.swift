@@ -32,14 +32,33 @@ struct RolloutStoryTests {
         stage.world.bots[0].fault = (fault, stage.world.now)
         #expect(stage.finish() == .failed && stage.rollout?.value.done == 0)
         #expect(stage.dark[1].isEmpty)
+        #expect(stage.rollout?.value.message.hasSuffix("last bot, at host-0") == true)
+        stage.run(seconds: 30) { $0.holder(of: 0) == nil }
+        stage.world.bots[0].fault = (.killed, stage.world.now)
+        stage.run(seconds: 20)
+        let refusal = #expect(throws: Rollout.Refusal.self) { try stage.begin(all, at: 2) }
+        #expect(refusal?.reason.hasPrefix("shard 0 is offline") == true)
     }
 
-    @Test("If the restarted spares do not come back, no shard is touched")
+    @Test(
+        "If the restarted spares do not come back, no shard is touched, nor by a second try at another node")
     func lostSpares() throws {
         var stage = OperationsStage(bots: [0, 1, 2])
         try stage.begin(all, at: 3)
         stage.world.bots[2].fault = (.killed, stage.world.now)
         #expect(stage.finish() == .failed && stage.darkAtOnce == 0)
+        stage.run(seconds: 2)
+        let refusal = #expect(throws: Rollout.Refusal.self) { try stage.begin(all, at: 1) }
+        #expect(refusal?.reason.hasPrefix("the spares have not come back") == true)
+        stage.world.bots.append(GatewayBot(host: 2, instance: "repaired"))
+        stage.run(seconds: 10)
+        try stage.begin(all, at: 1)
+        #expect(stage.finish() == .done)
+        let records = stage.read(at: 0).entries().map(\.record).filter { $0.what.hasPrefix("restart ") }
+        #expect(
+            records.sorted { $0.start < $1.start }.map(\.what) == [
+                "restart began", "restart failed", "restart began", "restart ended",
+            ])
     }
 
     @Test("It goes on when the coordinator dies")
