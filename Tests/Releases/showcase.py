@@ -73,7 +73,8 @@ class Showcase:
             if line.endswith(" flag --json"):
                 command = line.split()[1]
                 printed = shards.operate(self.main, command, "--json").stdout
-                lines.update(interface.of_json(f"command {command} --json ", json.loads(printed)))
+                for document in printed.splitlines() if command == "events" else [printed]:
+                    lines.update(interface.of_json(f"command {command} --json ", json.loads(document)))
         for name, data in self.events:
             lines.update(interface.of_json(f"event {name} ", data))
         for body in self.webhook.bodies:
