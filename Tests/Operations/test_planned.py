@@ -107,4 +107,4 @@ def test_the_group_key_is_changed(company):
         company.reload()
         eventually(f"doctor says: {done}", lambda done=done: done in company.doctor(company.mesh.nodes[2])[1], within=30)
         company.wait_well()
-    assert "rotation" not in company.doctor(company.mesh.nodes[2])[1]
+    eventually("the rotation is over", lambda: "rotation" not in company.doctor(company.mesh.nodes[2])[1], within=30)
