@@ -352,6 +352,14 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-16",
     ),
     Mutant(
+        "forgetsLateSpares",
+        SHARDS + "PoolCoordinator.swift",
+        "supervisor.failover.onGiveBack(of: shard, at: now)",
+        "",
+        "--shards --story liveness --seed 6727",
+        "INV-16",
+    ),
+    Mutant(
         "prefersBrokenSpares",
         SHARDS + "Failover.swift",
         "bot.abilities.contains(.lastResort) ? 1 : 0",

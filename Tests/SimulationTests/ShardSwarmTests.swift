@@ -31,6 +31,11 @@ struct ShardSwarmTests {
 struct ShardStoryTests {
     private static let seeds: ClosedRange<UInt64> = 1...5
 
+    @Test("A healthy spare whose grant came too late still goes before a broken one")
+    func lateGrant() {
+        #expect(LivenessRun.run(seed: 6_727).violation == nil)
+    }
+
     @Test("No story violates an invariant", arguments: ShardStory.allCases)
     func sound(story: ShardStory) {
         for seed in Self.seeds {

@@ -14,6 +14,8 @@ struct Failover: Sendable {
     private var fatalCodes: [Int: (code: CloseCode, at: Instant)] = [:]
     /// When each bot last asked for a shard in vain.
     private var spares: [Spare: Instant] = [:]
+    /// The last bot that each shard was granted to.
+    private var grantees: [Int: Spare] = [:]
     /// When a shard was last taken from each bot.
     private var failures: [BotPlace: Instant] = [:]
     /// How often each shard was moved since it was last connected.
@@ -57,6 +59,12 @@ struct Failover: Sendable {
     mutating func onGrant(of shard: Int, to bot: Spare) {
         spares[bot] = nil
         vacated[shard] = nil
+        grantees[shard] = bot
+    }
+
+    /// The grant came too late for its bot, which is about to ask again. A spare that has failed must not get there first.
+    mutating func onGiveBack(of shard: Int, at now: Instant) {
+        if let bot = grantees.removeValue(forKey: shard) { onSpare(bot, at: now) }
     }
 
     /// Whether a spare with a better record, and with the `needed` abilities, is about to ask for a shard.

@@ -275,6 +275,7 @@ struct PoolCoordinator: Sendable {
             pacer.end(lease.session, at: now)
             handovers.giveBack(lease.session)
             leases.giveBack(shard, at: now)
+            supervisor.failover.onGiveBack(of: shard, at: now)
             changed.insert(shard)
         case .over, .freeing: break
         }
