@@ -32,7 +32,7 @@ struct ShardStoryTests {
     private static let seeds: ClosedRange<UInt64> = 1...5
 
     @Test("A healthy spare whose grant came too late still goes before a broken one")
-    func lateGrant() {
+    func lateSpare() {
         #expect(LivenessRun.run(seed: 6_727).violation == nil)
     }
 
