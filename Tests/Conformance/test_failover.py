@@ -129,6 +129,7 @@ def test_exec_outlives_its_sidecar_and_returns_to_it(new_mesh, start):
 
     def beats_at(node):
         eventually(f"it beats at {node.name}", lambda: holder() == node.name, within=40)
+    eventually("the program runs", program.log.read_text, within=40)
     beats_at(own)
     own.kill()
     beats_at(voter)
