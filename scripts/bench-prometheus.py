@@ -3,7 +3,7 @@
     scripts/build && PYTHONPATH=Tests/Conformance:Tests/Browser .venv/bin/python scripts/bench-prometheus.py
 
 Two nodes hear the same clusters every 15 s. One also reads a stand-in for Prometheus, which answers each query with a row
-for each cluster or shard. `simulations/load` reads `/api/fleet/view` from them in turn, for 15 s each, five times.
+for each cluster or shard. `simulations/load` reads `/api/fleet/view` from them in turn, for 4 s each, five times.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ SETTINGS = {"token": TOKEN, "register_limit": 0, "beat_limit": 0, "read_limit": 
 
 def views_per_second(node: AgentPlane) -> float:
     said = subprocess.check_output(
-        [ROOT / ".build/release/load", node.host, str(node.port), "8", "15", "GET", "/api/fleet/view",
+        [ROOT / ".build/release/load", node.host, str(node.port), "8", "4", "GET", "/api/fleet/view",
          "--header", f"Authorization: Bearer {TOKEN}"], text=True)
     result = json.loads(said.removeprefix("RESULT "))
     assert result["refused"] == result["broken"] == 0, result
-    return float(result["requests"]) / 15
+    return float(result["requests"]) / 4
 
 
 def main(stack: contextlib.ExitStack) -> None:
@@ -43,7 +43,7 @@ def main(stack: contextlib.ExitStack) -> None:
     reading = AgentPlane("reading", directory / "reading", SETTINGS | {"prometheus_url": f"http://127.0.0.1:{port}"})
     for node in (plain, reading):
         stack.callback(node.start().close)
-        crowd = Crowd([node.url], {"asia": CLUSTERS}, token=TOKEN)
+        crowd = Crowd([node.url], {"asia": CLUSTERS}, token=TOKEN, hands=100)
         crowd.register(in_order=False)
         crowd.beat()
         crowd.start(every=15)
