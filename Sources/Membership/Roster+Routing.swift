@@ -1,4 +1,4 @@
-public import GossipCore
+package import GossipCore
 
 // The traffic between the parts of a roster. All of it is in this file, except some messages about group keys
 // (`Roster+GroupKeys.swift`).
@@ -38,7 +38,7 @@ extension Roster {
     /// - Parameters:
     ///   - now: monotonic; never earlier than the last one.
     ///   - wall: the driver's wall clock.
-    public mutating func handle(
+    package mutating func handle(
         _ input: RosterInput, at now: Instant, wall: WallTime, into outbox: inout RosterOutbox
     ) {
         let moment = Moment(now: now, wall: wall)

@@ -1,11 +1,11 @@
-public import GossipCore
+package import GossipCore
 
 /// The domain of one node on top of its `GossipCore.Node`: clusters, numbers, reports and shards. The agent
 /// and the simulator drive this value. It has no input or output. `Roster+Routing.swift` shows the parts, and
 /// what they tell each other.
-public struct Roster: Sendable {
-    public let settings: Settings
-    public internal(set) var node: Node
+package struct Roster: Sendable {
+    package let settings: Settings
+    package internal(set) var node: Node
 
     var clusters: Clusters
     var registrations: PendingRegistrations
@@ -35,9 +35,9 @@ public struct Roster: Sendable {
     /// Where a copy of this node was noticed last.
     var clone: (address: Address, at: Instant)?
 
-    public init(settings: Settings, configuration: Configuration, restored: Restored, now: Instant) {
+    package init(settings: Settings, configuration: Configuration, restored: Restored, now: Instant) {
         var configuration = configuration
-        configuration.voting?.isInUse = Self.isInUse
+        configuration.countAsInUse(Self.isInUse)
         self.init(
             settings: settings, node: Node(configuration: configuration, restored: restored, now: now),
             restored: restored, boot: configuration.boot, painter: FleetPainter(), now: now)
@@ -76,7 +76,7 @@ public struct Roster: Sendable {
     }
 
     /// When to hand in `.gossip(.wake)` at the latest.
-    public var nextDeadline: Instant? {
+    package var nextDeadline: Instant? {
         // Read after every input, so without an array.
         var earliest = Instant.earlier(node.nextDeadline, clusters.nextDeadline)
         earliest = Instant.earlier(earliest, registrations.nextDeadline)
@@ -93,11 +93,11 @@ public struct Roster: Sendable {
     }
 
     /// Whether members, clusters or shards changed since the last picture.
-    public var hasNews: Bool { painter.hasNews || poolBoard.hasNews }
+    package var hasNews: Bool { painter.hasNews || poolBoard.hasNews }
 
     /// An immutable picture of everything that the HTTP side serves. Its cost is that of what changed since
     /// the last one, and of a pointer for each cluster.
-    public mutating func picture(at now: Instant, wall: WallTime) -> FleetPicture {
+    package mutating func picture(at now: Instant, wall: WallTime) -> FleetPicture {
         let freshness = freshness(at: now)
         if freshness != shownFreshness || poolBoard.isStale(at: wall) { painter.touch() }
         shownFreshness = freshness

@@ -1,9 +1,9 @@
-public import GossipCore
+package import GossipCore
 
 /// The answer to one request of the HTTP side.
-public enum Answer: Sendable, Equatable {
+package enum Answer: Sendable, Equatable {
     /// To `POST /fleet/register`.
-    public enum Register: Sendable, Equatable {
+    package enum Register: Sendable, Equatable {
         /// The number and the registration are on this node's disk.
         case numbered(ClusterNumber, lease: String)
         /// No number yet: `"number": null, "settled": false`. The registration is on the disk.
@@ -14,27 +14,27 @@ public enum Answer: Sendable, Equatable {
         case leasedToAnother
     }
     /// To `POST /fleet/heartbeat`.
-    public enum Heartbeat: Sendable, Equatable {
+    package enum Heartbeat: Sendable, Equatable {
         case accepted
         case unknownIdentity
         case leasedToAnother
     }
     /// To `POST /v1/members/{name}/forget` and `POST /v1/clusters/{identity}/forget`.
-    public enum Forget: Sendable, Equatable {
+    package enum Forget: Sendable, Equatable {
         case forgotten
         case notFound
         /// Only dead and left members can be forgotten, and clusters that are down.
         case stillAlive
     }
     /// To a reader of metrics.
-    public enum Look: Sendable, Equatable {
+    package enum Look: Sendable, Equatable {
         /// They are here.
         case live
         /// They did not arrive in time (`FleetPicture.freshness`).
         case late
     }
     /// To `POST /v1/rotate-key`.
-    public enum Rotation: Sendable, Equatable {
+    package enum Rotation: Sendable, Equatable {
         /// The voters have decided it, and this node has the new key.
         case begun(KeyHint)
         /// This node does not vote. Only a voter can begin a rotation.
@@ -49,7 +49,7 @@ public enum Answer: Sendable, Equatable {
         case tooManyExcluded
     }
     /// To `POST /v1/admit`.
-    public enum Admission: Sendable, Equatable {
+    package enum Admission: Sendable, Equatable {
         case done
         case isNoVoter
         /// No voter that this node knows has made the invitation.

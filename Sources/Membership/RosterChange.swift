@@ -1,7 +1,7 @@
-public import GossipCore
+package import GossipCore
 
 /// Something that happened, for the log and the event stream.
-public enum Change: Sendable {
+package enum Change: Sendable {
     case member(MemberRecord, previous: MemberState?)
     /// New, or moved to this fleet.
     case clusterRegistered(identity: String, fleet: String)

@@ -1,7 +1,7 @@
-public import GossipCore
+package import GossipCore
 
 /// An input to `Roster.handle`.
-public enum RosterInput {
+package enum RosterInput {
     case gossip(Input)
     /// `secret` becomes the client's lease. It is random and new for each request: from the system's
     /// generator in the agent, from the seed in the simulator.

@@ -1,18 +1,18 @@
-public import GossipCore
+package import GossipCore
 
 /// All that a roster wants its driver to do. The caller owns it, carries it out after each `handle`, and
 /// empties it.
-public struct RosterOutbox: Sendable {
+package struct RosterOutbox: Sendable {
     /// Datagrams and persist requests. The roster takes the events out; see `changes`.
-    public var gossip = Outbox()
+    package var gossip = Outbox()
     /// Each request is answered once.
-    public internal(set) var answers: [(RequestID, Answer)] = []
+    package internal(set) var answers: [(RequestID, Answer)] = []
     /// For the log and the event stream.
-    public internal(set) var changes: [Change] = []
+    package internal(set) var changes: [Change] = []
 
-    public init() {}
+    package init() {}
 
-    public mutating func removeAll() {
+    package mutating func removeAll() {
         gossip.removeAll()
         answers.removeAll(keepingCapacity: true)
         changes.removeAll(keepingCapacity: true)

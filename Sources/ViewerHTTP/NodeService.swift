@@ -1,9 +1,9 @@
-public import Membership
+package import Membership
 
 /// The node as the HTTP module sees it. The agent implements it; tests use a fake.
 ///
 /// An answer is nil if the node stops before it has one. The client then gets 503 and can retry.
-public protocol NodeService: Sendable {
+package protocol NodeService: Sendable {
     func register(_ registration: Registration) async -> Answer.Register?
     /// Waits a few seconds if the node is importing numbers, which a registration could take away.
     /// - Returns: false if the import is still running.
@@ -46,12 +46,12 @@ public protocol NodeService: Sendable {
 }
 
 extension NodeService {
-    public var vitals: NodeVitals { NodeVitals() }
+    package var vitals: NodeVitals { NodeVitals() }
 
-    public func waitForImport() async -> Bool { true }
+    package func waitForImport() async -> Bool { true }
 }
 
 extension NodeService {
     /// A service without voters may stop at any time.
-    public func prepareStop(isForGood: Bool) async -> Bool? { true }
+    package func prepareStop(isForGood: Bool) async -> Bool? { true }
 }

@@ -1,16 +1,16 @@
 /// Measurements of the node's process. They bypass the gossip loop, so they stay current when it is stuck.
-public struct NodeVitals: Sendable {
+package struct NodeVitals: Sendable {
     /// How long the gossip loop is overdue.
-    public var loopLagSeconds = 0.0
-    public var droppedLogLines = 0
+    package var loopLagSeconds = 0.0
+    package var droppedLogLines = 0
     /// Finished writes to the state directory, each with its fsync.
-    public var diskWrites = 0
+    package var diskWrites = 0
     /// The time that they took together.
-    public var diskWriteSeconds = 0.0
+    package var diskWriteSeconds = 0.0
     /// The age of the write in progress; 0 if there is none.
-    public var diskPendingSeconds = 0.0
+    package var diskPendingSeconds = 0.0
 
-    public init() {}
+    package init() {}
 
     /// After this long, other nodes have declared this one dead.
     var isStuck: Bool { loopLagSeconds >= 5 }

@@ -1,53 +1,53 @@
-public import Membership
+package import Membership
 
 /// The settings of the HTTP server (`member-agent run --help`).
-public struct ViewerConfiguration: Sendable {
+package struct ViewerConfiguration: Sendable {
     /// The host name or IP address to bind.
-    public var host: String
+    package var host: String
     /// 0 lets the system choose; `onListening` of `ViewerServer` gets the actual port.
-    public var port: Int
+    package var port: Int
     /// The tokens for `/fleet/...`; several during a rotation. Without any, these routes are open.
-    public var ingestTokens: [String]
+    package var ingestTokens: [String]
     /// The tokens for everything else; several during a rotation. Without any, these routes are open.
-    public var viewerTokens: [String]
+    package var viewerTokens: [String]
     /// The token for `Route.needsHost`.
-    public var hostToken = ""
+    package var hostToken = ""
     /// The secrets for `/connect`, `/beat` and the other routes of bots, each with its application; several for one
     /// application during a rotation. Without any, every secret stands for the default application.
-    public var shardSecrets: [(secret: String, application: ApplicationID)] = []
+    package var shardSecrets: [(secret: String, application: ApplicationID)] = []
     /// Whether `/status` requires a secret.
-    public var protectsStatus = false
+    package var protectsStatus = false
     /// Whether bots run on while no majority of the voters is in reach, for `/v1/status`.
-    public var runsWithoutMajority = false
+    package var runsWithoutMajority = false
     /// Whether bots that ask for a short lease get one (`--failover fast`).
-    public var offersShortLeases = false
+    package var offersShortLeases = false
     /// The socket by which the node learns that a local bot has died; nil without one.
     package var lifelines: LifelineServer?
     /// Without it, the routes of the history and of actions answer 404.
     package var operations: (any OperationsService)?
     /// Registrations per minute and client address; 0 for no limit.
-    public var registerLimit = 60
+    package var registerLimit = 60
     /// Heartbeats per minute and cluster; 0 for no limit.
-    public var beatLimit = 60
+    package var beatLimit = 60
     /// Reads per minute and client address; 0 for no limit.
-    public var readLimit = 120
+    package var readLimit = 120
     /// Origins whose pages may read the API (CORS), such as `https://example.org`.
-    public var corsOrigins: [String] = []
+    package var corsOrigins: [String] = []
     /// Host names under which browsers may read a node without tokens.
-    public var allowedHosts: [String] = []
-    public var trustedProxies = TrustedProxies()
+    package var allowedHosts: [String] = []
+    package var trustedProxies = TrustedProxies()
     /// For HTTPS; nil for plain HTTP.
-    public var certificate: ServerCertificate?
+    package var certificate: ServerCertificate?
     /// The prefix of metric names in snapshots.
-    public var namespace = "discord"
+    package var namespace = "discord"
     /// The version of Rollcall, for `/api/config` and `/v1/status`.
-    public var version: String
+    package var version: String
     /// The host whose node founds the voters if there are none; nil if `--bootstrap-expect` says who does.
-    public var founder: String?
+    package var founder: String?
     /// Seconds between two heartbeats, for `/api/config`.
-    public var heartbeatInterval = 15.0
+    package var heartbeatInterval = 15.0
 
-    public init(
+    package init(
         host: String, port: Int, version: String, ingestTokens: [String] = [], viewerTokens: [String] = []
     ) {
         self.host = host

@@ -1,11 +1,11 @@
 import HummingbirdCore
-public import Logging
-public import NIOCore
-public import ServiceLifecycle
+package import Logging
+package import NIOCore
+import ServiceLifecycle
 
 /// The HTTP server of a node, as a service. After a graceful shutdown it ends within two seconds, even if clients are
 /// still connected.
-public struct ViewerServer: Service {
+package struct ViewerServer: Service {
     private let configuration: ViewerConfiguration
     let responder: Responder
     private let eventLoopGroup: any EventLoopGroup
@@ -16,7 +16,7 @@ public struct ViewerServer: Service {
     ///   - service: the node; called from many threads.
     ///   - eventLoopGroup: the threads for connections.
     ///   - onListening: gets the bound address when the server accepts connections.
-    public init(
+    package init(
         configuration: ViewerConfiguration, service: any NodeService,
         eventLoopGroup: any EventLoopGroup, logger: Logger,
         onListening: @escaping @Sendable (SocketAddress) async -> Void = { _ in }
@@ -33,13 +33,13 @@ public struct ViewerServer: Service {
     }
 
     /// Accepts the tokens and shard secrets of `configuration` from now on, and no others. All else of it is ignored.
-    public func replaceSecrets(with configuration: ViewerConfiguration) {
+    package func replaceSecrets(with configuration: ViewerConfiguration) {
         responder.secrets.replace(with: configuration)
     }
 
     /// Runs the server until a graceful shutdown.
     /// - Throws: an `IOError` if the address cannot be bound.
-    public func run() async throws {
+    package func run() async throws {
         let onListening = onListening
         let (chronicle, service) = (responder.chronicle, responder.service)
         let watch = eventLoopGroup.next().scheduleRepeatedTask(

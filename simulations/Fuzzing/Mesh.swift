@@ -67,7 +67,7 @@ struct Mesh {
         }
         let number = UInt64(index + 1)
         let configuration = Configuration(
-            id: key.id, name: "node-\(index)", region: "region",
+            name: "node-\(index)", region: "region",
             gossip: Address(ipv4: 0x0A00_0001 + UInt32(index), port: 9_189), http: nil,
             // A restart needs another boot and a higher incarnation.
             boot: BootID(high: now.nanoseconds << 8 | number, low: number),

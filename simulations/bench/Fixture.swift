@@ -49,20 +49,29 @@ struct Fixture {
         workbench = makeWorkbench()
         self.peer = peer
 
+        // The record in a ping tells the node nothing new, so it needs no signature.
+        var stored = [peer] + records.dropFirst()
+        for place in stored.indices { stored[place].sign(by: Self.key(place + 1)) }
         node = Node(
             configuration: Configuration(
-                id: own.id, name: own.name, region: own.region, gossip: own.gossip, http: own.http,
+                name: own.name, region: own.region, gossip: own.gossip, http: own.http,
                 boot: ownBoot, incarnation: own.incarnation, timing: .lan, keyring: keyring, hasSeeds: true,
-                seed: 1),
-            restored: Restored(members: [peer] + records.dropFirst()), now: now)
+                seed: 1, voting: VotingSettings(key: Self.key(0), bootstrapExpect: 0)),
+            restored: Restored(members: stored), now: now)
         bare = BareSodium(bytes: bytes - Limits.headerBytes - Limits.tagBytes)
         measureAck()
+    }
+
+    private static func key(_ number: Int) -> SigningKey {
+        let seed = UInt32(number).networkBytes + [UInt8](repeating: 0, count: 28)
+        guard let key = SigningKey(seed: seed) else { fatalError("no key") }
+        return key
     }
 
     private static func member(_ number: Int) -> MemberRecord {
         let address = Address(ipv4: 0x0A00_0000 + UInt32(number), port: 9_189)
         return MemberRecord(
-            id: NodeID(high: UInt64(number) &* 0x9E37_79B9_7F4A_7C15, low: UInt64(number) + 1),
+            id: key(number).id,
             incarnation: Incarnation(300), state: .alive, bootTag: 2, gossip: address, http: address,
             name: "host-\(number)", region: "eu-west")
     }

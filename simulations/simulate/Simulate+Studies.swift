@@ -1,5 +1,5 @@
-public import ArgumentParser
-public import Simulation
+import ArgumentParser
+package import Simulation
 
 #if canImport(Glibc)
     import Glibc

@@ -1,12 +1,12 @@
 /// Which nodes can become voters. At first all can. So a stolen group key is enough, until a voter closes the mesh with an
 /// entry of the map. From then on there is an entry for each node that can.
-public struct Admission: Sendable {
+package struct Admission: Sendable {
     static let space = Keyspace(rawValue: 195)
     /// The entry that closes the mesh.
-    public static let closing = EntryKey(space: space, bytes: [])
+    package static let closing = EntryKey(space: space, bytes: [])
 
     /// The entry that admits a node. A voter attested it, or an `Invitation` did.
-    public static func entryKey(_ node: NodeID) -> EntryKey { EntryKey(space: space, bytes: node.encoded()) }
+    package static func entryKey(_ node: NodeID) -> EntryKey { EntryKey(space: space, bytes: node.encoded()) }
 
     private var isClosed = false
     private var nodes: Set<NodeID> = []

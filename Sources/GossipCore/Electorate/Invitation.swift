@@ -4,7 +4,7 @@ import CSodium
 /// this key may admit nodes.
 ///
 /// A new host uses it once, and does not keep it. So a thief of that host can admit others only if it is or was a voter.
-public struct Invitation: Sendable {
+package struct Invitation: Sendable {
     private let seed: [UInt8]
     private let key: SigningKey
     /// The voter's attestation.
@@ -20,7 +20,7 @@ public struct Invitation: Sendable {
     }
 
     /// A voter always makes the same one, so its join code stays the same.
-    public init(by voter: SigningKey, in lineage: Lineage) {
+    package init(by voter: SigningKey, in lineage: Lineage) {
         let seed = Blake2b256.hash(voter.sign(Array("rollcall invitation 1".utf8) + lineage.encoded()).bytes)
         guard let key = SigningKey(seed: seed) else { preconditionFailure("a hash has 32 bytes") }
         self.seed = seed
@@ -28,16 +28,16 @@ public struct Invitation: Sendable {
         voucher = Attestor(key: voter, lineage: lineage).attest(Self.entryKey(key.id), [])
     }
 
-    public init?(bytes: [UInt8]) {
+    package init?(bytes: [UInt8]) {
         self.init(
             seed: Array(bytes.prefix(Self.seedBytes)), voucher: Array(bytes.dropFirst(Self.seedBytes)))
     }
 
     /// Whoever has them can admit nodes.
-    public var bytes: [UInt8] { seed + voucher }
+    package var bytes: [UInt8] { seed + voucher }
 
     /// The payload of the entry that admits a node.
-    public func admit(_ node: NodeID, in lineage: Lineage) -> [UInt8] {
+    package func admit(_ node: NodeID, in lineage: Lineage) -> [UInt8] {
         Attestor(key: key, lineage: lineage).attest(Admission.entryKey(node), voucher) + voucher
     }
 

@@ -1,16 +1,16 @@
 /// A meeting with a mesh that was founded separately. The two share only the records of members until one of
 /// them joins the other (docs/voting.md, Quarrels).
-public struct Quarrel: Hashable, Sendable {
+package struct Quarrel: Hashable, Sendable {
     /// The lineage of the other mesh.
-    public var lineage: Lineage
+    package var lineage: Lineage
     /// The member that was met.
-    public var member: NodeID
-    public var address: Address
+    package var member: NodeID
+    package var address: Address
     /// The mesh that gives out no shards, so that no shard has two bots; nil if that is not decided, or not
     /// needed.
-    public var yielding: Lineage?
+    package var yielding: Lineage?
 
-    public init(lineage: Lineage, member: NodeID, address: Address, yielding: Lineage? = nil) {
+    package init(lineage: Lineage, member: NodeID, address: Address, yielding: Lineage? = nil) {
         self.lineage = lineage
         self.member = member
         self.address = address

@@ -2,13 +2,13 @@
 /// so that each address has only one form.
 public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The first eight bytes of the IPv6 address, big-endian.
-    public var high: UInt64
+    @usableFromInline package var high: UInt64
     /// The last eight bytes of the IPv6 address, big-endian.
-    public var low: UInt64
+    @usableFromInline package var low: UInt64
     public var port: UInt16
 
     @inlinable
-    public init(high: UInt64, low: UInt64, port: UInt16) {
+    package init(high: UInt64, low: UInt64, port: UInt16) {
         self.high = high
         self.low = low
         self.port = port
@@ -16,7 +16,7 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// - Parameter ipv4: the address in host order, for example `0x7F00_0001`.
     @inlinable
-    public init(ipv4: UInt32, port: UInt16) {
+    package init(ipv4: UInt32, port: UInt16) {
         self.init(high: 0, low: 0xFFFF_0000_0000 | UInt64(ipv4), port: port)
     }
 
@@ -27,7 +27,7 @@ public struct Address: Hashable, Comparable, Sendable, CustomStringConvertible {
 
     /// The IPv4 address in host order; nil if this is another IPv6 address.
     @inlinable
-    public var ipv4: UInt32? {
+    package var ipv4: UInt32? {
         high == 0 && low >> 32 == 0xFFFF ? UInt32(truncatingIfNeeded: low) : nil
     }
 

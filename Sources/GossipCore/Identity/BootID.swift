@@ -1,11 +1,12 @@
 /// The random id of one run of a node, 16 bytes. It is the first part of every nonce, and names the sender's
 /// run in the replay window (docs/protocol.md, Datagram). The first half never changes during a run, the second half does.
-public struct BootID: Hashable, Sendable {
-    public var high: UInt64
-    public var low: UInt64
+@usableFromInline
+package struct BootID: Hashable, Sendable {
+    @usableFromInline package var high: UInt64
+    @usableFromInline package var low: UInt64
 
     @inlinable
-    public init(high: UInt64, low: UInt64) {
+    package init(high: UInt64, low: UInt64) {
         self.high = high
         self.low = low
     }

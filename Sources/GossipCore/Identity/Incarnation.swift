@@ -1,15 +1,16 @@
 /// The version of a member's record. Only the member itself raises it (SWIM, section 4.2). It survives
 /// restarts, and no observer ever sees it fall (INV-5).
-public struct Incarnation: Hashable, Comparable, Sendable {
-    public var number: UInt64
+@usableFromInline
+package struct Incarnation: Hashable, Comparable, Sendable {
+    @usableFromInline package var number: UInt64
 
     @inlinable
-    public init(_ number: UInt64) { self.number = number }
+    package init(_ number: UInt64) { self.number = number }
 
     @inlinable
-    public static func < (left: Incarnation, right: Incarnation) -> Bool { left.number < right.number }
+    package static func < (left: Incarnation, right: Incarnation) -> Bool { left.number < right.number }
 
     /// The incarnation that follows. It saturates, because a forged maximum must not crash the program.
     @inlinable
-    public var next: Incarnation { Incarnation(number == .max ? .max : number + 1) }
+    package var next: Incarnation { Incarnation(number == .max ? .max : number + 1) }
 }

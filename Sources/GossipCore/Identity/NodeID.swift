@@ -2,12 +2,12 @@
 /// ordered by their bytes.
 public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The first eight bytes, big-endian.
-    public var high: UInt64
+    @usableFromInline package var high: UInt64
     /// The last eight bytes, big-endian.
-    public var low: UInt64
+    @usableFromInline package var low: UInt64
 
     @inlinable
-    public init(high: UInt64, low: UInt64) {
+    package init(high: UInt64, low: UInt64) {
         self.high = high
         self.low = low
     }
@@ -21,7 +21,7 @@ public struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public var description: String { Self.hexadecimal(high) + Self.hexadecimal(low) }
 
     /// - Returns: nil unless `text` is 32 hexadecimal digits.
-    public init?(_ text: some StringProtocol) {
+    package init?(_ text: some StringProtocol) {
         guard text.utf8.count == 32,
             text.utf8.allSatisfy({ $0 != UInt8(ascii: "+") && $0 != UInt8(ascii: "-") }),
             let high = UInt64(text.prefix(16), radix: 16),

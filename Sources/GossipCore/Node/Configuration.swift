@@ -1,29 +1,42 @@
 /// The settings of one run of a node.
-public struct Configuration: Sendable {
-    public var id: NodeID
-    public var name: String
-    public var region: String
+package struct Configuration: Sendable {
+    package let id: NodeID
+    package var name: String
+    package var region: String
     /// The gossip address that peers are told, until `Command.advertise` replaces it.
-    public var gossip: Address
+    package var gossip: Address
     /// Where the node's HTTP server listens, as peers are told; nil if it has none.
-    public var http: Address?
+    package var http: Address?
     /// Random at each start.
-    public var boot: BootID
+    package var boot: BootID
     /// Higher than any that this node used before. The driver writes it to the disk before the start.
-    public var incarnation: Incarnation
-    public var timing: Timing
-    public var keyring: Keyring
+    package var incarnation: Incarnation
+    package var timing: Timing
+    package var keyring: Keyring
     /// Whether `--join` names seeds. If so, `Event.resolveSeeds` asks for their addresses again and again.
-    public var hasSeeds: Bool
+    package var hasSeeds: Bool
     /// The seed of the node's random generator.
-    public var seed: UInt64
-    /// Nil in tests that need no voters. Such a node neither votes nor learns of voters.
-    public var voting: VotingSettings?
+    package var seed: UInt64
+    /// Nil only after `init(unsigned:...)`.
+    package private(set) var voting: VotingSettings?
 
-    public init(
-        id: NodeID, name: String, region: String, gossip: Address, http: Address?, boot: BootID,
+    /// - Parameter voting: has the node's key, from which its id follows.
+    package init(
+        name: String, region: String, gossip: Address, http: Address?, boot: BootID,
         incarnation: Incarnation, timing: Timing, keyring: Keyring, hasSeeds: Bool, seed: UInt64,
-        voting: VotingSettings? = nil
+        voting: VotingSettings
+    ) {
+        self.init(
+            unsigned: voting.key.id, name: name, region: region, gossip: gossip, http: http, boot: boot,
+            incarnation: incarnation, timing: timing, keyring: keyring, hasSeeds: hasSeeds, seed: seed)
+        self.voting = voting
+    }
+
+    /// A node without a key, for the tests of this module, which choose ids. It signs nothing, checks no signature, and
+    /// knows no voters. Keep this internal.
+    init(
+        unsigned id: NodeID, name: String, region: String, gossip: Address, http: Address?, boot: BootID,
+        incarnation: Incarnation, timing: Timing, keyring: Keyring, hasSeeds: Bool, seed: UInt64
     ) {
         self.id = id
         self.name = name
@@ -36,20 +49,24 @@ public struct Configuration: Sendable {
         self.keyring = keyring
         self.hasSeeds = hasSeeds
         self.seed = seed
-        self.voting = voting
+    }
+
+    /// Sets `VotingSettings.isInUse`.
+    package mutating func countAsInUse(_ rule: @escaping @Sendable (RegisterKey, [UInt8]) -> Bool) {
+        voting?.isInUse = rule
     }
 }
 
 /// The contents of a node's store at its start.
-public struct Restored: Sendable {
-    public var entries: [Entry]
+package struct Restored: Sendable {
+    package var entries: [Entry]
     /// The members of the last run, so that the node can rejoin without seeds. They count as suspect until
     /// they answer.
-    public var members: [MemberRecord]
+    package var members: [MemberRecord]
     /// The rows of the voting core.
-    public var rows: [VotingRow]
+    package var rows: [VotingRow]
 
-    public init(entries: [Entry] = [], members: [MemberRecord] = [], rows: [VotingRow] = []) {
+    package init(entries: [Entry] = [], members: [MemberRecord] = [], rows: [VotingRow] = []) {
         self.entries = entries
         self.members = members
         self.rows = rows
@@ -57,5 +74,5 @@ public struct Restored: Sendable {
 
     /// Checks that the voting core can start from the rows. A voter must not go on with only a part of what
     /// it promised.
-    public func check() throws(VotingRestoreError) { _ = try VotingRestored(rows) }
+    package func check() throws(VotingRestoreError) { _ = try VotingRestored(rows) }
 }

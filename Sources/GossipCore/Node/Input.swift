@@ -1,5 +1,5 @@
 /// Something that a driver hands to a node.
-public enum Input {
+package enum Input {
     /// Bytes that arrived. They are valid only during the call. They are opened in place, so the buffer holds
     /// plaintext afterwards.
     case datagram(UnsafeMutableRawBufferPointer, from: Address)
@@ -11,7 +11,7 @@ public enum Input {
 }
 
 /// A command of the domain or an operator to a node.
-public enum Command: Sendable {
+package enum Command: Sendable {
     /// The addresses of the seeds: at the start, and after each `Event.resolveSeeds`. `isFirstSeed` says
     /// whether this node is the first of them, which founds the voters if there are none.
     case seeds([Address], isFirstSeed: Bool = false)
@@ -41,9 +41,10 @@ public enum Command: Sendable {
 }
 
 /// Names one request to persist. It is unique within a run of the node.
-public struct PersistToken: Hashable, Sendable {
-    public var number: UInt64
+@usableFromInline
+package struct PersistToken: Hashable, Sendable {
+    @usableFromInline package var number: UInt64
 
     @inlinable
-    public init(_ number: UInt64) { self.number = number }
+    package init(_ number: UInt64) { self.number = number }
 }

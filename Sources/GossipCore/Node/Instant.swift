@@ -1,19 +1,20 @@
 /// A reading of the driver's monotonic clock, in nanoseconds since an origin that the driver chose. The clock
 /// must also run while the host is suspended. The core never reads a clock itself.
-public struct Instant: Hashable, Comparable, Sendable {
-    public var nanoseconds: UInt64
+@usableFromInline
+package struct Instant: Hashable, Comparable, Sendable {
+    @usableFromInline package var nanoseconds: UInt64
 
     @inlinable
-    public init(nanoseconds: UInt64) { self.nanoseconds = nanoseconds }
+    package init(nanoseconds: UInt64) { self.nanoseconds = nanoseconds }
 
-    public static let zero = Instant(nanoseconds: 0)
+    @usableFromInline package static let zero = Instant(nanoseconds: 0)
 
     @inlinable
-    public static func < (left: Instant, right: Instant) -> Bool { left.nanoseconds < right.nanoseconds }
+    package static func < (left: Instant, right: Instant) -> Bool { left.nanoseconds < right.nanoseconds }
 
     /// Saturates at both ends of the clock instead of trapping.
     @inlinable
-    public static func + (instant: Instant, span: Span) -> Instant {
+    package static func + (instant: Instant, span: Span) -> Instant {
         let (sum, overflow) = instant.nanoseconds.addingReportingOverflow(
             UInt64(bitPattern: span.nanoseconds))
         if span.nanoseconds >= 0 { return Instant(nanoseconds: overflow ? .max : sum) }
@@ -21,29 +22,30 @@ public struct Instant: Hashable, Comparable, Sendable {
     }
 
     @inlinable
-    public static func - (later: Instant, earlier: Instant) -> Span {
+    package static func - (later: Instant, earlier: Instant) -> Span {
         Span(nanoseconds: Int64(truncatingIfNeeded: later.nanoseconds &- earlier.nanoseconds))
     }
 
     /// The earlier of two deadlines; nil means never.
     @inlinable
-    public static func earlier(_ one: Instant?, _ other: Instant?) -> Instant? {
+    package static func earlier(_ one: Instant?, _ other: Instant?) -> Instant? {
         guard let one, let other else { return one ?? other }
         return min(one, other)
     }
 
     /// A length of time in nanoseconds. It takes a machine word, because timers are on the hot path, and
     /// `Swift.Duration` takes two.
-    public struct Span: Hashable, Comparable, Sendable {
-        public var nanoseconds: Int64
+    @usableFromInline
+    package struct Span: Hashable, Comparable, Sendable {
+        @usableFromInline package var nanoseconds: Int64
 
         @inlinable
-        public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
+        package init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }
 
-        public static let zero = Span(nanoseconds: 0)
+        @usableFromInline package static let zero = Span(nanoseconds: 0)
 
-        @inlinable public static func milliseconds(_ count: Int) -> Span { Span(count, of: 1_000_000) }
-        @inlinable public static func seconds(_ count: Int) -> Span { Span(count, of: 1_000_000_000) }
+        @inlinable package static func milliseconds(_ count: Int) -> Span { Span(count, of: 1_000_000) }
+        @inlinable package static func seconds(_ count: Int) -> Span { Span(count, of: 1_000_000_000) }
 
         /// A number that does not fit saturates, because it may come from another host.
         @inlinable
@@ -52,28 +54,28 @@ public struct Instant: Hashable, Comparable, Sendable {
             nanoseconds = isOver ? (count < 0 ? .min : .max) : product
         }
         /// - Parameter count: seconds. A number that does not fit saturates, and NaN gives zero.
-        public static func seconds(_ count: Double) -> Span {
+        package static func seconds(_ count: Double) -> Span {
             let nanoseconds = count * 1e9
             if nanoseconds.isNaN { return .zero }
             if nanoseconds >= 9.2e18 { return Span(nanoseconds: .max) }
             if nanoseconds <= -9.2e18 { return Span(nanoseconds: .min) }
             return Span(nanoseconds: Int64(nanoseconds))
         }
-        public var seconds: Double { Double(nanoseconds) / 1e9 }
+        package var seconds: Double { Double(nanoseconds) / 1e9 }
 
-        @inlinable public static func < (left: Span, right: Span) -> Bool {
+        @inlinable package static func < (left: Span, right: Span) -> Bool {
             left.nanoseconds < right.nanoseconds
         }
-        @inlinable public static func + (left: Span, right: Span) -> Span {
+        @inlinable package static func + (left: Span, right: Span) -> Span {
             Span(nanoseconds: left.nanoseconds &+ right.nanoseconds)
         }
-        @inlinable public static func - (left: Span, right: Span) -> Span {
+        @inlinable package static func - (left: Span, right: Span) -> Span {
             Span(nanoseconds: left.nanoseconds &- right.nanoseconds)
         }
-        @inlinable public static func * (span: Span, factor: Int) -> Span {
+        @inlinable package static func * (span: Span, factor: Int) -> Span {
             Span(nanoseconds: span.nanoseconds &* Int64(factor))
         }
-        @inlinable public static func / (span: Span, divisor: Int) -> Span {
+        @inlinable package static func / (span: Span, divisor: Int) -> Span {
             Span(nanoseconds: span.nanoseconds / Int64(divisor))
         }
     }

@@ -1,7 +1,7 @@
 /// The part of the node that the domain reads.
 extension Node {
     /// All members except forgotten ones, ordered by id. They include this node. O(n log n).
-    public var members: [Member] {
+    package var members: [Member] {
         // Positions are cheaper to sort than members.
         var order: [(id: NodeID, position: Int?)] = [(own.id, nil)]
         for position in table.slots.indices where table[position].record.state != .forgotten {
@@ -12,7 +12,7 @@ extension Node {
     }
 
     /// This node or another member; nil if it is unknown or forgotten.
-    public func member(_ id: NodeID) -> Member? {
+    package func member(_ id: NodeID) -> Member? {
         if id == own.id { return ownMember }
         guard let position = table.find(id), table[position].record.state != .forgotten else { return nil }
         return table[position].member
@@ -22,31 +22,31 @@ extension Node {
     package func name(of id: NodeID) -> String? { view.record(of: id)?.name }
 
     /// Whether this node has a record of a member, even of a forgotten one.
-    public func holds(_ id: NodeID) -> Bool { id == own.id || table.find(id) != nil }
+    package func holds(_ id: NodeID) -> Bool { id == own.id || table.find(id) != nil }
 
     /// Whether no other member is alive or suspect.
-    public var isAlone: Bool { table.livingCount == 0 }
+    package var isAlone: Bool { table.livingCount == 0 }
 
     /// Whether this node found no difference between its map and a peer's, or knows of no peer to ask. It is
     /// false at first after a start with seeds or known members, and while all others are out of reach.
-    public var isSynchronised: Bool { catchUp.isSynchronised }
+    package var isSynchronised: Bool { catchUp.isSynchronised }
 
     /// Whether this node was synchronised earlier in this run. It stays true when all others are lost.
-    public var wasSynchronised: Bool { catchUp.wasSynchronised }
+    package var wasSynchronised: Bool { catchUp.wasSynchronised }
 
     /// The counters of this run.
-    public var traffic: Traffic { link.traffic }
+    package var traffic: Traffic { link.traffic }
 
     /// A node that sent datagrams with another group key in the last minute.
-    public var stranger: Address? {
+    package var stranger: Address? {
         link.stranger.flatMap { now - $0.at < Link.strangerSpan ? $0.address : nil }
     }
 
     /// The time by most clocks of the mesh. Records that expire after days use it, so one wrong clock removes none.
-    public var commonTime: WallTime { meshTime.reading(at: now, own: wall) }
+    package var commonTime: WallTime { meshTime.reading(at: now, own: wall) }
 
     /// The clocks that differ from those of most nodes, and by how many minutes they are ahead.
-    public var wrongClocks: [(node: NodeID, minutesAhead: Int)] {
+    package var wrongClocks: [(node: NodeID, minutesAhead: Int)] {
         meshTime.wrongClocks(own: own.id, wall, at: now)
     }
 
@@ -62,40 +62,40 @@ extension Node {
     // MARK: The map
 
     /// The entry with this key; nil if the map has none.
-    public func entry(_ key: EntryKey) -> Entry? { replica.entry(key) }
+    package func entry(_ key: EntryKey) -> Entry? { replica.entry(key) }
 
     /// All entries of a space, ordered by key. O(n log n).
-    public func entries(in space: Keyspace) -> [Entry] { replica.entries(in: space) }
+    package func entries(in space: Keyspace) -> [Entry] { replica.entries(in: space) }
 
     /// The fingerprint of the map, including members. Two nodes with equal fingerprints hold the same map.
-    public var fingerprint: UInt64 { replica.fingerprint }
+    package var fingerprint: UInt64 { replica.fingerprint }
 
     /// How many entries and members the map has.
-    public var entryCount: Int { replica.index.count }
+    package var entryCount: Int { replica.index.count }
 
     // MARK: The voters
 
     /// The state of the voters, as far as this node knows. `Event.votersChanged` follows each change.
-    public var voting: VotingStatus { electorate.status }
+    package var voting: VotingStatus { electorate.status }
 
     /// How long the voters take for a decision at present, as far as this node has measured it.
     package var decisionTime: Instant.Span { electorate.decisionTime(at: now) }
 
     /// Attests entries with this node's key; nil before the node knows voters.
-    public var attestor: Attestor? { electorate.attestor }
+    package var attestor: Attestor? { electorate.attestor }
 
     /// Whether a present or former voter of this node's lineage attested an entry. A node without a key to
     /// vote with accepts every entry.
-    public func isAttested(_ key: EntryKey, _ payload: [UInt8]) -> Bool {
+    package func isAttested(_ key: EntryKey, _ payload: [UInt8]) -> Bool {
         electorate.isAttested(key, payload, replica)
     }
 
     /// This voter's own copy of a register. It may be old, and its value may never have been decided. Unlike
     /// a decided read, it disturbs no proposal.
-    public func copy(of key: RegisterKey) -> [UInt8]? { electorate.copy(of: key) }
+    package func copy(of key: RegisterKey) -> [UInt8]? { electorate.copy(of: key) }
 
     /// Whether this voter holds a register in one of these spaces.
-    public func holdsRegisters(in spaces: ClosedRange<UInt8>) -> Bool {
+    package func holdsRegisters(in spaces: ClosedRange<UInt8>) -> Bool {
         electorate.holdsRegisters(in: spaces)
     }
 }

@@ -5,11 +5,11 @@
 /// subject a file: what follows from a datagram (`Receiving`), who is here (`Members`, `Suspecting`,
 /// `Refuting`, `Forgetting`), which nodes to ask (`Probing`, `Joining`), and what to send (`Gossiping`,
 /// `Reconciling`).
-public struct Node: Sendable {
+package struct Node: Sendable {
     /// Only the keyring changes, by `Command.keyring`.
-    public internal(set) var configuration: Configuration
+    package internal(set) var configuration: Configuration
     /// This node's own record.
-    public internal(set) var own: MemberRecord
+    package internal(set) var own: MemberRecord
 
     // The members.
     /// All other members.
@@ -50,7 +50,7 @@ public struct Node: Sendable {
     /// - Parameters:
     ///   - restored: what the store held.
     ///   - now: the driver's monotonic clock.
-    public init(configuration: Configuration, restored: Restored, now: Instant) {
+    package init(configuration: Configuration, restored: Restored, now: Instant) {
         self.configuration = configuration
         self.now = now
         startedAt = now
@@ -75,7 +75,7 @@ public struct Node: Sendable {
     }
 
     /// When the driver has to hand in `.wake` at the latest; nil if no timer runs.
-    public var nextDeadline: Instant? {
+    package var nextDeadline: Instant? {
         let question = Instant.earlier(prober.nextDeadline, suspicionTimers.nextDeadline)
         return Instant.earlier(question, Instant.earlier(schedule.nextDeadline, electorate.nextDeadline))
     }
@@ -84,7 +84,7 @@ public struct Node: Sendable {
     /// - Parameters:
     ///   - now: the driver's monotonic clock. It never falls.
     ///   - wall: the driver's wall clock, for stamps and tombstones.
-    public mutating func handle(_ input: Input, at now: Instant, wall: WallTime, into outbox: inout Outbox) {
+    package mutating func handle(_ input: Input, at now: Instant, wall: WallTime, into outbox: inout Outbox) {
         self.wall = wall
         advance(to: now)
         if startedAtWall == nil { start(into: &outbox) }

@@ -1,21 +1,21 @@
 /// The tasks that a node has for its driver. The driver owns the outbox, and empties it after each `handle`.
 /// The outbox keeps its capacity, so a steady state allocates nothing.
-public struct Outbox: Sendable {
-    public struct Datagram: Sendable {
-        public var to: Address
+package struct Outbox: Sendable {
+    package struct Datagram: Sendable {
+        package var to: Address
         /// The place of its sealed bytes in `bytes`.
-        public var range: Range<Int>
+        package var range: Range<Int>
     }
 
     /// The sealed bytes of all datagrams, end to end.
-    public internal(set) var bytes: [UInt8] = []
-    public internal(set) var datagrams: [Datagram] = []
-    public internal(set) var events: [Event] = []
-    public internal(set) var persist: [PersistRequest] = []
+    package internal(set) var bytes: [UInt8] = []
+    package internal(set) var datagrams: [Datagram] = []
+    package internal(set) var events: [Event] = []
+    package internal(set) var persist: [PersistRequest] = []
 
-    public init() {}
+    package init() {}
 
-    public mutating func removeAll() {
+    package mutating func removeAll() {
         bytes.removeAll(keepingCapacity: true)
         datagrams.removeAll(keepingCapacity: true)
         events.removeAll(keepingCapacity: true)
@@ -23,15 +23,15 @@ public struct Outbox: Sendable {
     }
 
     /// Returns the events and removes them. The domain reacts to them before the driver sees the rest.
-    public mutating func takeEvents() -> [Event] {
+    package mutating func takeEvents() -> [Event] {
         defer { events.removeAll(keepingCapacity: true) }
         return events
     }
 }
 
 /// A change to commit to the disk. Requests are carried out in order.
-public struct PersistRequest: Sendable {
-    public enum Change: Sendable {
+package struct PersistRequest: Sendable {
+    package enum Change: Sendable {
         /// Insert or replace the entry of this key.
         case entry(Entry)
         case removeEntry(EntryKey)
@@ -47,13 +47,13 @@ public struct PersistRequest: Sendable {
         /// Delete the map and all votes, and store these rows instead, all or nothing. The members stay.
         case startOver([VotingRow])
     }
-    public var change: Change
+    package var change: Change
     /// Handed back as `Input.persisted` after the commit. Without a token, the change may be written late.
-    public var token: PersistToken?
+    package var token: PersistToken?
 }
 
 /// Something that happened, for the domain and the driver.
-public enum Event: Sendable {
+package enum Event: Sendable {
     /// A member appeared or changed. `previous` is nil for a new one.
     case member(MemberRecord, previous: MemberState?)
     /// The map took this entry, from a peer or from `Command.put`.

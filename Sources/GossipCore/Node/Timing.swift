@@ -1,38 +1,38 @@
 /// The timing and the quotas of the protocol. `docs/measurements` has results for `lan`.
 public struct Timing: Hashable, Sendable {
     /// The protocol period (SWIM's T').
-    public var probePeriod: Instant.Span
+    package var probePeriod: Instant.Span
     /// How long the answer to a ping may take before the target is pinged again, also through other members. It
     /// grows with the local health score. A probe takes four of these, less than a period.
-    public var probeTimeout: Instant.Span
+    package var probeTimeout: Instant.Span
     /// Members that are asked to ping the target, too (SWIM's k).
-    public var indirectProbes: Int
+    package var indirectProbes: Int
     /// The highest local health score (Lifeguard's S).
-    public var localHealthMax: Int
+    package var localHealthMax: Int
     /// The time between two gossip rounds.
-    public var gossipPeriod: Instant.Span
+    package var gossipPeriod: Instant.Span
     /// Peers that a gossip round goes to.
-    public var gossipFanout: Int
+    package var gossipFanout: Int
     /// How often updates are sent (SWIM's lambda). Each node sends an update lambda * ceil(log10(n + 1))
     /// times.
-    public var retransmitFactor: Int
+    package var retransmitFactor: Int
     /// The shortest time that a suspect has until it is pinged for the last time, however many members confirm the
     /// suspicion. A probe takes four timeouts before that, and the last pings take two. So nobody is called dead
     /// who was silent for less than `suspicionMin + 6 * probeTimeout`.
-    public var suspicionMin: Instant.Span
+    package var suspicionMin: Instant.Span
     /// The same time if nobody confirms the suspicion.
-    public var suspicionMax: Instant.Span
+    package var suspicionMax: Instant.Span
     /// Independent confirmations that shorten the time to `suspicionMin` (Lifeguard's K).
-    public var suspicionConfirmations: Int
+    package var suspicionConfirmations: Int
     /// The time between two dials of dead members or seeds, which go on for ever.
-    public var dialPeriod: Instant.Span
+    package var dialPeriod: Instant.Span
     /// The shortest time between two reconciliations that a node starts.
-    public var reconcilePeriod: Instant.Span
+    package var reconcilePeriod: Instant.Span
     /// Bytes a second for gossip, dialling and reconciliation, including headers.
-    public var gossipBytesPerSecond: Int
+    package var gossipBytesPerSecond: Int
     /// Bytes a second for messages of the domain, including headers. A voter sends the reports of 5,000
     /// clusters, 45 KB/s, to up to 64 subscribers.
-    public var messageBytesPerSecond: Int
+    package var messageBytesPerSecond: Int
 
     /// For nodes on one machine.
     public static let local = Timing(

@@ -1,26 +1,26 @@
 /// The counters of a node since its start, for `/v1/status` and `/metrics`.
-public struct Traffic: Hashable, Sendable {
-    public var sentDatagrams: UInt64 = 0
-    public var sentBytes: UInt64 = 0
-    public var receivedDatagrams: UInt64 = 0
-    public var receivedBytes: UInt64 = 0
+package struct Traffic: Hashable, Sendable {
+    package var sentDatagrams: UInt64 = 0
+    package var sentBytes: UInt64 = 0
+    package var receivedDatagrams: UInt64 = 0
+    package var receivedBytes: UInt64 = 0
     /// Indexed by `DropReason.rawValue`.
-    public var dropped: [UInt64] = Array(repeating: 0, count: DropReason.allCases.count)
+    package var dropped: [UInt64] = Array(repeating: 0, count: DropReason.allCases.count)
 
-    public init() {}
+    package init() {}
 
-    public subscript(reason: DropReason) -> UInt64 {
+    package subscript(reason: DropReason) -> UInt64 {
         get { dropped[reason.rawValue] }
         set { dropped[reason.rawValue] = newValue }
     }
 }
 
 /// Why a datagram was dropped, or not sent. A dropped datagram is never answered.
-public enum DropReason: Int, CaseIterable, Sendable {
+package enum DropReason: Int, CaseIterable, Sendable {
     case tooShort, tooLong, version, unknownKey, forged, replayed, malformed, ownEcho, quota
 
     /// The label in `/v1/status` and `/metrics`.
-    public var label: String {
+    package var label: String {
         switch self {
         case .tooShort: "too_short"
         case .tooLong: "too_long"

@@ -1,21 +1,21 @@
 /// The key of an entry: a key space, which fixes how two values merge, and bytes that the domain chose. Keys
 /// are ordered by space, then by bytes.
-public struct EntryKey: Hashable, Comparable, Sendable {
-    public var space: Keyspace
+package struct EntryKey: Hashable, Comparable, Sendable {
+    package var space: Keyspace
     /// At most `Limits.keyBytesMax`.
-    public var bytes: [UInt8]
+    package var bytes: [UInt8]
 
-    public init(space: Keyspace, bytes: [UInt8]) {
+    package init(space: Keyspace, bytes: [UInt8]) {
         self.space = space
         self.bytes = bytes
     }
 
     /// The key of the notice that a member writes about itself.
-    public static func notice(of member: NodeID) -> EntryKey {
+    package static func notice(of member: NodeID) -> EntryKey {
         EntryKey(space: .notices, bytes: member.encoded())
     }
 
-    public static func < (left: EntryKey, right: EntryKey) -> Bool {
+    package static func < (left: EntryKey, right: EntryKey) -> Bool {
         left.space == right.space
             ? left.bytes.lexicographicallyPrecedes(right.bytes)
             : left.space.rawValue < right.space.rawValue
@@ -25,26 +25,27 @@ public struct EntryKey: Hashable, Comparable, Sendable {
 /// A family of entries. Its number fixes the merge rule, so that all nodes merge an entry in the same way.
 /// Below 128 the latest write wins. From 128 on the first write stays for ever. Below 192 the writer signs the entry, and
 /// from there on a voter attests it.
-public struct Keyspace: RawRepresentable, Hashable, Sendable {
-    public var rawValue: UInt8
+@usableFromInline
+package struct Keyspace: RawRepresentable, Hashable, Sendable {
+    @usableFromInline package var rawValue: UInt8
 
     @inlinable
-    public init(rawValue: UInt8) { self.rawValue = rawValue }
+    package init(rawValue: UInt8) { self.rawValue = rawValue }
 
     /// Whether an entry is written only once. Of two entries, the one with the earlier stamp stays.
     @inlinable
-    public var isWriteOnce: Bool { rawValue >= 128 }
+    package var isWriteOnce: Bool { rawValue >= 128 }
 
     /// Whether the writer signs its entries. Voter sets carry their own proof.
-    public var isSigned: Bool { !isAttested && self != VoterSetEntry.space }
+    package var isSigned: Bool { !isAttested && self != VoterSetEntry.space }
 
     /// Whether an entry needs a voter's `Attestation`. Such a space is also write-once.
     @inlinable
-    public var isAttested: Bool { rawValue >= 192 }
+    package var isAttested: Bool { rawValue >= 192 }
 
     /// The space of notices, in which members tell about themselves. The key is the member's id. Only that
     /// member writes the entry, and the entry is removed when the member is forgotten.
-    public static let notices = Keyspace(rawValue: 3)
+    package static let notices = Keyspace(rawValue: 3)
 
     /// The space with an entry for each feature level that the mesh has reached (docs/formats.md).
     package static let levels = Keyspace(rawValue: 196)

@@ -4,8 +4,8 @@ import CSodium
 public struct GroupKey: Sendable {
     package let bytes: [UInt8]
     /// The BLAKE2b hash of the key. It names the key, and does not help to guess it.
-    public let digest: [UInt8]
-    public let hint: KeyHint
+    package let digest: [UInt8]
+    package let hint: KeyHint
 
     package static let byteCount = Int(crypto_aead_xchacha20poly1305_ietf_KEYBYTES)
 
@@ -16,4 +16,11 @@ public struct GroupKey: Sendable {
         digest = Blake2b256.hash(bytes)
         hint = KeyHint(of: digest)
     }
+}
+
+/// Printing or dumping a key shows only its hint.
+extension GroupKey: CustomStringConvertible, CustomReflectable {
+    public var description: String { "GroupKey(\(hint))" }
+
+    public var customMirror: Mirror { Mirror(self, children: []) }
 }

@@ -3,27 +3,27 @@
 ///
 /// A change of the group key has three steps: install the new key, use it, drop the old one. Every node has to finish a
 /// step before any node begins the next. Each step gives a new keyring, and repeating it does no harm.
-public struct Keyring: Sendable {
+package struct Keyring: Sendable {
     /// The first one seals, and all of them open. No two have the same hint.
-    public let keys: [GroupKey]
+    package let keys: [GroupKey]
     /// Keys that were dropped, the latest first. They still open datagrams, but only to tell their sender that the key has
     /// changed.
-    public let former: [GroupKey]
+    package let former: [GroupKey]
     /// The hash of the key that this node took when the mesh last changed it, once that change was over here; else empty.
-    public let settled: [UInt8]
-    public let label: [UInt8]
+    package let settled: [UInt8]
+    package let label: [UInt8]
     /// Version, hint and label, for each of `keys` and then of `former`.
     let additionalData: [[UInt8]]
 
     /// A change needs two keys. More are there if another change begins before the last one has ended.
-    public static let keysMax = 8
+    package static let keysMax = 8
     /// Nodes that were away while the key changed more often than this have to join anew.
-    public static let formerMax = 8
+    package static let formerMax = 8
 
     /// - Parameters:
     ///   - keys: at least one. Of several keys with the same hint, the first one counts.
     ///   - former: further ones than `formerMax` are left out.
-    public init(keys: [GroupKey], former: [GroupKey] = [], settled: [UInt8] = [], label: [UInt8]) {
+    package init(keys: [GroupKey], former: [GroupKey] = [], settled: [UInt8] = [], label: [UInt8]) {
         precondition(!keys.isEmpty)
         var hints: Set<KeyHint> = []
         self.keys = keys.filter { hints.insert($0.hint).inserted }
@@ -36,7 +36,7 @@ public struct Keyring: Sendable {
     }
 
     /// The key that seals.
-    public var sealing: GroupKey { keys[0] }
+    package var sealing: GroupKey { keys[0] }
 
     /// The place of a key in `keys`, or behind them if it is a former one.
     func place(of hint: KeyHint) -> Int? {
@@ -47,11 +47,11 @@ public struct Keyring: Sendable {
     func key(at place: Int) -> GroupKey { place < keys.count ? keys[place] : former[place - keys.count] }
 
     /// Whether this key only opens datagrams of nodes that missed its end.
-    public func isFormer(_ hint: KeyHint) -> Bool { former.contains { $0.hint == hint } }
+    package func isFormer(_ hint: KeyHint) -> Bool { former.contains { $0.hint == hint } }
 
     /// The keyring with `key` as its last one. It opens datagrams, but does not seal yet. In a full keyring, the oldest key
     /// that does not seal becomes a former one.
-    public func installing(_ key: GroupKey) throws(KeyringError) -> Keyring {
+    package func installing(_ key: GroupKey) throws(KeyringError) -> Keyring {
         if let known = keys.first(where: { $0.hint == key.hint }) {
             guard known.digest == key.digest else { throw .hintTaken }
             return self
@@ -62,21 +62,21 @@ public struct Keyring: Sendable {
     }
 
     /// The keyring that seals with the key of this hint.
-    public func using(_ hint: KeyHint) throws(KeyringError) -> Keyring {
+    package func using(_ hint: KeyHint) throws(KeyringError) -> Keyring {
         guard let key = keys.first(where: { $0.hint == hint }) else { throw .unknownKey }
         return Keyring(
             keys: [key] + keys.filter { $0.hint != hint }, former: former, settled: settled, label: label)
     }
 
     /// The keyring at the end of a change: all keys but the one that seals are former ones.
-    public func settling() -> Keyring {
+    package func settling() -> Keyring {
         Keyring(
             keys: [sealing], former: keys.dropFirst() + former, settled: sealing.digest, label: label)
     }
 }
 
 /// Why a step of a change of keys is refused.
-public enum KeyringError: Error, Hashable, Sendable {
+package enum KeyringError: Error, Hashable, Sendable {
     /// No key has this hint. Install it first.
     case unknownKey
     /// Another key has the same hint. The chance is one in four thousand million. Make a new key.

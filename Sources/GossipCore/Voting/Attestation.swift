@@ -5,10 +5,10 @@
 ///
 /// One voter signs it, not a majority, because voters are trusted to run this code (docs/voting.md,
 /// Assumptions).
-public enum Attestation {
-    public static let byteCount = VoterKey.wireBytes + Signature.wireBytes
+package enum Attestation {
+    package static let byteCount = VoterKey.wireBytes + Signature.wireBytes
     /// The voter's key comes first.
-    public static let keyBytes = VoterKey.wireBytes
+    package static let keyBytes = VoterKey.wireBytes
 
     /// The bytes that are signed. They contain everything that gives the rest of the payload its meaning.
     static func statement(_ lineage: Lineage, _ key: EntryKey, _ content: some Sequence<UInt8>) -> [UInt8] {
@@ -28,18 +28,18 @@ public enum Attestation {
 }
 
 /// Attests entries with a voter's key.
-public struct Attestor: Sendable {
+package struct Attestor: Sendable {
     let key: SigningKey
     let lineage: Lineage
 
-    public init(key: SigningKey, lineage: Lineage) {
+    package init(key: SigningKey, lineage: Lineage) {
         self.key = key
         self.lineage = lineage
     }
 
     /// The attestation of an entry, which goes before `content`.
     /// - Parameter content: the payload without the attestation.
-    public func attest(_ entry: EntryKey, _ content: [UInt8]) -> [UInt8] {
+    package func attest(_ entry: EntryKey, _ content: [UInt8]) -> [UInt8] {
         key.publicKey.bytes + key.sign(Attestation.statement(lineage, entry, content)).bytes
     }
 }

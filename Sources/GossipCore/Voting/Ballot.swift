@@ -6,14 +6,14 @@
 ///
 /// The epoch comes first in the order. A new voter may have taken over a value that was never decided. That
 /// value must not outweigh a decision of the new epoch, even if its round is higher (docs/voting.md, Epochs).
-public struct Ballot: Hashable, Comparable, Sendable {
-    public var epoch: Epoch
-    public var round: UInt64
-    public var node: NodeID
+package struct Ballot: Hashable, Comparable, Sendable {
+    package var epoch: Epoch
+    package var round: UInt64
+    package var node: NodeID
     /// The `BootID.low` of the proposer's run.
-    public var boot: UInt64
+    package var boot: UInt64
 
-    public init(epoch: Epoch, round: UInt64, node: NodeID, boot: UInt64) {
+    package init(epoch: Epoch, round: UInt64, node: NodeID, boot: UInt64) {
         self.epoch = epoch
         self.round = round
         self.node = node
@@ -21,9 +21,9 @@ public struct Ballot: Hashable, Comparable, Sendable {
     }
 
     /// Lower than every ballot of a proposer. It means that nothing was promised or accepted.
-    public static let zero = Ballot(epoch: Epoch(0), round: 0, node: NodeID(high: 0, low: 0), boot: 0)
+    package static let zero = Ballot(epoch: Epoch(0), round: 0, node: NodeID(high: 0, low: 0), boot: 0)
 
-    public static func < (left: Ballot, right: Ballot) -> Bool {
+    package static func < (left: Ballot, right: Ballot) -> Bool {
         (left.epoch, left.round, left.node, left.boot) < (right.epoch, right.round, right.node, right.boot)
     }
 }

@@ -1,26 +1,26 @@
 extension Limits {
     /// Possible numbers of voters. Even ones bring nothing: a set of four needs three votes, like a set of
     /// five.
-    public static let voterCounts = [1, 3, 5]
+    package static let voterCounts = [1, 3, 5]
     /// Bytes of a packet between voters.
-    public static let votingPacketBytesMax = messageBytesMax
+    package static let votingPacketBytesMax = messageBytesMax
     /// Bytes of a packet around its items: kind 1, set 16, epoch varint 10, sender 16, ballot 10 + 10 + 16 +
     /// 8, five sequence numbers of 10 and their count 1, count 2, signature 64.
     static let votingEnvelopeBytesMax = 204
     /// Bytes of a register's value. The largest item is that of a promise, with key 21, tag 1, ballot 44 and
     /// length 2: 1,000 - 204 - 68 = 728.
-    public static let registerBytesMax = 720
+    package static let registerBytesMax = 720
     /// Registers that one voter holds. 5,000 clusters need at most one each for their numbers, and as many
     /// for shards. This is twice their sum.
-    public static let registersMax = 20_000
+    package static let registersMax = 20_000
     /// The highest number of a cluster in its fleet. It bounds what a hostile voter can claim.
-    public static let numberMax: UInt32 = 1 << 20
+    package static let numberMax: UInt32 = 1 << 20
     /// Candidacies that a mesh without voters may need: twice the largest `--bootstrap-expect`.
     static let foundersMax = 2_000
     /// Registers that one node decides at the same time.
-    public static let proposalsMax = 1_024
+    package static let proposalsMax = 1_024
     /// Answers that wait for the disk. Further ones are dropped, like packets that the network loses.
-    public static let heldAnswersMax = 4_096
+    package static let heldAnswersMax = 4_096
     /// Writes of a voter in all its life. A thousand a second would take 8,900 years. `Electorate` adds their
     /// number to its tokens, which have room for 2^62.
     static let votingWritesMax: UInt64 = 1 << 48

@@ -3,11 +3,11 @@
 ///
 /// A lineage proves who founded it: `mark 2 | random 6 | hash of both, the first epoch and the founder's key 8`. So nobody
 /// else can name other first voters for it. The lineages of version 0.3 and older are random, and prove nothing.
-public struct Lineage: Hashable, Comparable, Sendable, CustomStringConvertible {
-    public var high: UInt64
-    public var low: UInt64
+package struct Lineage: Hashable, Comparable, Sendable, CustomStringConvertible {
+    package var high: UInt64
+    package var low: UInt64
 
-    public init(high: UInt64, low: UInt64) {
+    package init(high: UInt64, low: UInt64) {
         self.high = high
         self.low = low
     }
@@ -16,7 +16,7 @@ public struct Lineage: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// - Parameters:
     ///   - epoch: of the first voters.
     ///   - random: at least 6 bytes.
-    public init(founder: VoterKey, in epoch: Epoch, random: [UInt8]) {
+    package init(founder: VoterKey, in epoch: Epoch, random: [UInt8]) {
         self.init(founder, epoch, high: random.prefix(6).reduce(Self.mark) { $0 << 8 | UInt64($1) })
     }
 
@@ -36,17 +36,17 @@ public struct Lineage: Hashable, Comparable, Sendable, CustomStringConvertible {
     }
 
     /// - Returns: nil unless `text` is 32 hexadecimal digits.
-    public init?(_ text: some StringProtocol) {
+    package init?(_ text: some StringProtocol) {
         guard let id = NodeID(text) else { return nil }
         self.init(high: id.high, low: id.low)
     }
 
-    public static func < (left: Lineage, right: Lineage) -> Bool {
+    package static func < (left: Lineage, right: Lineage) -> Bool {
         (left.high, left.low) < (right.high, right.low)
     }
 
     /// 32 lowercase hexadecimal digits, like a `NodeID`.
-    public var description: String { NodeID(high: high, low: low).description }
+    package var description: String { NodeID(high: high, low: low).description }
 }
 
 extension Lineage: WireValue {

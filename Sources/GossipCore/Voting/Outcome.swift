@@ -1,5 +1,5 @@
 /// How a proposal ended.
-public enum Outcome: Hashable, Sendable {
+package enum Outcome: Hashable, Sendable {
     /// This value is decided. It is nil if the register was empty and stayed so.
     case decided([UInt8]?)
     /// No majority answered in time. The change may have been made, or may still be made.

@@ -1,18 +1,18 @@
 /// The name of a register. It has a fixed size, so that many fit into a datagram. A long name is kept as a
 /// hash. Keys are ordered by space, name and index.
-public struct RegisterKey: Hashable, Comparable, Sendable {
+package struct RegisterKey: Hashable, Comparable, Sendable {
     /// The kind of value that the register holds. Zero is the epoch's successor.
-    public var space: UInt8
+    package var space: UInt8
     /// The first 16 bytes of the BLAKE2b hash of the name that the domain gave.
     private var high: UInt64
     private var low: UInt64
     /// Distinguishes registers with the same name, like the slots of a roll.
-    public var index: UInt32
+    package var index: UInt32
 
     /// - Parameters:
     ///   - space: not zero.
     ///   - name: of any length.
-    public init(space: UInt8, name: [UInt8], index: UInt32) {
+    package init(space: UInt8, name: [UInt8], index: UInt32) {
         precondition(space != Self.successor.space)
         let name = HashName(hashing: [space] + name)
         self.init(space: space, high: name.high, low: name.low, index: index)
@@ -26,14 +26,14 @@ public struct RegisterKey: Hashable, Comparable, Sendable {
     }
 
     /// Holds the next voter set, once that is decided. Each epoch has its own, which is never carried over.
-    public static let successor = RegisterKey(space: 0, high: 0, low: 0, index: 0)
+    package static let successor = RegisterKey(space: 0, high: 0, low: 0, index: 0)
 
     /// The register of the same name with another index.
-    public func at(_ index: UInt32) -> RegisterKey {
+    package func at(_ index: UInt32) -> RegisterKey {
         RegisterKey(space: space, high: high, low: low, index: index)
     }
 
-    public static func < (left: RegisterKey, right: RegisterKey) -> Bool {
+    package static func < (left: RegisterKey, right: RegisterKey) -> Bool {
         (left.space, left.high, left.low, left.index) < (right.space, right.high, right.low, right.index)
     }
 }

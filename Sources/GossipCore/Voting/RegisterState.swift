@@ -1,11 +1,11 @@
 /// The state of one register at one voter (CASPaxos, 2.2).
-public struct RegisterState: Hashable, Sendable {
+package struct RegisterState: Hashable, Sendable {
     /// The highest ballot that was promised. The voter refuses all lower ones. It is never below `accepted`.
-    public var promised: Ballot = .zero
+    package var promised: Ballot = .zero
     /// The ballot of `value`; zero if nothing was accepted.
-    public var accepted: Ballot = .zero
+    package var accepted: Ballot = .zero
     /// Empty if nothing was accepted.
-    public var value: [UInt8] = []
+    package var value: [UInt8] = []
 }
 
 extension Ballot: WireValue {

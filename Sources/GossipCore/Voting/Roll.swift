@@ -8,35 +8,35 @@
 /// Once the items are safely stored elsewhere, a proposer may end the *lap* with a slot that has none. The list then goes on in
 /// slot 0, over the old values. Each value names its first number, and only a higher one replaces it. So no number is
 /// decided twice, however far behind a proposer is.
-public struct Roll: Sendable {
+package struct Roll: Sendable {
     /// The register of slot 0.
-    public let register: RegisterKey
+    package let register: RegisterKey
     /// The highest number of the laps before this one.
-    public private(set) var base: UInt32 = 0
+    package private(set) var base: UInt32 = 0
     /// The `base` at which the lap was last read anew.
     private var rereadBase: UInt32?
     /// The items of this lap.
-    public private(set) var items: [[UInt8]] = []
+    package private(set) var items: [[UInt8]] = []
     /// The number of each item. It is only looked up.
     private var numbers: [[UInt8]: UInt32] = [:]
     /// The first slot that is not known to be decided.
-    public private(set) var slot: UInt32 = 0
+    package private(set) var slot: UInt32 = 0
 
     /// - Parameter register: names the list. Its index does not matter.
-    public init(register: RegisterKey) { self.register = register.at(0) }
+    package init(register: RegisterKey) { self.register = register.at(0) }
 
     /// The number of an item, from 1; nil if it has none.
-    public func number(of item: [UInt8]) -> UInt32? { numbers[item] }
+    package func number(of item: [UInt8]) -> UInt32? { numbers[item] }
 
-    public var nextRegister: RegisterKey { register.at(slot) }
+    package var nextRegister: RegisterKey { register.at(slot) }
 
-    public var highest: UInt32 { base + UInt32(items.count) }
+    package var highest: UInt32 { base + UInt32(items.count) }
 
     /// The change that ends this lap; nil if the lap is empty.
-    public var endOfLap: RegisterChange? { slot == 0 ? nil : write(Slot(first: highest + 1, items: [])) }
+    package var endOfLap: RegisterChange? { slot == 0 ? nil : write(Slot(first: highest + 1, items: [])) }
 
     /// Whether a value in the next slot is left from an earlier lap, so that the slot counts as empty.
-    public func isLeftOver(_ value: [UInt8]) -> Bool { Self.isLeftOver(value, base: base) }
+    package func isLeftOver(_ value: [UInt8]) -> Bool { Self.isLeftOver(value, base: base) }
 
     private static func isLeftOver(_ value: [UInt8], base: UInt32) -> Bool {
         (try? Slot(decoding: value)).map { $0.first - 1 + UInt32($0.items.count) <= base } ?? false
@@ -49,7 +49,7 @@ public struct Roll: Sendable {
 
     /// Takes the value that was decided for the next slot, also if it ends the lap or belongs to a later one.
     /// - Returns: false if the list is damaged.
-    public mutating func follow(_ value: [UInt8]) -> Bool {
+    package mutating func follow(_ value: [UInt8]) -> Bool {
         guard let run = try? Slot(decoding: value) else { return false }
         if run.first > highest + 1, slot > 0 {
             // Slot 0 tells where the later lap began. If there is none, this is a gap.
@@ -73,7 +73,7 @@ public struct Roll: Sendable {
     /// The change that fills the next slot with those of `wanted` that have no number, in order, as many as
     /// fit.
     /// - Returns: nil if all have a number.
-    public func change(adding wanted: some Sequence<[UInt8]>) -> RegisterChange? {
+    package func change(adding wanted: some Sequence<[UInt8]>) -> RegisterChange? {
         var run = Slot(first: highest + 1, items: [])
         var seen: Set<[UInt8]> = []
         for item in wanted where numbers[item] == nil && !item.isEmpty && !seen.contains(item) {
@@ -89,7 +89,7 @@ public struct Roll: Sendable {
     /// Takes the value that was decided for the next slot.
     /// - Returns: false if the value does not continue this list. A node that follows the rule never writes
     ///   such a value.
-    public mutating func take(_ value: [UInt8]) -> Bool {
+    package mutating func take(_ value: [UInt8]) -> Bool {
         guard let run = try? Slot(decoding: value), run.first == highest + 1, !run.items.isEmpty,
             run.items.allSatisfy({ numbers[$0] == nil }), Set(run.items).count == run.items.count
         else { return false }
@@ -103,12 +103,12 @@ public struct Roll: Sendable {
 
     /// Reads the value of a single slot.
     /// - Returns: its items, and the number of the first one; nil if it is no slot.
-    public static func run(_ value: [UInt8]) -> (first: UInt32, items: [[UInt8]])? {
+    package static func run(_ value: [UInt8]) -> (first: UInt32, items: [[UInt8]])? {
         (try? Slot(decoding: value)).map { ($0.first, $0.items) }
     }
 
     /// The values of all slots, from slot 0 on, of a list with these items. The items must be distinct.
-    public static func slots(of items: [[UInt8]], in register: RegisterKey) -> [RegisterKey: [UInt8]] {
+    package static func slots(of items: [[UInt8]], in register: RegisterKey) -> [RegisterKey: [UInt8]] {
         var roll = Roll(register: register)
         var slots: [RegisterKey: [UInt8]] = [:]
         while let value = roll.change(adding: items.dropFirst(roll.items.count))?.apply(nil) {

@@ -1,13 +1,13 @@
 import CSodium
 
 /// The Ed25519 key pair of a node. With it the node votes, and opens what is meant for it alone.
-public struct SigningKey: Sendable {
-    public let publicKey: VoterKey
+package struct SigningKey: Sendable {
+    package let publicKey: VoterKey
     private let secret: [UInt8]
 
     /// - Parameter seed: the private key of RFC 8032.
     /// - Returns: nil unless there are 32 bytes.
-    public init?(seed: [UInt8]) {
+    package init?(seed: [UInt8]) {
         Sodium.prepare()
         guard seed.count == Int(crypto_sign_SEEDBYTES) else { return nil }
         var publicBytes = [UInt8](repeating: 0, count: VoterKey.wireBytes)
@@ -19,7 +19,7 @@ public struct SigningKey: Sendable {
         secret = secretBytes
     }
 
-    public var id: NodeID { publicKey.id }
+    package var id: NodeID { publicKey.id }
 
     /// The secret for X25519 that belongs to this key.
     var exchangeKey: [UInt8] {

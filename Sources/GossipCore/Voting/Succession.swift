@@ -1,8 +1,8 @@
 /// The proof that one voter set follows another. A majority of the former voters signed that they vote no
 /// more, and which set is next. A node that knows the former set needs no other proof.
-public struct Succession: Hashable, Sendable {
-    public var previous: VoterSetID
-    public var next: VoterSet
+package struct Succession: Hashable, Sendable {
+    package var previous: VoterSetID
+    package var next: VoterSet
     /// Ascending by voter.
     var seals: [Seal]
 

@@ -1,14 +1,14 @@
 import CSodium
 
 /// The public half of a node's Ed25519 key. The node's id follows from it.
-public struct VoterKey: Hashable, Sendable {
+package struct VoterKey: Hashable, Sendable {
     /// 32 bytes.
-    public let bytes: [UInt8]
+    package let bytes: [UInt8]
     /// The first 16 bytes of the BLAKE2b hash of the key.
-    public let id: NodeID
+    package let id: NodeID
 
     /// - Returns: nil unless there are 32 bytes.
-    public init?(bytes: [UInt8]) {
+    package init?(bytes: [UInt8]) {
         guard bytes.count == Self.wireBytes else { return nil }
         self.bytes = bytes
         let name = HashName(hashing: bytes)

@@ -1,32 +1,32 @@
 /// The remains of a mesh whose voters lost their majority for good, and the new lineage that an operator
 /// founds from it (docs/voting.md, A majority that is lost for good).
-public struct VoterRecovery: Sendable {
+package struct VoterRecovery: Sendable {
     /// The disk of one node.
-    public struct State: Sendable {
-        public var owner: NodeID
-        public var restored: Restored
+    package struct State: Sendable {
+        package var owner: NodeID
+        package var restored: Restored
 
-        public init(owner: NodeID, restored: Restored) {
+        package init(owner: NodeID, restored: Restored) {
             self.owner = owner
             self.restored = restored
         }
     }
 
     /// The newest voter set in any of the states.
-    public let set: VoterSet
+    package let set: VoterSet
     /// The voters of this set whose states are here and that did not resign.
-    public let survivors: [NodeID]
+    package let survivors: [NodeID]
     /// Whether no recovery is needed, because the survivors are a majority that votes, or can vote.
-    public let mayGoOn: Bool
+    package let mayGoOn: Bool
     /// The value that was accepted last for each register, decided or not.
-    public let registers: [RegisterKey: [UInt8]]
+    package let registers: [RegisterKey: [UInt8]]
     /// The entries of all maps, merged.
-    public let entries: [Entry]
+    package let entries: [Entry]
     /// The highest epoch that any of the states knows.
-    public let epoch: Epoch
+    package let epoch: Epoch
     private let sequences: [NodeID: UInt64]
 
-    public init(_ states: [State]) throws(VoterRecoveryError) {
+    package init(_ states: [State]) throws(VoterRecoveryError) {
         var restored: [NodeID: VotingRestored] = [:]
         for state in states {
             do throws(VotingRestoreError) {
@@ -72,7 +72,7 @@ public struct VoterRecovery: Sendable {
     }
 
     /// Whether only admitted nodes could become voters (`Admission`).
-    public var isClosed: Bool { entries.contains { $0.key == Admission.closing } }
+    package var isClosed: Bool { entries.contains { $0.key == Admission.closing } }
 
     /// A new lineage with a single voter, which has these registers and the map.
     /// - Parameters:
@@ -80,7 +80,7 @@ public struct VoterRecovery: Sendable {
     ///   - key: the key of the voter.
     ///   - registers: the values to store, in place of `registers`.
     /// - Returns: everything that its disk has to hold, except the members.
-    public func founding(
+    package func founding(
         _ lineage: Lineage, by key: SigningKey, registers: [RegisterKey: [UInt8]]
     ) -> Restored {
         guard let set = VoterSet(lineage: lineage, epoch: epoch.next, voters: [key.publicKey]) else {
@@ -118,7 +118,7 @@ public struct VoterRecovery: Sendable {
 }
 
 /// Why nothing can be recovered from the given states.
-public enum VoterRecoveryError: Error, Hashable {
+package enum VoterRecoveryError: Error, Hashable {
     /// None of the nodes knows voters.
     case noVoters
     /// The nodes belong to meshes that were founded separately.

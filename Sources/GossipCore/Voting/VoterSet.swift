@@ -1,15 +1,15 @@
 /// The voters of one epoch.
-public struct VoterSet: Hashable, Sendable {
+package struct VoterSet: Hashable, Sendable {
     /// The founding from which this set descends. Sets of two lineages never mix.
-    public let lineage: Lineage
-    public let epoch: Epoch
+    package let lineage: Lineage
+    package let epoch: Epoch
     /// One, three or five, ascending by id.
-    public let voters: [VoterKey]
+    package let voters: [VoterKey]
     /// Covers everything above.
-    public let id: VoterSetID
+    package let id: VoterSetID
 
     /// - Returns: nil unless there are one, three or five different voters.
-    public init?(lineage: Lineage, epoch: Epoch, voters: [VoterKey]) {
+    package init?(lineage: Lineage, epoch: Epoch, voters: [VoterKey]) {
         guard Limits.voterCounts.contains(voters.count) else { return nil }
         self.lineage = lineage
         self.epoch = epoch
@@ -21,9 +21,9 @@ public struct VoterSet: Hashable, Sendable {
     }
 
     /// How many votes decide: more than half of all voters, including dead ones.
-    public var majority: Int { voters.count / 2 + 1 }
+    package var majority: Int { voters.count / 2 + 1 }
 
-    public func contains(_ node: NodeID) -> Bool { index(of: node) != nil }
+    package func contains(_ node: NodeID) -> Bool { index(of: node) != nil }
 
     func index(of node: NodeID) -> Int? { voters.firstIndex { $0.id == node } }
 

@@ -1,5 +1,5 @@
 /// The id of a voter set, which votes refer to: the first 16 bytes of the BLAKE2b hash of its contents.
-public struct VoterSetID: Hashable, Sendable {
+package struct VoterSetID: Hashable, Sendable {
     var high: UInt64
     var low: UInt64
 

@@ -11,7 +11,7 @@ extension Voting {
     /// Proposes the next voter set. `VotingEvent.epoch` follows when a set is decided, which may be another
     /// one.
     /// - Returns: false if this node is no voter, or there are not one, three or five new ones.
-    public mutating func replace(
+    package mutating func replace(
         with voters: [VoterKey], at now: Instant, into outbox: inout VotingOutbox
     ) -> Bool {
         guard let set, let next = VoterSet(lineage: set.lineage, epoch: set.epoch.next, voters: voters) else {

@@ -7,13 +7,13 @@ import DequeModule
 /// Any node may have a core. But only voters vote, and they take proposals only from voters of their set. So
 /// a member that has the group key, but no voter's key, can neither forge a vote nor write a register. All
 /// other nodes ask a voter.
-public struct Voting: Sendable {
-    public let own: NodeID
+package struct Voting: Sendable {
+    package let own: NodeID
     let key: SigningKey
     let boot: UInt64
     let timing: VotingTiming
     /// The newest voter set that this node knows; nil if it knows none yet.
-    public internal(set) var set: VoterSet?
+    package internal(set) var set: VoterSet?
     /// The set before `set`, if this node knows it.
     var previous: VoterSet?
     /// The only lineage that this node may join while `set` is nil, if an operator chose one. It then founds none
@@ -45,7 +45,7 @@ public struct Voting: Sendable {
     ///   - rows: the rows of the store, in any order.
     ///   - lineage: the one that this node may join, unless the store names another one (`member-agent adopt`).
     ///   - seed: the seed for the back-off.
-    public init(
+    package init(
         key: SigningKey, boot: UInt64, timing: VotingTiming, seed: UInt64, rows: [VotingRow],
         lineage: Lineage? = nil, now: Instant
     ) throws(VotingRestoreError) {
@@ -70,7 +70,7 @@ public struct Voting: Sendable {
     }
 
     /// When `wake` has to be called at the latest; nil if nothing is due.
-    public var nextDeadline: Instant? {
+    package var nextDeadline: Instant? {
         Instant.earlier(proposer.nextDeadline, driveAt)
     }
 
@@ -80,15 +80,15 @@ public struct Voting: Sendable {
     }
 
     /// Whether this node votes now.
-    public var isVoting: Bool { voter?.mayVote ?? false }
+    package var isVoting: Bool { voter?.mayVote ?? false }
 
     /// Whether this node gave up its vote in the newest epoch, because its disk is an old one.
-    public var isResigned: Bool { voter?.isResigned ?? false }
+    package var isResigned: Bool { voter?.isResigned ?? false }
 
     /// Founds the voters of a mesh, with this node as the only one. Nothing happens if this node already
     /// knows voters.
     /// - Parameter lineage: random.
-    public mutating func found(_ lineage: Lineage, at now: Instant, into outbox: inout VotingOutbox) {
+    package mutating func found(_ lineage: Lineage, at now: Instant, into outbox: inout VotingOutbox) {
         guard set == nil, chosenLineage == nil,
             let set = VoterSet(lineage: lineage, epoch: Epoch(1), voters: [key.publicKey])
         else { return }
@@ -104,7 +104,7 @@ public struct Voting: Sendable {
 
     /// Takes a voter set without proof if this node knows none. The set comes from the map or from an
     /// operator.
-    public mutating func adopt(_ set: VoterSet, at now: Instant, into outbox: inout VotingOutbox) {
+    package mutating func adopt(_ set: VoterSet, at now: Instant, into outbox: inout VotingOutbox) {
         guard self.set == nil, chosenLineage == nil || chosenLineage == set.lineage else { return }
         advance(to: now)
         self.set = set
@@ -154,7 +154,7 @@ public struct Voting: Sendable {
     /// Starts to decide a register. `VotingEvent.settled` follows.
     /// - Parameter span: the time after which the outcome is reported as unknown. Twice the `decisionTime` is added.
     /// - Returns: false if this node is no voter, is already deciding this register, or is deciding too many.
-    public mutating func propose(
+    package mutating func propose(
         _ key: RegisterKey, _ change: RegisterChange, for span: Instant.Span, at now: Instant,
         into outbox: inout VotingOutbox
     ) -> Bool {
@@ -175,7 +175,7 @@ public struct Voting: Sendable {
     }
 
     /// A write of the outbox is on the disk, and so are all before it.
-    public mutating func persisted(_ sequence: UInt64, at now: Instant, into outbox: inout VotingOutbox) {
+    package mutating func persisted(_ sequence: UInt64, at now: Instant, into outbox: inout VotingOutbox) {
         advance(to: now)
         for item in journal.persisted(sequence) {
             switch item {
@@ -186,7 +186,7 @@ public struct Voting: Sendable {
         finish(into: &outbox)
     }
 
-    public mutating func wake(at now: Instant, into outbox: inout VotingOutbox) {
+    package mutating func wake(at now: Instant, into outbox: inout VotingOutbox) {
         advance(to: now)
         if let driveAt, driveAt <= now { drive(into: &outbox) }
         finish(into: &outbox)

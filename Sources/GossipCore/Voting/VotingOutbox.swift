@@ -1,20 +1,20 @@
 /// The tasks that the voting core has for its caller, in this order: commit the writes, then send the packets
 /// and report the events. Packets and events that have to wait for a write are held back until
 /// `Voting.persisted`, and come in a later step.
-public struct VotingOutbox: Sendable {
-    public struct Packet: Sendable {
-        public var to: NodeID
+package struct VotingOutbox: Sendable {
+    package struct Packet: Sendable {
+        package var to: NodeID
         /// At most `Limits.votingPacketBytesMax`.
-        public var bytes: [UInt8]
+        package var bytes: [UInt8]
     }
 
-    public internal(set) var writes: [VotingWrite] = []
-    public internal(set) var packets: [Packet] = []
-    public internal(set) var events: [VotingEvent] = []
+    package internal(set) var writes: [VotingWrite] = []
+    package internal(set) var packets: [Packet] = []
+    package internal(set) var events: [VotingEvent] = []
 
-    public init() {}
+    package init() {}
 
-    public mutating func removeAll() {
+    package mutating func removeAll() {
         writes.removeAll(keepingCapacity: true)
         packets.removeAll(keepingCapacity: true)
         events.removeAll(keepingCapacity: true)
@@ -22,28 +22,28 @@ public struct VotingOutbox: Sendable {
 }
 
 /// Rows to commit in one transaction. Writes are committed in order.
-public struct VotingWrite: Sendable {
-    public var rows: [VotingRow]
+package struct VotingWrite: Sendable {
+    package var rows: [VotingRow]
     /// Handed back to `Voting.persisted` after the commit.
-    public var sequence: UInt64
+    package var sequence: UInt64
 }
 
 /// A row of the durable state. It is inserted or replaced, or deleted if `value` is nil.
-public struct VotingRow: Hashable, Sendable {
-    public var key: [UInt8]
-    public var value: [UInt8]?
+package struct VotingRow: Hashable, Sendable {
+    package var key: [UInt8]
+    package var value: [UInt8]?
 
-    public init(key: [UInt8], value: [UInt8]?) {
+    package init(key: [UInt8], value: [UInt8]?) {
         self.key = key
         self.value = value
     }
 
     /// The row that lets a node without voters join only this lineage (docs/voting.md, Quarrels).
-    public static func adopting(_ lineage: Lineage) -> VotingRow { VotingRows.chosenLineage(lineage) }
+    package static func adopting(_ lineage: Lineage) -> VotingRow { VotingRows.chosenLineage(lineage) }
 }
 
 /// Something that happened in the voting core.
-public enum VotingEvent: Hashable, Sendable {
+package enum VotingEvent: Hashable, Sendable {
     /// A proposal of this node ended.
     case settled(RegisterKey, Outcome)
     /// This node learned of a voter set.

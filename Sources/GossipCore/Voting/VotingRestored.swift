@@ -70,7 +70,7 @@ struct VotingRestored {
 }
 
 /// Why a voter cannot start from its disk.
-public enum VotingRestoreError: Error, Hashable {
+package enum VotingRestoreError: Error, Hashable {
     /// The row of this key does not decode.
     case damaged([UInt8])
 }

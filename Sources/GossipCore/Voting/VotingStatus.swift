@@ -1,33 +1,33 @@
 /// The state of the voters, as far as a node knows: which nodes they are, and whether they can decide.
-public struct VotingStatus: Hashable, Sendable {
+package struct VotingStatus: Hashable, Sendable {
     /// Nil until this node knows voters.
-    public var lineage: Lineage?
+    package var lineage: Lineage?
     /// While this node knows no voters: the only mesh that it may join, if an operator chose one.
-    public var awaitedLineage: Lineage?
+    package var awaitedLineage: Lineage?
     /// The newest epoch that this node knows.
-    public var epoch: Epoch?
+    package var epoch: Epoch?
     /// The voters of that epoch, ascending.
-    public var voters: [NodeID] = []
+    package var voters: [NodeID] = []
     /// The nodes that can become voters; nil if all can (`Admission`).
-    public var admitted: Set<NodeID>?
+    package var admitted: Set<NodeID>?
     /// Whether this node votes now. It is in the voter set, has all registers, and its disk is not an old
     /// one. Only then may it propose.
-    public var isVoter = false
+    package var isVoter = false
     /// Whether the voters can decide, as far as this node knows. More than half of them are here, and no
     /// decision that this node asked for has just failed.
-    public var hasMajority = false
+    package var hasMajority = false
     /// Whether this node gave up its vote in this epoch, because its disk is an old one (docs/voting.md,
     /// Disks).
-    public var isResigned = false
+    package var isResigned = false
     /// The mesh of another lineage that this node met, until its members are gone or came over.
-    public var quarrel: Quarrel?
+    package var quarrel: Quarrel?
     /// Whether this node gives out no shards, because another mesh may do so.
-    public var isYielding = false
+    package var isYielding = false
     /// Whether no voters are known yet, and this node may found them: alone as the first seed, or as
     /// `--bootstrap-expect` says.
-    public var isFounding = false
+    package var isFounding = false
     /// Whether no voters are known, and this node may not found any.
-    public var lacksFounder: Bool { lineage == nil && !isFounding }
+    package var lacksFounder: Bool { lineage == nil && !isFounding }
 
-    public init() {}
+    package init() {}
 }

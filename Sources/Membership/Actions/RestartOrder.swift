@@ -1,7 +1,7 @@
 package import GossipCore
 
 /// Why a bot is asked to give up its shard. The raw value is the header `Rollcall-Leave`.
-public enum LeaveReason: String, Hashable, Sendable {
+package enum LeaveReason: String, Hashable, Sendable {
     /// The process should start again, with the code that is on its disk now.
     case restart
     /// The process may stay, as a spare.
@@ -9,7 +9,7 @@ public enum LeaveReason: String, Hashable, Sendable {
 }
 
 /// How far a rolling restart is. The raw values are on the wire.
-public enum RestartState: UInt8, Sendable {
+package enum RestartState: UInt8, Sendable {
     case running, done, failed, cancelled
     /// It failed because its spares did not come back.
     case lostSpares

@@ -1,14 +1,14 @@
 /// The identity of a cluster. Two spellings of one text (NFC and NFD) are two clusters, though `String`
 /// holds them equal: bytes of UTF-8 are compared, whose order is that of code points.
-public struct ClusterIdentity: Hashable, Comparable, Sendable {
+package struct ClusterIdentity: Hashable, Comparable, Sendable {
     /// Longer names are refused.
-    public static let bytesMax = 256
+    package static let bytesMax = 256
 
     /// 1 to `bytesMax` bytes of UTF-8.
-    public let text: String
+    package let text: String
 
     /// - Returns: nil where `text` is empty or too long.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard !text.isEmpty, text.utf8.count <= Self.bytesMax else { return nil }
         self.text = text
     }
@@ -21,13 +21,13 @@ public struct ClusterIdentity: Hashable, Comparable, Sendable {
 
     var utf8: [UInt8] { Array(text.utf8) }
 
-    public static func == (left: ClusterIdentity, right: ClusterIdentity) -> Bool {
+    package static func == (left: ClusterIdentity, right: ClusterIdentity) -> Bool {
         left.text.utf8.elementsEqual(right.text.utf8)
     }
 
-    public static func < (left: ClusterIdentity, right: ClusterIdentity) -> Bool {
+    package static func < (left: ClusterIdentity, right: ClusterIdentity) -> Bool {
         left.text.utf8.lexicographicallyPrecedes(right.text.utf8)
     }
 
-    public func hash(into hasher: inout Hasher) { hasher.combine(utf8Of: text) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(utf8Of: text) }
 }

@@ -1,5 +1,5 @@
 /// Why a cluster is down.
-public enum DownReason: UInt8, Sendable, CaseIterable {
+package enum DownReason: UInt8, Sendable, CaseIterable {
     /// Its home got no heartbeat for the time to live.
     case missedBeats = 0
     /// Its home is dead, or forgotten, or not known here.
@@ -8,7 +8,7 @@ public enum DownReason: UInt8, Sendable, CaseIterable {
     case left = 2
 
     /// `down_reason` of `/v1/fleets`.
-    public var label: String {
+    package var label: String {
         switch self {
         case .missedBeats: "missed beats"
         case .nodeDead: "node dead"

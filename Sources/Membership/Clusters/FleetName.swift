@@ -1,13 +1,13 @@
 /// The name of a fleet, compared by its bytes of UTF-8 like a `ClusterIdentity`.
-public struct FleetName: Hashable, Comparable, Sendable {
+package struct FleetName: Hashable, Comparable, Sendable {
     /// Longer names are refused.
-    public static let bytesMax = 256
+    package static let bytesMax = 256
 
     /// 1 to `bytesMax` bytes of UTF-8.
-    public let text: String
+    package let text: String
 
     /// - Returns: nil where `text` is empty or too long.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard !text.isEmpty, text.utf8.count <= Self.bytesMax else { return nil }
         self.text = text
     }
@@ -20,13 +20,13 @@ public struct FleetName: Hashable, Comparable, Sendable {
 
     var utf8: [UInt8] { Array(text.utf8) }
 
-    public static func == (left: FleetName, right: FleetName) -> Bool {
+    package static func == (left: FleetName, right: FleetName) -> Bool {
         left.text.utf8.elementsEqual(right.text.utf8)
     }
 
-    public static func < (left: FleetName, right: FleetName) -> Bool {
+    package static func < (left: FleetName, right: FleetName) -> Bool {
         left.text.utf8.lexicographicallyPrecedes(right.text.utf8)
     }
 
-    public func hash(into hasher: inout Hasher) { hasher.combine(utf8Of: text) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(utf8Of: text) }
 }

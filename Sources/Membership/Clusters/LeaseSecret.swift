@@ -2,14 +2,14 @@
 ///
 /// With `--require-lease`, only a client that sends the lease may act for its identity. Only its hash leaves
 /// this node.
-public struct LeaseSecret: Sendable {
-    public static let byteCount = 32
+package struct LeaseSecret: Sendable {
+    package static let byteCount = 32
 
     /// base64url without padding (RFC 4648, 5).
-    public let text: String
+    package let text: String
 
     /// - Parameter random: 32 bytes that nobody can guess.
-    public init(random: [UInt8]) {
+    package init(random: [UInt8]) {
         precondition(random.count == Self.byteCount)
         text = Self.base64url(random)
     }

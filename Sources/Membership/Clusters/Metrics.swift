@@ -1,37 +1,37 @@
 /// The nine metrics of a cluster, digested from a snapshot at its home, as Argus has them.
-public struct Metrics: Hashable, Sendable {
-    public var latencySeconds: Double = 0
-    public var shardsUp: Double = 0
-    public var guilds: Double = 0
-    public var cachedUsers: Double = 0
-    public var interactionsRate: Double = 0
-    public var errorRate: Double = 0
-    public var durationP95Seconds: Double = 0
-    public var ratelimitsRate: Double = 0
-    public var uptimeSeconds: Double = 0
+package struct Metrics: Hashable, Sendable {
+    package var latencySeconds: Double = 0
+    package var shardsUp: Double = 0
+    package var guilds: Double = 0
+    package var cachedUsers: Double = 0
+    package var interactionsRate: Double = 0
+    package var errorRate: Double = 0
+    package var durationP95Seconds: Double = 0
+    package var ratelimitsRate: Double = 0
+    package var uptimeSeconds: Double = 0
 
-    public init() {}
+    package init() {}
 }
 
 /// A snapshot after digestion: values of this moment, and totals since the bot's start. Every value is finite.
-public struct SnapshotDigest: Hashable, Sendable {
-    public var latencySeconds: Double = 0
-    public var shardsUp: Double = 0
-    public var guilds: Double = 0
-    public var cachedUsers: Double = 0
-    public var uptimeSeconds: Double = 0
-    public var interactionsTotal: Double = 0
-    public var ratelimitsTotal: Double = 0
-    public var commandErrorsTotal: Double = 0
-    public var commandsTotal: Double = 0
+package struct SnapshotDigest: Hashable, Sendable {
+    package var latencySeconds: Double = 0
+    package var shardsUp: Double = 0
+    package var guilds: Double = 0
+    package var cachedUsers: Double = 0
+    package var uptimeSeconds: Double = 0
+    package var interactionsTotal: Double = 0
+    package var ratelimitsTotal: Double = 0
+    package var commandErrorsTotal: Double = 0
+    package var commandsTotal: Double = 0
     var durations = BucketSums()
     /// The metrics with a sample of zero, as opposed to none.
     var zeros: MetricSet = []
-    public var shards: [DiscordShard] = []
+    package var shards: [DiscordShard] = []
 
-    public init() {}
+    package init() {}
 
-    public var durationP95Seconds: Double { durations.quantile(0.95) }
+    package var durationP95Seconds: Double { durations.quantile(0.95) }
 
     /// The metrics without a sample. Argus has none for a counter before its first event, so beside an uptime, those are zero.
     var unreported: MetricSet {
@@ -49,14 +49,14 @@ public struct SnapshotDigest: Hashable, Sendable {
 }
 
 /// One Discord gateway shard of a cluster, as its snapshot tells.
-public struct DiscordShard: Hashable, Sendable {
+package struct DiscordShard: Hashable, Sendable {
     /// The label `shard`; usually a number as text.
-    public var id: String
-    public var isUp: Bool
+    package var id: String
+    package var isUp: Bool
     /// nil where the snapshot has no latency for it.
-    public var latencySeconds: Double?
+    package var latencySeconds: Double?
 
-    public init(id: String, isUp: Bool, latencySeconds: Double?) {
+    package init(id: String, isUp: Bool, latencySeconds: Double?) {
         self.id = id
         self.isUp = isUp
         self.latencySeconds = latencySeconds

@@ -1,18 +1,18 @@
 /// The body of `POST /fleet/register`, checked and bounded.
-public struct Registration: Hashable, Sendable {
+package struct Registration: Hashable, Sendable {
     /// 1 to 256 bytes of UTF-8.
-    public var identity: String
+    package var identity: String
     /// 1 to 256 bytes; `default` where the client left it out.
-    public var fleet: String
+    package var fleet: String
     /// At most 64 bytes.
-    public var version: String
+    package var version: String
     /// At most 259 bytes.
-    public var scrapeTarget: String
-    public var lease: String?
+    package var scrapeTarget: String
+    package var lease: String?
     /// Whether it only claims a number for a bot that is yet to come. The cluster is down, and leased to nobody.
-    public var isReservation = false
+    package var isReservation = false
 
-    public init(identity: String, fleet: String, version: String, scrapeTarget: String, lease: String?) {
+    package init(identity: String, fleet: String, version: String, scrapeTarget: String, lease: String?) {
         self.identity = identity
         self.fleet = fleet
         self.version = version

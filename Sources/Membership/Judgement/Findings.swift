@@ -1,20 +1,20 @@
-public import GossipCore
+package import GossipCore
 
 /// What a node knows besides the view: of its host, its HTTP server and its gossip.
-public struct Findings: Hashable, Sendable {
+package struct Findings: Hashable, Sendable {
     /// Requests that were refused for a wrong token in the last 5 minutes.
-    public struct Refusal: Hashable, Sendable {
-        public var address: String
-        public var count: Int
+    package struct Refusal: Hashable, Sendable {
+        package var address: String
+        package var count: Int
 
-        public init(address: String, count: Int) {
+        package init(address: String, count: Int) {
             self.address = address
             self.count = count
         }
     }
 
     /// How others may learn a secret of this node.
-    public enum WeakSecret: Hashable, Sendable {
+    package enum WeakSecret: Hashable, Sendable {
         /// It is short enough to be guessed.
         case short(String)
         /// Every user of the host can read this file.
@@ -22,13 +22,13 @@ public struct Findings: Hashable, Sendable {
     }
 
     /// A webhook that does not accept this node's messages. No field contains its URL, which is a secret.
-    public struct WebhookFailure: Hashable, Sendable {
+    package struct WebhookFailure: Hashable, Sendable {
         /// The flag or variable that sets the webhook.
-        public var setting: String
-        public var reason: String
-        public var since: WallTime
+        package var setting: String
+        package var reason: String
+        package var since: WallTime
 
-        public init(setting: String, reason: String, since: WallTime) {
+        package init(setting: String, reason: String, since: WallTime) {
             self.setting = setting
             self.reason = reason
             self.since = since
@@ -36,17 +36,17 @@ public struct Findings: Hashable, Sendable {
     }
 
     /// A disk that takes too long.
-    public enum DiskDelay: Hashable, Sendable {
+    package enum DiskDelay: Hashable, Sendable {
         /// The typical time of the last writes.
         case slow(milliseconds: Int)
         case hung
     }
 
     /// A clock that differs from those of most nodes.
-    public struct Clock: Hashable, Sendable {
-        public var node: NodeID
+    package struct Clock: Hashable, Sendable {
+        package var node: NodeID
         /// Below zero if it is behind.
-        public var minutesAhead: Int
+        package var minutesAhead: Int
     }
 
     /// How well a node knows which shards of a pool have a bot.
@@ -59,12 +59,12 @@ public struct Findings: Hashable, Sendable {
         case absent
     }
 
-    public var refusals: [Refusal] = []
-    public var weakSecrets: [WeakSecret] = []
+    package var refusals: [Refusal] = []
+    package var weakSecrets: [WeakSecret] = []
     /// Why the disk takes no writes; nil while it does.
-    public var diskError: String?
-    public var diskDelay: DiskDelay?
-    public var webhookFailures: [WebhookFailure] = []
+    package var diskError: String?
+    package var diskDelay: DiskDelay?
+    package var webhookFailures: [WebhookFailure] = []
 
     // The roster knows the following itself.
 
@@ -91,7 +91,7 @@ public struct Findings: Hashable, Sendable {
     var isAskedForShards = false
     var hasSeeds = false
 
-    public init() {}
+    package init() {}
 
     /// Whether this node knows all that the coordinators know.
     var knowsShards: Bool { pools.values.allSatisfy { $0 == .present } }

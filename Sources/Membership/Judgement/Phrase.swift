@@ -1,7 +1,7 @@
 /// A text for people, in which names and commands are marked. Each output shows them in its own way: the page
 /// as links, a webhook as code. So a name from outside cannot pass for anything else.
-public struct Phrase: Hashable, Sendable {
-    public enum Part: Hashable, Sendable {
+package struct Phrase: Hashable, Sendable {
+    package enum Part: Hashable, Sendable {
         case text(String)
         /// To type in a terminal.
         case command(String)
@@ -12,10 +12,10 @@ public struct Phrase: Hashable, Sendable {
         case shards(application: String, text: String)
     }
 
-    public private(set) var parts: [Part] = []
+    package private(set) var parts: [Part] = []
 
     /// The text without marks.
-    public var plain: String { parts.map(\.text).joined() }
+    package var plain: String { parts.map(\.text).joined() }
 
     func names(shardsOf application: String) -> Bool {
         parts.contains { if case .shards(application, _) = $0 { true } else { false } }
@@ -40,7 +40,7 @@ public struct Phrase: Hashable, Sendable {
 }
 
 extension Phrase.Part {
-    public var text: String {
+    package var text: String {
         switch self {
         case .text(let text), .command(let text), .node(let text), .fleet(let text), .cluster(_, let text),
             .shards(_, let text):
@@ -50,29 +50,29 @@ extension Phrase.Part {
 }
 
 extension Phrase: ExpressibleByStringInterpolation {
-    public init(stringLiteral text: String) { append(.text(text)) }
+    package init(stringLiteral text: String) { append(.text(text)) }
 
-    public init(stringInterpolation interpolation: StringInterpolation) { self = interpolation.phrase }
+    package init(stringInterpolation interpolation: StringInterpolation) { self = interpolation.phrase }
 
-    public struct StringInterpolation: StringInterpolationProtocol {
+    package struct StringInterpolation: StringInterpolationProtocol {
         fileprivate var phrase = Phrase()
 
-        public init(literalCapacity: Int, interpolationCount: Int) {}
+        package init(literalCapacity: Int, interpolationCount: Int) {}
 
-        public mutating func appendLiteral(_ text: String) { phrase.append(.text(text)) }
-        public mutating func appendInterpolation(_ text: String) { phrase.append(.text(text)) }
-        public mutating func appendInterpolation(_ number: Int) { phrase.append(.text(String(number))) }
-        public mutating func appendInterpolation(_ other: Phrase) {
+        package mutating func appendLiteral(_ text: String) { phrase.append(.text(text)) }
+        package mutating func appendInterpolation(_ text: String) { phrase.append(.text(text)) }
+        package mutating func appendInterpolation(_ number: Int) { phrase.append(.text(String(number))) }
+        package mutating func appendInterpolation(_ other: Phrase) {
             for part in other.parts { phrase.append(part) }
         }
-        public mutating func appendInterpolation(command: String) { phrase.append(.command(command)) }
-        public mutating func appendInterpolation(node: String) { phrase.append(.node(node)) }
-        public mutating func appendInterpolation(fleet: String) { phrase.append(.fleet(fleet)) }
-        public mutating func appendInterpolation(cluster: FleetPicture.Cluster) {
+        package mutating func appendInterpolation(command: String) { phrase.append(.command(command)) }
+        package mutating func appendInterpolation(node: String) { phrase.append(.node(node)) }
+        package mutating func appendInterpolation(fleet: String) { phrase.append(.fleet(fleet)) }
+        package mutating func appendInterpolation(cluster: FleetPicture.Cluster) {
             let name = cluster.number.map { "\(cluster.fleet) #\($0.value)" } ?? cluster.identity
             phrase.append(.cluster(identity: cluster.identity, name: name))
         }
-        public mutating func appendInterpolation(shards text: String, of pool: ShardPool) {
+        package mutating func appendInterpolation(shards text: String, of pool: ShardPool) {
             phrase.append(.shards(application: pool.name, text: text))
         }
     }

@@ -1,9 +1,9 @@
-public import GossipCore
+package import GossipCore
 
 /// Something that is wrong: since when, why, and what to do. The view, `doctor`, `/metrics`, the webhooks and
 /// the log show it; none of them judges for itself.
-public struct Problem: Hashable, Sendable {
-    public enum Severity: String, Comparable, Sendable {
+package struct Problem: Hashable, Sendable {
+    package enum Severity: String, Comparable, Sendable {
         /// Good to know, but nothing is wrong.
         case notice
         /// Something is wrong, and bots run.
@@ -11,7 +11,7 @@ public struct Problem: Hashable, Sendable {
         /// A bot does not run, or not everywhere.
         case down
 
-        public static func < (left: Severity, right: Severity) -> Bool { left.rank < right.rank }
+        package static func < (left: Severity, right: Severity) -> Bool { left.rank < right.rank }
 
         private var rank: Int {
             switch self {
@@ -23,7 +23,7 @@ public struct Problem: Hashable, Sendable {
     }
 
     /// The kinds of problems, as `/v1/overview` and `rollcall_problem` name them.
-    public enum Kind: String, CaseIterable, Sendable {
+    package enum Kind: String, CaseIterable, Sendable {
         case botDown = "bot down"
         case clusterDown = "cluster down"
         case clusterPending = "cluster pending"
@@ -71,30 +71,30 @@ public struct Problem: Hashable, Sendable {
     }
 
     /// Names a problem while it lasts, whatever becomes of it.
-    public struct Key: Hashable, Comparable, Sendable {
-        public var kind: Kind
-        public var subject: String
+    package struct Key: Hashable, Comparable, Sendable {
+        package var kind: Kind
+        package var subject: String
 
-        public static func < (left: Key, right: Key) -> Bool {
+        package static func < (left: Key, right: Key) -> Bool {
             (left.kind.rawValue, left.subject) < (right.kind.rawValue, right.subject)
         }
     }
 
-    public var key: Key { Key(kind: kind, subject: subject) }
+    package var key: Key { Key(kind: kind, subject: subject) }
 
-    public var kind: Kind
+    package var kind: Kind
     /// The name of the node, cluster, fleet or application that it is about; empty for the whole mesh.
-    public var subject: String
-    public var severity: Severity
+    package var subject: String
+    package var severity: Severity
     /// nil if this node does not know.
-    public var since: WallTime?
-    public var what: Phrase
-    public var why: Phrase
-    public var remedy: Phrase
+    package var since: WallTime?
+    package var what: Phrase
+    package var why: Phrase
+    package var remedy: Phrase
     /// What else is wrong because of it.
-    public var consequences: [Phrase] = []
+    package var consequences: [Phrase] = []
 
-    public init(
+    package init(
         _ kind: Kind, _ subject: String = "", _ severity: Severity, since: WallTime? = nil, _ what: Phrase,
         why: Phrase, remedy: Phrase, consequences: [Phrase] = []
     ) {
@@ -110,8 +110,8 @@ public struct Problem: Hashable, Sendable {
 }
 
 /// What a node says of the mesh to the people who run it.
-public struct Judgement: Hashable, Sendable {
-    public enum Bots: String, Codable, Sendable {
+package struct Judgement: Hashable, Sendable {
+    package enum Bots: String, Codable, Sendable {
         /// All of them run.
         case up
         /// At least one does not, or stops soon.
@@ -122,19 +122,19 @@ public struct Judgement: Hashable, Sendable {
         case none
     }
 
-    public var bots = Bots.unknown
+    package var bots = Bots.unknown
     /// The same in words.
-    public var headline: Phrase = ""
+    package var headline: Phrase = ""
     /// The worst ones first.
-    public var problems: [Problem] = []
+    package var problems: [Problem] = []
 
-    public init() {}
+    package init() {}
 
     /// Whether somebody has to do something.
-    public var isHealthy: Bool { problems.allSatisfy { $0.severity == .notice } }
+    package var isHealthy: Bool { problems.allSatisfy { $0.severity == .notice } }
 
     /// Those that concern a shard pool, also by what they do to it.
-    public func problems(of pool: ShardPool) -> [Problem] {
+    package func problems(of pool: ShardPool) -> [Problem] {
         problems.filter { problem in
             problem.subject == pool.name && problem.kind.isOfPool
                 || problem.consequences.contains { $0.names(shardsOf: pool.name) }
@@ -144,7 +144,7 @@ public struct Judgement: Hashable, Sendable {
 
 extension Problem.Kind {
     /// Whether only the node with this problem knows of it. All nodes see the others.
-    public var isLocal: Bool {
+    package var isLocal: Bool {
         switch self {
         case .notKnown, .refusedRequests, .weakSecret, .otherGroupKey, .disk, .clone, .oldCopy, .maxShards,
             .drained, .slowDisk, .unreachable, .pathMTU, .outOfSync,

@@ -1,8 +1,8 @@
 /// Makes names from outside safe to display. Control characters can command a terminal, and bidi characters can reorder
 /// the text around a name.
-public enum VisibleText {
+package enum VisibleText {
     /// Whether it is a control character, a line or paragraph separator, or a bidi control.
-    public static func isControl(_ scalar: Unicode.Scalar) -> Bool {
+    package static func isControl(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case 0..<0x20, 0x7F...0x9F, 0x061C, 0x200E, 0x200F, 0x2028...0x202E, 0x2066...0x2069: true
         default: false
@@ -11,7 +11,7 @@ public enum VisibleText {
 
     /// Spells such characters out, as in `<U+202E>`. Different texts stay different, as labels of metrics must.
     /// - Parameter kept: a character that the output format escapes by itself.
-    public static func escape(_ text: String, keeping kept: Unicode.Scalar? = nil) -> String {
+    package static func escape(_ text: String, keeping kept: Unicode.Scalar? = nil) -> String {
         var escaped = ""
         var rest = text.unicodeScalars[...]
         while let scalar = rest.popFirst() {
@@ -26,7 +26,7 @@ public enum VisibleText {
     }
 
     /// Replaces such characters in compact JSON by escapes, which leaves its values unchanged.
-    public static func escape(json: String) -> String {
+    package static func escape(json: String) -> String {
         json.unicodeScalars.map { isControl($0) ? "\\u" + digits(of: $0) : String($0) }.joined()
     }
 

@@ -1,12 +1,12 @@
 /// The version of the program that a node runs, as that node tells it: 1 to 16 ASCII letters, digits and `.`,
 /// `+`, `-`, `_` and `~`, so that it is safe and short wherever it is shown.
-public struct AgentVersion: Hashable, Sendable {
-    public static let bytesMax = 16
+package struct AgentVersion: Hashable, Sendable {
+    package static let bytesMax = 16
 
-    public let text: String
+    package let text: String
 
     /// - Returns: nil for a text that is none.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard 1...Self.bytesMax ~= text.utf8.count, text.utf8.allSatisfy(Self.isAllowed) else { return nil }
         self.text = text
     }

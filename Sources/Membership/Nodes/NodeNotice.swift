@@ -1,4 +1,4 @@
-public import GossipCore
+package import GossipCore
 
 /// A node's notice about itself. It writes one into the map at each start, and when its group keys change.
 /// People see by them how far an upgrade or a rotation of keys has come. Nodes see which of them can send
@@ -21,43 +21,43 @@ public import GossipCore
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
-public struct NodeNotice: Hashable, Sendable {
+package struct NodeNotice: Hashable, Sendable {
     /// Further applications are left out.
     static let applicationsMax = 16
 
     /// The run that wrote this (`MemberRecord.bootTag`).
     var bootTag: UInt32
     /// nil where the node does not tell.
-    public var version: AgentVersion?
+    package var version: AgentVersion?
     /// The commit that its program was built from; nil if unknown.
-    public var commit: AgentVersion?
-    public var level = FeatureLevel.first
+    package var commit: AgentVersion?
+    package var level = FeatureLevel.first
     /// Hints of the group keys that open; the first one seals. A hint tells nothing of use about its key
     /// (`KeyHint`).
-    public var keys: [KeyHint]
+    package var keys: [KeyHint]
     /// Whether the node can send notifications.
-    public var notifies = false
+    package var notifies = false
     /// nil unless the node can read Prometheus.
     var prometheus: PrometheusStatus?
     package var isDrained = false
     var restart: RestartOrder?
     /// What the node promises to the bots that hold shards.
-    public var terms = ShardTerms()
+    package var terms = ShardTerms()
     /// The applications whose shards the node gives out.
-    public var applications: [Application] = []
+    package var applications: [Application] = []
 
-    public struct Application: Hashable, Sendable {
-        public var id: ApplicationID
+    package struct Application: Hashable, Sendable {
+        package var id: ApplicationID
         /// Whether the node can ask Discord about it.
-        public var hasToken: Bool
+        package var hasToken: Bool
         /// `--max-shards`, `--max-concurrency` and `--grow-to`, where the node's operator set them.
-        public var shards: Int?
-        public var buckets: Int?
-        public var growsTo: Int?
+        package var shards: Int?
+        package var buckets: Int?
+        package var growsTo: Int?
         /// `--identifies-per-day`.
-        public var identifies: Int?
+        package var identifies: Int?
 
-        public init(
+        package init(
             id: ApplicationID, hasToken: Bool = false, shards: Int? = nil, buckets: Int? = nil,
             growsTo: Int? = nil, identifies: Int? = nil
         ) {
@@ -71,7 +71,7 @@ public struct NodeNotice: Hashable, Sendable {
     }
 
     /// - Parameter keys: `Keyring.keysMax` at most.
-    public init(bootTag: UInt32, version: AgentVersion?, keys: [KeyHint]) {
+    package init(bootTag: UInt32, version: AgentVersion?, keys: [KeyHint]) {
         self.bootTag = bootTag
         self.version = version
         self.keys = keys

@@ -1,7 +1,7 @@
-public import GossipCore
+package import GossipCore
 
 /// The notices of all nodes, in the order of their ids. Each node has one until it is forgotten.
-public struct NodeNotices: Sendable, Sequence {
+package struct NodeNotices: Sendable, Sequence {
     private struct Standing: Sendable {
         var node: NodeID
         var stamp: Stamp
@@ -11,11 +11,11 @@ public struct NodeNotices: Sendable, Sequence {
     /// Ascending by node.
     private var notices: [Standing] = []
 
-    public init() {}
+    package init() {}
 
     /// The notice of a member's present run; of its last run if it is dead. nil if nothing of that run was
     /// heard.
-    public func notice(of member: MemberRecord) -> NodeNotice? {
+    package func notice(of member: MemberRecord) -> NodeNotice? {
         guard let place = find(member.id), notices[place].notice.bootTag == member.bootTag else { return nil }
         return notices[place].notice
     }
@@ -81,12 +81,12 @@ public struct NodeNotices: Sendable, Sequence {
         return oldest?.node
     }
 
-    public func makeIterator() -> some IteratorProtocol<(node: NodeID, notice: NodeNotice)> {
+    package func makeIterator() -> some IteratorProtocol<(node: NodeID, notice: NodeNotice)> {
         notices.lazy.map { (node: $0.node, notice: $0.notice) }.makeIterator()
     }
 
     /// - Parameter stamp: of the map's entry.
-    public mutating func take(_ notice: NodeNotice, of node: NodeID, stamp: Stamp) {
+    package mutating func take(_ notice: NodeNotice, of node: NodeID, stamp: Stamp) {
         let standing = Standing(node: node, stamp: stamp, notice: notice)
         let place = notices.position { $0.node < node }
         if place < notices.count, notices[place].node == node {

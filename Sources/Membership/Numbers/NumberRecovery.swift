@@ -1,37 +1,37 @@
-public import GossipCore
+package import GossipCore
 
 /// The numbers that are left when the voters lost their majority for good: those of the map, which were
 /// decided, and those that registers of survivors hold (docs/voting.md, A majority that is lost for good).
-public struct NumberRecovery: Sendable {
+package struct NumberRecovery: Sendable {
     /// The numbers of one fleet, as far as they are known.
-    public struct Fleet: Sendable, Hashable {
+    package struct Fleet: Sendable, Hashable {
         /// Nil where only registers tell of it: they hold no name.
-        public var name: String?
+        package var name: String?
         /// Numbers that are known to be somebody's.
-        public var known = 0
+        package var known = 0
         /// Those of them that the map did not hold.
-        public var knownFromVotes = 0
-        public var highest: UInt32 = 0
+        package var knownFromVotes = 0
+        package var highest: UInt32 = 0
         /// Given before the highest one, nobody here knows to whom. They stay taken.
-        public var withoutHolder: [UInt32] = []
-        public var registered = 0
+        package var withoutHolder: [UInt32] = []
+        package var registered = 0
         /// Registered clusters without a number, by identity.
-        public var withoutNumber: [String] = []
+        package var withoutNumber: [String] = []
         /// Slots that a survivor accepted, and that were decided otherwise, or later.
-        public var contradicted = 0
+        package var contradicted = 0
     }
 
     /// By name.
-    public let fleets: [Fleet]
+    package let fleets: [Fleet]
     /// The values for all registers: the rolls written anew, the others as they were.
-    public let registers: [RegisterKey: [UInt8]]
+    package let registers: [RegisterKey: [UInt8]]
     /// How many registers are no slots of rolls.
-    public let otherRegisters: Int
+    package let otherRegisters: Int
 
     /// - Parameters:
     ///   - registers: what was accepted last of each.
     ///   - entries: of the map.
-    public init(registers: [RegisterKey: [UInt8]], entries: some Sequence<Entry>) {
+    package init(registers: [RegisterKey: [UInt8]], entries: some Sequence<Entry>) {
         var pages: [RegisterKey: Page] = [:]
         var retired = RetiredNumbers()
         for entry in entries {

@@ -1,5 +1,5 @@
 /// Why clusters have no number yet, as far as a node knows. `/v1/fleets` and `doctor` show it.
-public enum PendingReason: UInt8, Hashable, Sendable, CaseIterable {
+package enum PendingReason: UInt8, Hashable, Sendable, CaseIterable {
     /// It was asked for, and nothing stands in the way.
     case deciding = 1
     /// Nobody founded the voters, or none were heard of.
@@ -14,7 +14,7 @@ public enum PendingReason: UInt8, Hashable, Sendable, CaseIterable {
     /// time.
     case damagedRoll
 
-    public var label: String {
+    package var label: String {
         switch self {
         case .deciding: "deciding"
         case .noFounder: "no founder"

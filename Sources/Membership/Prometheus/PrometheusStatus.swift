@@ -1,5 +1,5 @@
 /// What a node with `--prometheus-url` says about it in its notice. The texts contain no secret.
-public struct PrometheusStatus: Hashable, Sendable {
+package struct PrometheusStatus: Hashable, Sendable {
     static let textBytesMax = 100
 
     /// Why it gives no values; empty if it does.

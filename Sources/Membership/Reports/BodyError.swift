@@ -1,5 +1,5 @@
 /// Why a request body of an Argus client is refused; each is a 400 with a sentence.
-public enum BodyError: Error, Hashable, Sendable {
+package enum BodyError: Error, Hashable, Sendable {
     case invalidJSON
     case notAnObject
     case identityRequired
@@ -12,13 +12,13 @@ public enum BodyError: Error, Hashable, Sendable {
     case notText(Field)
 
     /// A member of a body, by its key.
-    public enum Field: String, Hashable, Sendable {
+    package enum Field: String, Hashable, Sendable {
         case identity, fleet, version, lease
         case scrapeTarget = "scrape_target"
     }
 
     /// The answer's text, without the newline.
-    public var sentence: String {
+    package var sentence: String {
         switch self {
         case .invalidJSON: "invalid JSON body"
         case .notAnObject: "expected a JSON object"

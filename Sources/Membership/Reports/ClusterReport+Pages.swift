@@ -21,7 +21,7 @@ extension ClusterReport {
     private static let sourcesID = "\0"
 
     /// The report's pages, page 0 first: one for up to some fifty shards.
-    public func encode() -> [[UInt8]] {
+    package func encode() -> [[UInt8]] {
         var pages: [[UInt8]] = [[Self.pageVersion, 0, 0]]
         pages[0].appendVarint(lastSeen.milliseconds)
         let values = [
@@ -51,7 +51,7 @@ extension ClusterReport {
 
     /// Reads one page. Total: any bytes give a page or an error, and nothing is allocated from a
     /// length that they claim.
-    public static func decode(page bytes: [UInt8]) throws(ReportPageError) -> ReportPage {
+    package static func decode(page bytes: [UInt8]) throws(ReportPageError) -> ReportPage {
         guard bytes.count <= ReportPage.bytesMax else { throw .tooLong }
         var cursor = PageCursor(bytes)
         guard try cursor.byte() == pageVersion else { throw .unknownVersion }

@@ -1,21 +1,21 @@
-public import GossipCore
+package import GossipCore
 
 /// The report of a home about a cluster: its metrics, the counts that an error rate over several clusters needs,
 /// and each Discord shard's state. `ClusterReport+Pages.swift` has its bytes.
-public struct ClusterReport: Hashable, Sendable {
+package struct ClusterReport: Hashable, Sendable {
     /// `errorRate` is that of the two counts below.
-    public let metrics: Metrics
+    package let metrics: Metrics
     /// In the last 5 minutes, as the rates; `RateMeter` says more.
-    public let commandErrors: Double
-    public let commands: Double
+    package let commandErrors: Double
+    package let commands: Double
     /// In the order of the view, each id once; at most 1,024.
-    public internal(set) var shards: [DiscordShard]
+    package internal(set) var shards: [DiscordShard]
     /// When the home heard the cluster last, by the home's clock.
-    public internal(set) var lastSeen: WallTime
+    package internal(set) var lastSeen: WallTime
     /// False where the bot has sent no snapshot to this home yet. Then all is zero, unless another home knew
     /// more.
     let isMeasured: Bool
-    public internal(set) var sources = MetricSources()
+    package internal(set) var sources = MetricSources()
 
     /// Of a bot that only showed that it is there.
     init(unmeasuredAt lastSeen: WallTime) {
@@ -31,7 +31,7 @@ public struct ClusterReport: Hashable, Sendable {
         return report
     }
 
-    public init(
+    package init(
         metrics: Metrics, commandErrors: Double, commands: Double, shards: [DiscordShard],
         lastSeen: WallTime,
         isMeasured: Bool = true

@@ -1,13 +1,13 @@
 /// The body of `POST /fleet/heartbeat`: `{"identity", "snapshot"?, "lease"?}`, in any order, others
 /// ignored. The snapshot is digested while it is read; nothing else of it is kept.
-public struct HeartbeatBody: Hashable, Sendable {
+package struct HeartbeatBody: Hashable, Sendable {
     /// 1 to 256 bytes.
-    public var identity: String
-    public var lease: String?
+    package var identity: String
+    package var lease: String?
     /// nil where the body has no snapshot, or one that is no object: the former report stays.
-    public var digest: SnapshotDigest?
+    package var digest: SnapshotDigest?
 
-    public init(identity: String, lease: String?, digest: SnapshotDigest?) {
+    package init(identity: String, lease: String?, digest: SnapshotDigest?) {
         self.identity = identity
         self.lease = lease
         self.digest = digest
@@ -16,7 +16,7 @@ public struct HeartbeatBody: Hashable, Sendable {
     /// - Parameters:
     ///   - body: the request's bytes as they came.
     ///   - names: the sample names of the fleet's namespace.
-    public static func parse(_ body: RawSpan, names: SampleNames) throws(BodyError) -> HeartbeatBody {
+    package static func parse(_ body: RawSpan, names: SampleNames) throws(BodyError) -> HeartbeatBody {
         try body.withUnsafeBytes { bytes throws(BodyError) in
             var scanner = JSONScanner(bytes)
             var identity = JSONScalar.null

@@ -1,5 +1,5 @@
 /// A JSON string that was found and checked, but not decoded: the bytes between its quotes.
-public struct JSONText: Hashable {
+package struct JSONText: Hashable {
     /// Offsets into the scanned bytes.
     var range: Range<Int>
     /// Without a backslash the bytes are the text.
@@ -7,7 +7,7 @@ public struct JSONText: Hashable {
 
     /// One JSON value in its shortest form.
     /// - Returns: nil if `bytes` is not exactly one value, or if it is over `bytesMax` bytes.
-    public static func compacted(_ bytes: [UInt8], bytesMax: Int) -> [UInt8]? {
+    package static func compacted(_ bytes: [UInt8], bytesMax: Int) -> [UInt8]? {
         bytes.withUnsafeBytes { bytes in
             var scanner = JSONScanner(bytes)
             do throws(JSONError) {

@@ -1,19 +1,19 @@
 /// Some of the nine metrics.
-public struct MetricSet: OptionSet, Hashable, Sendable {
-    public let rawValue: UInt16
+package struct MetricSet: OptionSet, Hashable, Sendable {
+    package let rawValue: UInt16
 
-    public init(rawValue: UInt16) { self.rawValue = rawValue & 0x1FF }
+    package init(rawValue: UInt16) { self.rawValue = rawValue & 0x1FF }
 
-    public static let latency = MetricSet(rawValue: 1)
-    public static let shardsUp = MetricSet(rawValue: 2)
-    public static let guilds = MetricSet(rawValue: 4)
-    public static let cachedUsers = MetricSet(rawValue: 8)
-    public static let interactionsRate = MetricSet(rawValue: 16)
-    public static let errorRate = MetricSet(rawValue: 32)
-    public static let durationP95 = MetricSet(rawValue: 64)
-    public static let ratelimitsRate = MetricSet(rawValue: 128)
-    public static let uptime = MetricSet(rawValue: 256)
-    public static let all = MetricSet(rawValue: .max)
+    package static let latency = MetricSet(rawValue: 1)
+    package static let shardsUp = MetricSet(rawValue: 2)
+    package static let guilds = MetricSet(rawValue: 4)
+    package static let cachedUsers = MetricSet(rawValue: 8)
+    package static let interactionsRate = MetricSet(rawValue: 16)
+    package static let errorRate = MetricSet(rawValue: 32)
+    package static let durationP95 = MetricSet(rawValue: 64)
+    package static let ratelimitsRate = MetricSet(rawValue: 128)
+    package static let uptime = MetricSet(rawValue: 256)
+    package static let all = MetricSet(rawValue: .max)
 
     /// Each metric with its name in JSON.
     package static let fields:
@@ -32,10 +32,10 @@ public struct MetricSet: OptionSet, Hashable, Sendable {
 }
 
 /// Where the values of a cluster come from. The bot pushed those that are in neither set.
-public struct MetricSources: Hashable, Sendable {
-    public var prometheus: MetricSet = []
+package struct MetricSources: Hashable, Sendable {
+    package var prometheus: MetricSet = []
     /// Their values are zero.
-    public var unreported: MetricSet = []
+    package var unreported: MetricSet = []
 
-    public init() {}
+    package init() {}
 }

@@ -1,4 +1,4 @@
-public import GossipCore
+package import GossipCore
 
 /// Makes the reports of a cluster from its digests, at its home.
 ///
@@ -7,10 +7,10 @@ public import GossipCore
 /// digest that it got. If it has only one, errors and durations are those since the bot's start.
 ///
 /// A counter or an uptime that fell means that the bot restarted, and all begins anew.
-public struct RateMeter: Hashable, Sendable {
-    public static let window = Instant.Span.seconds(300)
+package struct RateMeter: Hashable, Sendable {
+    package static let window = Instant.Span.seconds(300)
     /// A rate needs this much time: a few events in some milliseconds would read as thousands a second.
-    public static let timeMin = Instant.Span.seconds(1)
+    package static let timeMin = Instant.Span.seconds(1)
     /// What is kept is at least this far apart, so there are at most 14 counts.
     static let stepMin = Instant.Span.seconds(25)
 
@@ -30,12 +30,12 @@ public struct RateMeter: Hashable, Sendable {
     /// Of this boot, the newest last. Only the first one is older than the window.
     private var counts: [Counts] = []
 
-    public init() {}
+    package init() {}
 
     /// - Parameters:
     ///   - digest: the newest of the cluster.
     ///   - now: when it came.
-    public mutating func report(
+    package mutating func report(
         of digest: SnapshotDigest, at now: Instant, lastSeen: WallTime
     ) -> ClusterReport {
         let first = keep(digest, at: now)

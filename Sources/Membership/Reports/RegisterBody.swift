@@ -1,17 +1,17 @@
 /// The body of `POST /fleet/register`:
 /// `{"identity", "fleet"?, "version"?, "scrape_target"?, "lease"?}`, in any order, others ignored.
-public enum RegisterBody {
+package enum RegisterBody {
     /// Bytes of UTF-8 of an identity or a fleet.
-    public static let nameBytesMax = 256
+    package static let nameBytesMax = 256
     /// Bytes of UTF-8 of a version; Argus sends `0.4.2`.
-    public static let versionBytesMax = 64
+    package static let versionBytesMax = 64
     /// Bytes of UTF-8 of a scrape target: the longest host name (RFC 1035, 2.3.4) with `:` and a port.
-    public static let scrapeTargetBytesMax = 253 + 6
+    package static let scrapeTargetBytesMax = 253 + 6
     /// Bytes of UTF-8 of a lease; ours have 43 characters.
-    public static let leaseBytesMax = 256
+    package static let leaseBytesMax = 256
 
     /// - Parameter body: the request's bytes as they came.
-    public static func parse(_ body: RawSpan) throws(BodyError) -> Registration {
+    package static func parse(_ body: RawSpan) throws(BodyError) -> Registration {
         try body.withUnsafeBytes { bytes throws(BodyError) in
             var scanner = JSONScanner(bytes)
             var identity = JSONScalar.null

@@ -1,17 +1,17 @@
 /// One page of a `ClusterReport`. Page 0 has the metrics and the first shards; further ones, which only
 /// clusters of some dozens of shards need, have more shards. Pages travel alone: the newest of each index
 /// counts.
-public struct ReportPage: Hashable, Sendable {
+package struct ReportPage: Hashable, Sendable {
     /// With this, a page always fits into a message of 1,000 bytes (`Limits.messageBytesMax`). The rest of
     /// its row takes up to 294 bytes, and the head of a message to a follower up to 60.
-    public static let bytesMax = 640
+    package static let bytesMax = 640
 
-    public var index: Int
+    package var index: Int
     /// Pages that the report had when this one was written: a page beyond page 0's count is stale.
-    public var count: Int
+    package var count: Int
     /// The report without its shards; page 0 only.
-    public var summary: ClusterReport?
-    public var shards: [DiscordShard]
+    package var summary: ClusterReport?
+    package var shards: [DiscordShard]
 }
 
 extension ClusterReport {
@@ -19,7 +19,7 @@ extension ClusterReport {
     /// - Parameter pages: the newest page of each index, in any order. If one is missing, only its shards are
     ///   left out.
     /// - Returns: nil without page 0.
-    public init?(pages: [ReportPage]) {
+    package init?(pages: [ReportPage]) {
         guard let first = pages.first(where: { $0.index == 0 }), let summary = first.summary else {
             return nil
         }

@@ -1,5 +1,5 @@
 /// Why the bytes of a page are refused.
-public enum ReportPageError: Error, Hashable, Sendable {
+package enum ReportPageError: Error, Hashable, Sendable {
     case tooLong
     case truncated
     case unknownVersion

@@ -3,23 +3,23 @@
 /// say.
 ///
 /// Add clusters in one order everywhere, because sums of doubles depend on it.
-public struct Rollup: Hashable, Sendable {
+package struct Rollup: Hashable, Sendable {
     private var sum = Metrics()
     private var errors: Double = 0
     private var commands: Double = 0
     /// Maxima are of the clusters' values, also where all are below zero.
     private(set) var isEmpty = true
 
-    public init() {}
+    package init() {}
 
-    public mutating func add(_ report: ClusterReport) {
+    package mutating func add(_ report: ClusterReport) {
         add(
             report.metrics, commandErrors: report.commandErrors, commands: report.commands
         )
     }
 
     /// Adds all that was added to another one.
-    public mutating func add(_ other: Rollup) {
+    package mutating func add(_ other: Rollup) {
         if other.isEmpty { return }
         add(other.sum, commandErrors: other.errors, commands: other.commands)
     }
@@ -39,7 +39,7 @@ public struct Rollup: Hashable, Sendable {
     }
 
     /// Of what was added; all zero without any.
-    public var metrics: Metrics {
+    package var metrics: Metrics {
         var metrics = sum
         metrics.errorRate = .errorRate(errors: errors, commands: commands)
         return metrics

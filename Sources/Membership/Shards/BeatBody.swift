@@ -5,18 +5,18 @@
 /// `"gateway_state"?, "close_code"?, "hung_seconds"?` give the `GatewayState`.
 ///
 /// As lax as the original, whose framework is pydantic 1: "7" is 7 and "0.12" is 0.12.
-public struct BeatBody: Hashable, Sendable {
+package struct BeatBody: Hashable, Sendable {
     /// nil where it is no ULID, so that no session has this name.
-    public var session: SessionID?
-    public var report: SessionReport
+    package var session: SessionID?
+    package var report: SessionReport
 
-    public init(session: SessionID?, report: SessionReport) {
+    package init(session: SessionID?, report: SessionReport) {
         self.session = session
         self.report = report
     }
 
     /// - Parameter body: JSON as it came; a form is handed in as an object of texts.
-    public static func parse(_ body: RawSpan) throws(BeatProblems) -> BeatBody {
+    package static func parse(_ body: RawSpan) throws(BeatProblems) -> BeatBody {
         try body.withUnsafeBytes { bytes throws(BeatProblems) in
             var scanner = JSONScanner(bytes)
             var session: JSONScalar?

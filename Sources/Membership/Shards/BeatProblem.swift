@@ -1,6 +1,6 @@
 /// A mistake in the body of a beat. The answer is a 422 in the words of the original's framework (FastAPI
 /// with pydantic 1).
-public enum BeatProblem: Error, Hashable, Sendable {
+package enum BeatProblem: Error, Hashable, Sendable {
     case empty
     case notJSON(offset: Int)
     case notAnObject
@@ -18,7 +18,7 @@ public enum BeatProblem: Error, Hashable, Sendable {
     case unknownState
 
     /// The key of the field at fault; nil for the body itself.
-    public var field: String? {
+    package var field: String? {
         switch self {
         case .empty, .notJSON, .notAnObject: nil
         case .missing, .null, .notText: "session_id"
@@ -31,7 +31,7 @@ public enum BeatProblem: Error, Hashable, Sendable {
     }
 
     /// `msg`: a sentence.
-    public var sentence: String {
+    package var sentence: String {
         switch self {
         case .empty, .missing: "field required"
         case .notJSON: "this is no JSON"
@@ -47,7 +47,7 @@ public enum BeatProblem: Error, Hashable, Sendable {
     }
 
     /// `type`: a word for programs.
-    public var type: String {
+    package var type: String {
         switch self {
         case .empty, .missing: "value_error.missing"
         case .notJSON: "value_error.jsondecode"

@@ -1,6 +1,6 @@
 /// Everything that is wrong with the body of a beat, at least one thing.
-public struct BeatProblems: Error, Hashable, Sendable {
-    public var all: [BeatProblem]
+package struct BeatProblems: Error, Hashable, Sendable {
+    package var all: [BeatProblem]
 
     init(_ all: [BeatProblem]) { self.all = all }
 }

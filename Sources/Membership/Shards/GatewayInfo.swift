@@ -1,20 +1,20 @@
-public import GossipCore
+package import GossipCore
 
 /// Discord's answer to `GET /gateway/bot`.
-public struct GatewayInfo: Hashable, Sendable {
-    public var recommendedShards: Int
+package struct GatewayInfo: Hashable, Sendable {
+    package var recommendedShards: Int
     /// `max_concurrency`: identify buckets.
-    public var buckets: Int
+    package var buckets: Int
     /// `session_start_limit`: how many identifies a day has, how many are left, and when they are counted
     /// anew.
-    public var identifiesTotal: UInt64
-    public var identifiesLeft: UInt64
-    public var resetAt: WallTime
+    package var identifiesTotal: UInt64
+    package var identifiesLeft: UInt64
+    package var resetAt: WallTime
     /// When Discord was asked. Identifies that were permitted later are not yet subtracted from
     /// `identifiesLeft`.
-    public var askedAt: WallTime
+    package var askedAt: WallTime
 
-    public init(
+    package init(
         recommendedShards: Int, buckets: Int, identifiesTotal: UInt64, identifiesLeft: UInt64,
         resetAt: WallTime,
         askedAt: WallTime

@@ -1,5 +1,5 @@
 /// What a bot reports about its connection to Discord (docs/shard-states.md).
-public enum GatewayState: Hashable, Sendable {
+package enum GatewayState: Hashable, Sendable {
     case starting
     case connected
     case disconnected(CloseCode?)
@@ -10,11 +10,11 @@ public enum GatewayState: Hashable, Sendable {
 }
 
 /// The code with which a gateway connection was closed.
-public struct CloseCode: Hashable, Sendable {
-    public let number: UInt16
+package struct CloseCode: Hashable, Sendable {
+    package let number: UInt16
 
     /// - Returns: nil outside the range of WebSocket close codes.
-    public init?(_ number: UInt64) {
+    package init?(_ number: UInt64) {
         guard (1_000...4_999).contains(number) else { return nil }
         self.number = UInt16(number)
     }

@@ -45,5 +45,5 @@ struct Handovers: Sendable {
 
 extension SessionID {
     /// Bytes of what a bot may leave for the next one.
-    public static let handoverBytesMax = 512
+    package static let handoverBytesMax = 512
 }

@@ -1,11 +1,11 @@
-public import GossipCore
+package import GossipCore
 
 /// The identifies of a day.
-public struct IdentifyBudget: Hashable, Sendable {
-    public var total: UInt64
-    public var left: UInt64
+package struct IdentifyBudget: Hashable, Sendable {
+    package var total: UInt64
+    package var left: UInt64
     /// When there are more.
-    public var resetAt: WallTime
+    package var resetAt: WallTime
 }
 
 /// What a coordinator has found out about its pool as a whole. It is the tail of the pool's row.

@@ -1,26 +1,26 @@
 import GossipCore
 
 /// How many shards an application has, as the fleet agreed.
-public struct PoolSize: Hashable, Sendable {
+package struct PoolSize: Hashable, Sendable {
     /// The largest bots have some 16,000 shards. A session names its shard in 16 bits.
-    public static let shardsMax = 16_384
+    package static let shardsMax = 16_384
     /// Discord gives its largest bots 16 to 64.
-    public static let bucketsMax = 1_024
+    package static let bucketsMax = 1_024
 
-    public enum Source: UInt8, Sendable {
+    package enum Source: UInt8, Sendable {
         /// `--max-shards`.
         case setting = 1
         /// `GET /gateway/bot`.
         case discord
     }
 
-    public var shards: Int
+    package var shards: Int
     /// `max_concurrency`: identifies of different buckets may run side by side.
-    public var buckets: Int
-    public var source: Source
+    package var buckets: Int
+    package var source: Source
 
     /// - Returns: nil outside the limits.
-    public init?(shards: Int, buckets: Int, source: Source) {
+    package init?(shards: Int, buckets: Int, source: Source) {
         guard (1...Self.shardsMax).contains(shards), (1...Self.bucketsMax).contains(buckets) else {
             return nil
         }

@@ -1,14 +1,14 @@
 /// How far a resize is, for the view.
-public struct ResizeProgress: Hashable, Sendable {
-    public var formerShards: Int
+package struct ResizeProgress: Hashable, Sendable {
+    package var formerShards: Int
     /// Shards that run under the new count.
-    public var movedShards: Int
+    package var movedShards: Int
     /// How many more bots have to be started before the next shards can move.
-    public var missingBots: Int
+    package var missingBots: Int
     /// How many bots cannot take part in a live resize. Their shards move after a resize without `--live`.
-    public var unableBots: Int
+    package var unableBots: Int
 
-    public init(formerShards: Int, movedShards: Int, missingBots: Int, unableBots: Int = 0) {
+    package init(formerShards: Int, movedShards: Int, missingBots: Int, unableBots: Int = 0) {
         self.formerShards = formerShards
         self.movedShards = movedShards
         self.missingBots = missingBots
@@ -17,7 +17,7 @@ public struct ResizeProgress: Hashable, Sendable {
 }
 
 /// How shards move to another number.
-public enum ResizeMode: UInt8, Sendable {
+package enum ResizeMode: UInt8, Sendable {
     /// One group after the other restarts.
     case stepwise = 0
     /// As stepwise, but groups may be so large that many shards stop at once.
@@ -27,8 +27,8 @@ public enum ResizeMode: UInt8, Sendable {
 }
 
 /// The coordinator's reply to an operator who wants another number of shards.
-public struct ResizeReply: Hashable, Sendable {
-    public enum Verdict: UInt8, Sendable {
+package struct ResizeReply: Hashable, Sendable {
+    package enum Verdict: UInt8, Sendable {
         /// The pool has the new number, and its shards move.
         case accepted = 1
         /// The new number is neither a multiple nor a divisor, so many shards have to stop at once.
@@ -42,11 +42,11 @@ public struct ResizeReply: Hashable, Sendable {
         /// Discord accepts only multiples of `from` for this bot.
         case notAssignedMultiple
     }
-    public var verdict: Verdict
-    public var from: Int
-    public var to: Int
+    package var verdict: Verdict
+    package var from: Int
+    package var to: Int
 
-    public init(_ verdict: Verdict, from: Int, to: Int) {
+    package init(_ verdict: Verdict, from: Int, to: Int) {
         self.verdict = verdict
         self.from = from
         self.to = to

@@ -1,11 +1,11 @@
-public import GossipCore
+package import GossipCore
 
 /// Names one holder of a shard. It is a ULID that ends with the term in which the shard was granted, and with
 /// the shard. So a coordinator finds the register of a session that it does not know, and a late request
 /// cannot bring an ended session back in another term.
 ///
 /// `time 48, milliseconds | random 48 | term 16 | generation 1 | shard 15`
-public struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertible {
+package struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let high: UInt64
     package let low: UInt64
 
@@ -14,11 +14,11 @@ public struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertible
         self.low = low
     }
 
-    public static let randomByteCount = 6
+    package static let randomByteCount = 6
 
     /// Names a request to connect, which has no shard yet.
     /// - Parameter random: `randomByteCount` bytes that nobody can guess.
-    public init(_ time: WallTime, random: [UInt8]) {
+    package init(_ time: WallTime, random: [UInt8]) {
         let bits = random.prefix(Self.randomByteCount).reduce(0 as UInt64) { $0 << 8 | UInt64($1) }
         self.init(high: time.milliseconds << 16 | bits >> 32, low: bits << 32)
     }
@@ -51,20 +51,20 @@ public struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertible
     /// The request to connect that it was granted to.
     var request: SessionID { SessionID(high: high, low: low & ~0xFFFF_FFFF) }
 
-    public static func < (left: SessionID, right: SessionID) -> Bool {
+    package static func < (left: SessionID, right: SessionID) -> Bool {
         (left.high, left.low) < (right.high, right.low)
     }
 
     private static let digits = Array("0123456789ABCDEFGHJKMNPQRSTVWXYZ".utf8)
 
     /// 26 digits of Crockford's base 32.
-    public var description: String {
+    package var description: String {
         let text = stride(from: 125, through: 0, by: -5).map { Self.digits[Int(bits(from: $0) & 31)] }
         return String(decoding: text, as: UTF8.self)
     }
 
     /// - Returns: nil unless `text` is a ULID, in either case.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard text.utf8.count == 26 else { return nil }
         var high: UInt64 = 0
         var low: UInt64 = 0

@@ -1,25 +1,25 @@
 /// The facts about itself that a bot sends with a beat.
-public struct SessionReport: Hashable, Sendable {
-    public var guilds: UInt64?
+package struct SessionReport: Hashable, Sendable {
+    package var guilds: UInt64?
     /// Microseconds.
-    public var latency: UInt64?
+    package var latency: UInt64?
     /// How late the bot's event loop is on average, in microseconds.
-    public var loopDelay: UInt64?
+    package var loopDelay: UInt64?
     /// Text as it came, of at most `extraBytesMax`.
-    public var extra: [UInt8] = []
-    public static let extraBytesMax = 512
+    package var extra: [UInt8] = []
+    package static let extraBytesMax = 512
     /// nil unless the bot can change to another number of shards while it runs.
-    public var switching: Switching?
+    package var switching: Switching?
     /// nil unless the bot reports it. It travels in the tail of a beat or a row.
-    public var gateway: GatewayState?
+    package var gateway: GatewayState?
 
-    public init() {}
+    package init() {}
 }
 
 extension SessionReport {
     /// `extra` as one JSON value, to be written into a document as it is. It is nil where there is none, and
     /// where another member sent what is no JSON: then it must not spoil the document.
-    public var extraJSON: [UInt8]? {
+    package var extraJSON: [UInt8]? {
         extra.count <= Self.extraBytesMax ? JSONText.compacted(extra, bytesMax: Self.extraBytesMax) : nil
     }
 }

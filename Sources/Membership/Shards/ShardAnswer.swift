@@ -1,7 +1,7 @@
-public import GossipCore
+package import GossipCore
 
 /// The answer to a bot.
-public enum ShardAnswer: Hashable, Sendable {
+package enum ShardAnswer: Hashable, Sendable {
     /// 200 to `/connect`. `handover` is JSON that the former bot left. A standby handles no events yet.
     case connected(
         SessionID, shard: Int, shards: Int, sleepSeconds: Double, promise: Instant.Span,

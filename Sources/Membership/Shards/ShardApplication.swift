@@ -1,22 +1,22 @@
 /// An application whose shards a node gives out, as its operator configured it.
-public struct ShardApplication: Hashable, Sendable {
+package struct ShardApplication: Hashable, Sendable {
     /// The application of all bots whose secret belongs to no other.
-    public static let defaultName = "default"
+    package static let defaultName = "default"
 
-    public var name: String
+    package var name: String
     /// `--max-shards` and `--max-concurrency`; what Discord says counts where they are nil.
-    public var shards: Int?
-    public var buckets: Int?
+    package var shards: Int?
+    package var buckets: Int?
     /// `--grow-to`: the pool may grow by itself to so many shards; nil if an operator decides.
-    public var growsTo: Int?
+    package var growsTo: Int?
     /// `--identifies-per-day`; nil for the limit that Discord documents.
-    public var identifies: Int?
+    package var identifies: Int?
     /// The reserve must leave some for the bots.
-    public static let identifiesRange = 30...1_000_000
+    package static let identifiesRange = 30...1_000_000
     /// Whether this node can ask Discord about it.
-    public var hasToken: Bool
+    package var hasToken: Bool
 
-    public init(
+    package init(
         name: String = defaultName, shards: Int? = nil, buckets: Int? = nil, growsTo: Int? = nil,
         hasToken: Bool = false, identifies: Int? = nil
     ) {
@@ -28,5 +28,5 @@ public struct ShardApplication: Hashable, Sendable {
         self.hasToken = hasToken
     }
 
-    public var id: ApplicationID { ApplicationID(name: name) }
+    package var id: ApplicationID { ApplicationID(name: name) }
 }

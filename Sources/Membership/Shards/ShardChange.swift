@@ -1,7 +1,7 @@
-public import GossipCore
+package import GossipCore
 
 /// How a shard changed, for the log, the event stream and notifications.
-public enum ShardChange: Hashable, Sendable {
+package enum ShardChange: Hashable, Sendable {
     case held(by: NodeID)
     /// Its session ended; it is free after the grace.
     case ended
@@ -10,7 +10,7 @@ public enum ShardChange: Hashable, Sendable {
     case free
 
     /// The word for it in logs and events.
-    public var label: String {
+    package var label: String {
         switch self {
         case .held: "held"
         case .ended: "ended"

@@ -1,7 +1,7 @@
-public import GossipCore
+package import GossipCore
 
 /// A request about shards, of a bot or an operator (docs/http.md). The HTTP side has checked its secret.
-public enum ShardRequest: Hashable, Sendable {
+package enum ShardRequest: Hashable, Sendable {
     /// `GET /connect`, with the headers `Rollcall-Instance` and `Rollcall-Cluster`.
     case connect(ApplicationID, instance: String?, cluster: String? = nil, can: BotAbilities = [])
     /// `POST /beat`.
@@ -17,37 +17,37 @@ public enum ShardRequest: Hashable, Sendable {
 }
 
 /// What a bot can do, as the headers of its `/connect` say.
-public struct BotAbilities: OptionSet, Hashable, Sendable {
-    public let rawValue: UInt8
+package struct BotAbilities: OptionSet, Hashable, Sendable {
+    package let rawValue: UInt8
 
-    public init(rawValue: UInt8) { self.rawValue = rawValue }
+    package init(rawValue: UInt8) { self.rawValue = rawValue }
 
     /// `Rollcall-Handover`: it can resume the session that another bot left.
-    public static let resume = BotAbilities(rawValue: 1)
+    package static let resume = BotAbilities(rawValue: 1)
     /// `Rollcall-Standby`: it can wait with its events until it is told to begin (`Switching`).
-    public static let standBy = BotAbilities(rawValue: 2)
+    package static let standBy = BotAbilities(rawValue: 2)
     /// `Rollcall-Identify`: it asks for its turn to identify when it is ready, so none is reserved.
-    public static let askForTurn = BotAbilities(rawValue: 4)
+    package static let askForTurn = BotAbilities(rawValue: 4)
     /// `Rollcall-Failed`: it lost its last shard while it was not connected, so other spares go first.
-    public static let lastResort = BotAbilities(rawValue: 8)
+    package static let lastResort = BotAbilities(rawValue: 8)
     /// `Rollcall-Lease: short`, at a node with `--failover fast`.
-    public static let shortLease = BotAbilities(rawValue: 16)
+    package static let shortLease = BotAbilities(rawValue: 16)
 }
 
 /// The turn to identify that a process needs.
-public struct IdentifyTurn: Hashable, Sendable {
-    public static let othersMax = 31
-    public static let spanMaxPerShard = Instant.Span.seconds(10)
+package struct IdentifyTurn: Hashable, Sendable {
+    package static let othersMax = 31
+    package static let spanMaxPerShard = Instant.Span.seconds(10)
 
     /// The sessions of its other shards. It identifies them in the same turn, one after the other.
-    public var others: [SessionID]
+    package var others: [SessionID]
     /// How long it takes.
-    public var span: Instant.Span
+    package var span: Instant.Span
     /// Whether the process has not used the longer turn that `exec` took for it, and wants this one in its place.
-    public var isFirst = false
-    public var spanMax: Instant.Span { Self.spanMaxPerShard * (1 + others.count) }
+    package var isFirst = false
+    package var spanMax: Instant.Span { Self.spanMaxPerShard * (1 + others.count) }
 
-    public init(others: [SessionID] = [], span: Instant.Span = .milliseconds(500)) {
+    package init(others: [SessionID] = [], span: Instant.Span = .milliseconds(500)) {
         self.others = others
         self.span = span
     }

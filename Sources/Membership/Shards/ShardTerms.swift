@@ -1,17 +1,17 @@
-public import GossipCore
+package import GossipCore
 
 /// What a node promises to the bots that hold shards, as its operator set it.
-public struct ShardTerms: Hashable, Sendable {
+package struct ShardTerms: Hashable, Sendable {
     /// `MAX_SECONDS`: a bot may run for so long from the moment that it sent a beat which got a 204.
-    public var promise: Instant.Span = .seconds(60)
+    package var promise: Instant.Span = .seconds(60)
     /// Between a promise's end and the release of its shard: for the bot's clock, and for closing its
     /// connection.
-    public var grace: Instant.Span = .seconds(10)
+    package var grace: Instant.Span = .seconds(10)
     /// Whether a node renews the leases of its bots itself when no coordinator answers, as without a majority
     /// of the voters. Then two bots may run one shard.
-    public var runsWithoutMajority = false
+    package var runsWithoutMajority = false
 
-    public init() {}
+    package init() {}
 
     /// These terms for a short lease.
     package var shortened: ShardTerms {

@@ -1,18 +1,18 @@
 /// A bot's progress in a live resize (docs/shards.md). It is sent with each beat.
-public struct Switching: Hashable, Sendable {
+package struct Switching: Hashable, Sendable {
     /// The number of shards under which the bot handles events; 0 for a standby, which handles none yet.
-    public var shards: UInt64
+    package var shards: UInt64
     /// The next number, if the bot could begin with it now.
-    public var readyFor: UInt64 = 0
+    package var readyFor: UInt64 = 0
     /// The bot handles events under `shards` from this time on, in Discord's milliseconds. 0 if it never changed.
-    public var since: UInt64 = 0
+    package var since: UInt64 = 0
 
-    public init(shards: UInt64) { self.shards = shards }
+    package init(shards: UInt64) { self.shards = shards }
 
     var isStandby: Bool { shards == 0 }
 
     /// The names of these fields in a beat.
-    public enum Field: String, Sendable {
+    package enum Field: String, Sendable {
         case shards = "max_shards"
         case readyFor = "ready_for"
         case since = "switched_at"
@@ -27,7 +27,7 @@ public struct Switching: Hashable, Sendable {
     }
 
     /// The coordinator's answer to such a beat.
-    public enum Order: Hashable, Sendable {
+    package enum Order: Hashable, Sendable {
         /// Connect to Discord under this number of shards, too, but handle no events there yet.
         case prepare(shards: UInt64)
         /// Choose when to change to the next number. A standby begins at once.

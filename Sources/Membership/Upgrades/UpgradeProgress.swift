@@ -1,8 +1,8 @@
 import GossipCore
 
 /// The feature levels of the nodes that count for an upgrade: those that run, and all voters.
-public struct UpgradeProgress: Sendable {
-    public let meshLevel: FeatureLevel
+package struct UpgradeProgress: Sendable {
+    package let meshLevel: FeatureLevel
     /// The level is nil until the notice of the node's present run arrives.
     private let nodes: [(record: MemberRecord, level: FeatureLevel?)]
 
@@ -12,7 +12,7 @@ public struct UpgradeProgress: Sendable {
         nodes = zip(records, notices.values(of: records) { $0.level }).map { ($0, $1) }
     }
 
-    public init(_ picture: FleetPicture) {
+    package init(_ picture: FleetPicture) {
         self.init(
             meshLevel: picture.meshLevel, members: picture.members, voters: picture.status.voting.voters,
             notices: picture.nodeNotices)
@@ -27,7 +27,7 @@ public struct UpgradeProgress: Sendable {
     }
 
     /// The features above the level of the mesh, each with the names of the nodes that lack it.
-    public var waiting: [(feature: Feature, nodes: [String])] {
+    package var waiting: [(feature: Feature, nodes: [String])] {
         Feature.allCases.filter { $0.level > meshLevel }.map { feature in
             (feature, nodes.filter { $0.level ?? .first < feature.level }.map(\.record.name).sorted())
         }

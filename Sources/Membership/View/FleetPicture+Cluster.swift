@@ -1,36 +1,36 @@
-public import GossipCore
+package import GossipCore
 
 extension FleetPicture {
     /// One cluster at one instant. An object that never changes, because thousands of them are shared by
     /// all pictures in which they are equal.
-    public final class Cluster: Sendable {
-        public let identity: String
-        public let fleet: String
+    package final class Cluster: Sendable {
+        package let identity: String
+        package let fleet: String
         /// nil while pending.
-        public let number: ClusterNumber?
+        package let number: ClusterNumber?
         /// Whether it is known to be up. After a restart of its home, the first heartbeat tells.
-        public let isUp: Bool
+        package let isUp: Bool
         /// nil unless it is known to be down.
-        public let down: DownReason?
+        package let down: DownReason?
         /// Whether it is down, and had given its shards back or was a spare. That is no problem.
-        public let isRetired: Bool
+        package let isRetired: Bool
         /// Since when up or down.
-        public let since: WallTime
-        public let lastSeen: WallTime
-        public let home: NodeID
-        public let version: String
-        public let scrapeTarget: String
+        package let since: WallTime
+        package let lastSeen: WallTime
+        package let home: NodeID
+        package let version: String
+        package let scrapeTarget: String
         /// nil where nobody told this node (`FleetPicture.freshness`); then there are no shards either.
-        public let metrics: Metrics?
-        public let sources: MetricSources
-        public let shards: [DiscordShard]
+        package let metrics: Metrics?
+        package let sources: MetricSources
+        package let shards: [DiscordShard]
         /// Up to `History.pointsMax` points, oldest first.
-        public let history: History
+        package let history: History
 
         /// Whether it is known to be up, or known to be down.
-        public var isKnown: Bool { isUp || down != nil }
+        package var isKnown: Bool { isUp || down != nil }
 
-        public init(
+        package init(
             identity: String, fleet: String, number: ClusterNumber?, down: DownReason?, since: WallTime,
             lastSeen: WallTime, home: NodeID, version: String, scrapeTarget: String, metrics: Metrics?,
             shards: [DiscordShard], history: History, isUp: Bool? = nil,

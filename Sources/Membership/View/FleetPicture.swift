@@ -1,36 +1,36 @@
-public import GossipCore
+package import GossipCore
 
 /// All that a node shows at one instant, as one immutable value. The HTTP side renders from it, and never
 /// touches the gossip loop. Nodes with equal maps show equal fleets.
-public struct FleetPicture: Sendable {
+package struct FleetPicture: Sendable {
     /// Rises with every change that a document shows; traffic and round trips alone do not raise it.
-    public var version: UInt64
-    public var generatedAt: WallTime
+    package var version: UInt64
+    package var generatedAt: WallTime
     /// The rollup over all fleets; nil where no living cluster's metrics are known.
-    public var global: Metrics?
+    package var global: Metrics?
     /// The rollup over time.
-    public var trend: Trend
+    package var trend: Trend
     /// Sorted by code point of the fleet's name; clusters by number, pending ones last by identity.
-    public var fleets: [Fleet]
+    package var fleets: [Fleet]
     /// How new the metrics are.
-    public var freshness: Freshness
+    package var freshness: Freshness
     /// Ordered by id, this node included.
-    public var members: [Member]
-    public var status: Status
+    package var members: [Member]
+    package var status: Status
     /// One for each application that this node serves, the default one first, then by name.
-    public var pools: [ShardPool]
+    package var pools: [ShardPool]
     /// Whether this node knows everything here first hand. Then a reader need not wait for metrics.
-    public var isComplete: Bool
+    package var isComplete: Bool
     /// The notices of the members about themselves.
-    public var nodeNotices: NodeNotices
+    package var nodeNotices: NodeNotices
     /// What is wrong, as this node sees it.
-    public var judgement = Judgement()
+    package var judgement = Judgement()
     /// The feature level that the mesh has reached.
-    public var meshLevel = FeatureLevel.current
+    package var meshLevel = FeatureLevel.current
     /// The time by most clocks of the mesh, to the minute.
     var commonTime: WallTime?
 
-    public init(
+    package init(
         version: UInt64, generatedAt: WallTime, global: Metrics?, trend: Trend = Trend(), fleets: [Fleet],
         freshness: Freshness = .firstHand, members: [Member], status: Status, pools: [ShardPool] = [],
         isComplete: Bool = true, nodeNotices: NodeNotices = NodeNotices()
@@ -48,18 +48,18 @@ public struct FleetPicture: Sendable {
         self.nodeNotices = nodeNotices
     }
 
-    public struct Fleet: Sendable {
-        public var name: String
+    package struct Fleet: Sendable {
+        package var name: String
         /// Numbered clusters only, as in Argus's view.
-        public var clustersUp: Int
-        public var clustersTotal: Int
+        package var clustersUp: Int
+        package var clustersTotal: Int
         /// Of living clusters, numbered or pending; nil where nothing is known of any.
-        public var rollup: Metrics?
+        package var rollup: Metrics?
         /// The rollup over time.
-        public var trend = Trend()
-        public var clusters: [Cluster]
+        package var trend = Trend()
+        package var clusters: [Cluster]
 
-        public init(
+        package init(
             name: String, clustersUp: Int, clustersTotal: Int, rollup: Metrics?, clusters: [Cluster]
         ) {
             self.name = name
@@ -71,7 +71,7 @@ public struct FleetPicture: Sendable {
     }
 
     /// How a node knows the metrics of other nodes' clusters.
-    public enum Freshness: Hashable, Sendable {
+    package enum Freshness: Hashable, Sendable {
         /// Their homes tell it: it votes, or is alone.
         case firstHand
         /// It follows a voter.
@@ -81,38 +81,38 @@ public struct FleetPicture: Sendable {
         /// No voter has sent them yet.
         case unknown
 
-        public var isLive: Bool { self == .firstHand || self == .followed }
+        package var isLive: Bool { self == .firstHand || self == .followed }
     }
 
-    public struct HistoryPoint: Hashable, Sendable {
-        public var at: WallTime
-        public var metrics: Metrics
+    package struct HistoryPoint: Hashable, Sendable {
+        package var at: WallTime
+        package var metrics: Metrics
 
-        public init(at: WallTime, metrics: Metrics) {
+        package init(at: WallTime, metrics: Metrics) {
             self.at = at
             self.metrics = metrics
         }
     }
 
-    public struct Status: Sendable {
-        public var own: MemberRecord
-        public var startedAt: WallTime
-        public var isSynchronised: Bool
+    package struct Status: Sendable {
+        package var own: MemberRecord
+        package var startedAt: WallTime
+        package var isSynchronised: Bool
         /// Whether a majority of the voters is here, so that numbers can be decided.
-        public var hasMajority: Bool
+        package var hasMajority: Bool
         /// Why clusters without a number have none, as far as this node knows.
-        public var pendingReason: PendingReason
-        public var entries: Int
-        public var fingerprint: UInt64
-        public var traffic: Traffic
-        public var voting: VotingStatus
+        package var pendingReason: PendingReason
+        package var entries: Int
+        package var fingerprint: UInt64
+        package var traffic: Traffic
+        package var voting: VotingStatus
         /// Whether this node sends the notifications of the mesh.
-        public var isNotifier: Bool
+        package var isNotifier: Bool
         /// `Node.hasJoined`.
         package var hasJoined = true
         package var isDrained = false
 
-        public init(
+        package init(
             own: MemberRecord, startedAt: WallTime, isSynchronised: Bool, hasMajority: Bool,
             pendingReason: PendingReason = .deciding, entries: Int, fingerprint: UInt64, traffic: Traffic,
             voting: VotingStatus = VotingStatus(), isNotifier: Bool = false

@@ -1,13 +1,13 @@
-public import GossipCore
+package import GossipCore
 
 /// The last points of one cluster's metrics, oldest first.
 ///
 /// Most metrics of most bots seldom change. So a metric is kept once until it first changes. Then it gets a
 /// value for each point. If four of the nine metrics change, a cluster's history takes
 /// 2.5 KB instead of 4.8 KB. Every value is exact.
-public struct History: RandomAccessCollection, ExpressibleByArrayLiteral, Sendable {
+package struct History: RandomAccessCollection, ExpressibleByArrayLiteral, Sendable {
     /// `GET /api/fleet/cluster` returns as many.
-    public static let pointsMax = 60
+    package static let pointsMax = 60
 
     private static let columns: [any WritableKeyPath<Metrics, Double> & Sendable] = [
         \.latencySeconds, \.shardsUp, \.guilds, \.cachedUsers, \.interactionsRate, \.errorRate,
@@ -22,17 +22,17 @@ public struct History: RandomAccessCollection, ExpressibleByArrayLiteral, Sendab
     /// varying values.
     private var rows: [Double] = []
 
-    public init() {}
+    package init() {}
 
-    public init(arrayLiteral points: FleetPicture.HistoryPoint...) {
+    package init(arrayLiteral points: FleetPicture.HistoryPoint...) {
         for point in points { append(point) }
     }
 
     private var rowWidth: Int { 1 + varying.count }
-    public var startIndex: Int { 0 }
-    public var endIndex: Int { rows.count / rowWidth }
+    package var startIndex: Int { 0 }
+    package var endIndex: Int { rows.count / rowWidth }
 
-    public subscript(position: Int) -> FleetPicture.HistoryPoint {
+    package subscript(position: Int) -> FleetPicture.HistoryPoint {
         let row = position * rowWidth
         var metrics = steady
         for (offset, column) in varying.enumerated() {
@@ -43,12 +43,12 @@ public struct History: RandomAccessCollection, ExpressibleByArrayLiteral, Sendab
     }
 
     /// When the newest point was taken.
-    public var newest: WallTime? {
+    package var newest: WallTime? {
         isEmpty ? nil : WallTime(milliseconds: UInt64(rows[rows.count - rowWidth]))
     }
 
     /// Adds a point and drops the oldest one beyond `pointsMax`.
-    public mutating func append(_ point: FleetPicture.HistoryPoint) {
+    package mutating func append(_ point: FleetPicture.HistoryPoint) {
         if isEmpty { steady = point.metrics }
         if count == Self.pointsMax { rows.removeFirst(rowWidth) }
         let changed = Self.columns.indices.filter { column in

@@ -1,5 +1,5 @@
 /// A cluster, a fleet or all clusters, whose metrics over time somebody looks at.
-public enum HistorySubject: Hashable, Sendable {
+package enum HistorySubject: Hashable, Sendable {
     case cluster(ClusterIdentity)
     case fleet(FleetName)
     /// All clusters together.

@@ -1,21 +1,21 @@
-public import GossipCore
+package import GossipCore
 
 /// One application's shards as a node knows them, for `/status`, `/v1/shards`, `/metrics` and the page.
-public struct ShardPool: Sendable {
-    public var application: ApplicationID
+package struct ShardPool: Sendable {
+    package var application: ApplicationID
     /// As the nodes that serve it are configured.
-    public var name: String
+    package var name: String
     /// nil until somebody said how large the pool is.
-    public var size: PoolSize?
+    package var size: PoolSize?
     /// Discord's last answer; nil while nobody asked it.
-    public var discord: GatewayInfo?
+    package var discord: GatewayInfo?
     /// The name of the node that coordinates it, and in which term; nil while nobody told.
-    public var coordinator: String?
-    public var term: UInt64?
+    package var coordinator: String?
+    package var term: UInt64?
     /// The change of the number of shards that is under way.
-    public var resize: ResizeProgress?
+    package var resize: ResizeProgress?
     /// `--max-shards` of this node. The pool keeps its size until `member-agent resize` changes it.
-    public var configuredShards: Int?
+    package var configuredShards: Int?
     /// `--grow-to` of this node.
     var growsTo: Int?
     var health = PoolHealth()
@@ -24,11 +24,11 @@ public struct ShardPool: Sendable {
     /// Only the coordinator knows it.
     var lastRelease: Release?
     /// Since when no bot has held a shard; nil while one does, and if none ever did.
-    public var idleSince: WallTime?
+    package var idleSince: WallTime?
     /// Ordered by shard; each shard at most once. A shard below `size` that is not here is free.
-    public var holders: [Holder]
+    package var holders: [Holder]
 
-    public init(
+    package init(
         application: ApplicationID, name: String, size: PoolSize? = nil, discord: GatewayInfo? = nil,
         holders: [Holder] = []
     ) {
@@ -52,11 +52,11 @@ public struct ShardPool: Sendable {
     package var spares: Int { health.spares }
 
     /// Whether a bot ever had a shard.
-    public var wasUsed: Bool { idleSince != nil || !holders.isEmpty }
+    package var wasUsed: Bool { idleSince != nil || !holders.isEmpty }
 
     /// Where a shard is, and what its bot said last.
-    public struct Holder: Sendable {
-        public enum State: String, Sendable, CaseIterable {
+    package struct Holder: Sendable {
+        package enum State: String, Sendable, CaseIterable {
             /// Its bot may run until `endsAt`.
             case held
             /// Its session ended; the shard is free at `freeAt`.
@@ -65,25 +65,25 @@ public struct ShardPool: Sendable {
             /// does, the shard is free at `freeAt`.
             case lost
         }
-        public var shard: Int
-        public var state: State
+        package var shard: Int
+        package var state: State
         /// The node at which its bot beat last.
-        public var home: NodeID
+        package var home: NodeID
         /// The name of that node; nil where it is not known.
-        public var homeName: String?
+        package var homeName: String?
         /// The cluster that runs it, where its bot said so (`Rollcall-Cluster`).
-        public var cluster: Cluster?
-        public var since: WallTime
-        public var lastBeat: WallTime
+        package var cluster: Cluster?
+        package var since: WallTime
+        package var lastBeat: WallTime
         /// When what its bot was promised ends.
-        public var endsAt: WallTime
+        package var endsAt: WallTime
         /// When the shard can be given to another at the earliest, if nothing is heard of the bot.
-        public var freeAt: WallTime
+        package var freeAt: WallTime
         /// When it is the bot's turn to identify at Discord. Before, it does not run.
-        public var turnAt: WallTime
-        public var report: SessionReport
+        package var turnAt: WallTime
+        package var report: SessionReport
         /// Whether the shard answers its guilds. `state` is about the lease.
-        public var shardState: ShardState
+        package var shardState: ShardState
         /// Since when its bot has reported no connection.
         var darkSince: WallTime?
         /// The number of shards that its session has, and when its bot last connected. Only the coordinator knows them.
@@ -92,10 +92,10 @@ public struct ShardPool: Sendable {
         var isRunning: Bool {
             (shardState == .connected || shardState == .held) && report.switching?.isStandby != true
         }
-        public var closeCode: CloseCode? { report.gateway?.closeCode }
+        package var closeCode: CloseCode? { report.gateway?.closeCode }
         var isHung: Bool { if case .hung = report.gateway { true } else { false } }
 
-        public init(
+        package init(
             shard: Int, state: State, home: NodeID, homeName: String? = nil, cluster: Cluster? = nil,
             since: WallTime, lastBeat: WallTime, endsAt: WallTime, freeAt: WallTime,
             turnAt: WallTime = WallTime(milliseconds: 0), report: SessionReport = SessionReport()
@@ -115,12 +115,12 @@ public struct ShardPool: Sendable {
         }
     }
 
-    public struct Cluster: Hashable, Sendable {
-        public var identity: String
-        public var fleet: String
-        public var number: ClusterNumber?
+    package struct Cluster: Hashable, Sendable {
+        package var identity: String
+        package var fleet: String
+        package var number: ClusterNumber?
 
-        public init(identity: String, fleet: String, number: ClusterNumber?) {
+        package init(identity: String, fleet: String, number: ClusterNumber?) {
             self.identity = identity
             self.fleet = fleet
             self.number = number
@@ -128,7 +128,7 @@ public struct ShardPool: Sendable {
     }
 
     /// How many shards the pool should have: a multiple of what it has, so that it can grow. nil until the size is known.
-    public var wishedShards: Int? {
+    package var wishedShards: Int? {
         size.map { size in
             size.multiple(
                 for: size.wished(recommended: discord?.recommendedShards, holders.lazy.map(\.report)))
@@ -137,9 +137,9 @@ public struct ShardPool: Sendable {
 
     /// How many bots should run, if each runs one shard. Until a resize is over, the former shards need their bots. nil until
     /// the size is known.
-    public var wishedReplicas: Int? { size.map { max($0.shards, resize?.formerShards ?? 0) } }
+    package var wishedReplicas: Int? { size.map { max($0.shards, resize?.formerShards ?? 0) } }
 
-    public var shouldGrow: Bool {
+    package var shouldGrow: Bool {
         guard let size, let wishedShards else { return false }
         return wishedShards > size.shards
     }

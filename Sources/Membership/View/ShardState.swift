@@ -1,7 +1,7 @@
 import GossipCore
 
 /// Whether a shard answers its guilds (docs/shard-states.md). Every surface shows this one state.
-public enum ShardState: String, CaseIterable, Sendable {
+package enum ShardState: String, CaseIterable, Sendable {
     case free
     case starting
     case connected
@@ -42,7 +42,7 @@ extension ShardHolding {
 
 extension ShardPool {
     /// How many shards are in each state.
-    public var states: [(state: ShardState, count: Int)] {
+    package var states: [(state: ShardState, count: Int)] {
         var counts: [ShardState: Int] = [.free: size?.shards ?? 0]
         for place in holders.indices where holders[place].shardState != .free {
             counts[holders[place].shardState, default: 0] += 1
@@ -52,7 +52,7 @@ extension ShardPool {
     }
 
     /// The identifies of the day, as Discord told them or as assumed.
-    public var budget: IdentifyBudget? {
+    package var budget: IdentifyBudget? {
         discord.map {
             IdentifyBudget(total: $0.identifiesTotal, left: $0.identifiesLeft, resetAt: $0.resetAt)
         } ?? health.assumedBudget

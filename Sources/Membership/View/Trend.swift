@@ -1,14 +1,14 @@
-public import GossipCore
+package import GossipCore
 
 /// A rollup over time, in at most `pointsMax` points. When they are full, every second one is dropped and the
 /// step between them doubles, up to `stepMax`. From then on the oldest one is dropped.
-public struct Trend: Sendable {
-    public struct Point: Hashable, Sendable {
-        public var at: WallTime
-        public var clustersUp: Int
-        public var metrics: Metrics
+package struct Trend: Sendable {
+    package struct Point: Hashable, Sendable {
+        package var at: WallTime
+        package var clustersUp: Int
+        package var metrics: Metrics
 
-        public init(at: WallTime, clustersUp: Int, metrics: Metrics) {
+        package init(at: WallTime, clustersUp: Int, metrics: Metrics) {
             self.at = at
             self.clustersUp = clustersUp
             self.metrics = metrics
@@ -16,16 +16,16 @@ public struct Trend: Sendable {
     }
 
     /// Two minutes apart at most, so a long run shows its last four hours.
-    public static let pointsMax = 120
+    package static let pointsMax = 120
     static let stepMax: UInt64 = 120_000
 
     /// Oldest first.
-    public private(set) var points: [Point] = []
+    package private(set) var points: [Point] = []
     /// Milliseconds between two points.
     private(set) var step: UInt64
 
     /// - Parameter step: milliseconds between the first points.
-    public init(step: UInt64 = 15_000) { self.step = Self.bounded(step) }
+    package init(step: UInt64 = 15_000) { self.step = Self.bounded(step) }
 
     private static func bounded(_ step: UInt64) -> UInt64 { min(max(step, 1_000), stepMax) }
 
@@ -34,7 +34,7 @@ public struct Trend: Sendable {
         return time.milliseconds - last.at.milliseconds >= step
     }
 
-    public mutating func record(_ point: Point) {
+    package mutating func record(_ point: Point) {
         guard isDue(at: point.at) else { return }
         // A clock that was set back must not stop the trend.
         if let last = points.last, last.at > point.at { points.removeAll() }

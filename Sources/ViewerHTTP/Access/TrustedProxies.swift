@@ -2,7 +2,7 @@ import NIOCore
 import NIOHTTP1
 
 /// The proxies that name their clients in `X-Forwarded-For`. Anybody else could write any address there.
-public struct TrustedProxies: Hashable, Sendable {
+package struct TrustedProxies: Hashable, Sendable {
     /// Addresses with the same first bits.
     private struct Range: Hashable {
         var start: LimitKey.Bits
@@ -19,10 +19,10 @@ public struct TrustedProxies: Hashable, Sendable {
     /// Whether every peer counts as a proxy, but not those that it names.
     private var trustsPeers = false
 
-    public init() {}
+    package init() {}
 
     /// Trusts whoever connects, as Argus does.
-    public static let peers: TrustedProxies = {
+    package static let peers: TrustedProxies = {
         var proxies = TrustedProxies()
         proxies.trustsPeers = true
         return proxies
@@ -30,7 +30,7 @@ public struct TrustedProxies: Hashable, Sendable {
 
     /// - Parameter texts: addresses, and ranges such as `10.0.0.0/8`.
     /// - Returns: nil if one of them is neither.
-    public init?(_ texts: [String]) {
+    package init?(_ texts: [String]) {
         for text in texts {
             let parts = text.split(separator: "/", omittingEmptySubsequences: false)
             guard let address = try? SocketAddress(ipAddress: String(parts[0]), port: 0),
@@ -44,7 +44,7 @@ public struct TrustedProxies: Hashable, Sendable {
         }
     }
 
-    public var isEmpty: Bool { ranges.isEmpty && !trustsPeers }
+    package var isEmpty: Bool { ranges.isEmpty && !trustsPeers }
 
     /// The client behind a connection: the last address that no trusted proxy has.
     func client(of remote: SocketAddress?, _ headers: HTTPHeaders) -> SocketAddress? {

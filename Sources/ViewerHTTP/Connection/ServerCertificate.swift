@@ -4,9 +4,9 @@ import NIOSSL
 import Synchronization
 
 /// The certificate for HTTPS, with its key. It can be replaced while the server runs.
-public final class ServerCertificate: Sendable {
+package final class ServerCertificate: Sendable {
     /// What a certificate cannot be used for.
-    public enum Defect: Error {
+    package enum Defect: Error {
         case noCertificate
         case noKey
         case notTheKeyOfTheCertificate
@@ -22,12 +22,12 @@ public final class ServerCertificate: Sendable {
     /// - Parameters:
     ///   - chain: the certificates in PEM, the server's own first.
     ///   - key: its private key in PEM.
-    public init(chain: [UInt8], key: [UInt8]) throws(Defect) {
+    package init(chain: [UInt8], key: [UInt8]) throws(Defect) {
         content = Mutex(try Self.read(chain, key))
     }
 
     /// Uses another certificate for new connections.
-    public func replace(chain: [UInt8], key: [UInt8]) throws(Defect) {
+    package func replace(chain: [UInt8], key: [UInt8]) throws(Defect) {
         let new = try Self.read(chain, key)
         content.withLock { $0 = new }
     }

@@ -59,7 +59,7 @@ struct Agent: Sendable {
         }
         let advertised = try exposure.advertised(settings, boundPort: port, members: members.map(\.gossip))
         let configuration = Configuration(
-            id: identity.id, name: settings.name, region: settings.region, gossip: advertised,
+            name: settings.name, region: settings.region, gossip: advertised,
             http: httpAddress.advertised(beside: advertised), boot: .random(),
             incarnation: identity.incarnation, timing: settings.profile.timing,
             keyring: keyring, hasSeeds: !settings.join.isEmpty,

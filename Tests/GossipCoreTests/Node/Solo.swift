@@ -25,7 +25,7 @@ struct Solo {
     ) {
         node = Node(
             configuration: Configuration(
-                id: RawPeer.id(0), name: "node-0", region: "default", gossip: RawPeer.address(0),
+                unsigned: RawPeer.id(0), name: "node-0", region: "default", gossip: RawPeer.address(0),
                 http: nil,
                 boot: BootID(high: 1, low: 1), incarnation: Incarnation(incarnation), timing: timing,
                 keyring: RawPeer.keyring, hasSeeds: hasSeeds, seed: seed),

@@ -70,7 +70,7 @@ struct OpenerTests {
         let ring = try SealingFixture.ring(1)
         let key = try #require(SigningKey(seed: [UInt8](repeating: 1, count: 32)))
         let configuration = Configuration(
-            id: key.id, name: "node", region: "default", gossip: SealingFixture.peer, http: nil,
+            unsigned: key.id, name: "node", region: "default", gossip: SealingFixture.peer, http: nil,
             boot: SealingFixture.senderBoot, incarnation: Incarnation(1), timing: .lan, keyring: ring,
             hasSeeds: false, seed: 1)
         var link = Link(configuration, at: .zero)

@@ -1,6 +1,6 @@
 /// A kind of datagram that a hostile member sends. It holds the group key and ignores all rules (docs/threats.md).
 /// One kind comes from a node with another version of the protocol.
-public enum Attack: Sendable, CaseIterable {
+package enum Attack: Sendable, CaseIterable {
     /// Random bytes, sealed. They are dropped as malformed.
     case garbage
     /// Well-formed records of unknown types. They are skipped.

@@ -1,18 +1,18 @@
-public import GossipCore
+package import GossipCore
 
 /// An action of a plan, and when it happens.
-public struct Step: Sendable {
-    public var at: Instant.Span
-    public var action: Action
+package struct Step: Sendable {
+    package var at: Instant.Span
+    package var action: Action
 
-    public init(_ at: Instant.Span, _ action: Action) {
+    package init(_ at: Instant.Span, _ action: Action) {
         self.at = at
         self.action = action
     }
 }
 
 /// An action that a plan can take on hosts, bots and the network.
-public enum Action: Sendable {
+package enum Action: Sendable {
     case start(Int)
     case crash(Int)
     /// Makes a backup of the host's disk.
@@ -52,11 +52,11 @@ public enum Action: Sendable {
     case startBot(Int)
 
     /// The direction from one side of a partition to another.
-    public struct Link: Sendable, Hashable {
-        public var from: UInt8
-        public var to: UInt8
+    package struct Link: Sendable, Hashable {
+        package var from: UInt8
+        package var to: UInt8
 
-        public init(from: UInt8, to: UInt8) {
+        package init(from: UInt8, to: UInt8) {
             self.from = from
             self.to = to
         }
@@ -65,7 +65,7 @@ public enum Action: Sendable {
 
 extension Action {
     /// Cuts the first `count` hosts off from the rest, in both directions.
-    public static func split(_ hosts: Int, first count: Int) -> Action {
+    package static func split(_ hosts: Int, first count: Int) -> Action {
         .partition(
             sides: (0..<hosts).map { $0 < count ? 0 : 1 },
             blocked: [Link(from: 0, to: 1), Link(from: 1, to: 0)])

@@ -2,11 +2,11 @@ import GossipCore
 import Membership
 
 /// Draws faults and resizes from a seed, and holds each to its bound in docs/invariants.md (INV-16).
-public enum LivenessRun {
+package enum LivenessRun {
     /// One seed in this many runs for three days.
     private static let daysEvery: UInt64 = 1_000
 
-    public static func run(seed: UInt64, sink: ((String) -> Void)? = nil) -> ShardOutcome {
+    package static func run(seed: UInt64, sink: ((String) -> Void)? = nil) -> ShardOutcome {
         let isLong = seed % daysEvery == 0
         let shards = isLong ? 4 : 2 + Int(seed % 2)
         var world = LivenessWorld(

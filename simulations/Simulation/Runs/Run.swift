@@ -1,26 +1,26 @@
-public import GossipCore
+package import GossipCore
 import Membership
 
 /// A plan and the conditions that it has to meet: a phase with faults, then a quiet one in which the maps must become
 /// equal.
-public struct Run: Sendable {
-    public var title: String
-    public var options: Options
-    public var steps: [Step]
+package struct Run: Sendable {
+    package var title: String
+    package var options: Options
+    package var steps: [Step]
     /// The time of the last fault.
-    public var faultsEnd: Instant.Span
+    package var faultsEnd: Instant.Span
     /// How soon after the last fault all maps must be equal (INV-12).
-    public var bound: Instant.Span
+    package var bound: Instant.Span
     /// Whether all hosts must agree on metrics. For that, bots send a heartbeat after the last fault.
     var checksMetrics = false
     /// Returns an error if the faults that the run is about did not happen.
-    public var proof: @Sendable (Facts) -> String? = { _ in nil }
+    package var proof: @Sendable (Facts) -> String? = { _ in nil }
     /// Returns an error if a further condition does not hold at the end.
-    public var expectation: @Sendable (borrowing World) -> String? = { _ in nil }
+    package var expectation: @Sendable (borrowing World) -> String? = { _ in nil }
     /// Further results to print.
-    public var findings: @Sendable (borrowing World) -> [String] = { _ in [] }
+    package var findings: @Sendable (borrowing World) -> [String] = { _ in [] }
 
-    public init(
+    package init(
         title: String, options: Options, steps: [Step], faultsEnd: Instant.Span, bound: Instant.Span
     ) {
         self.title = title
@@ -31,7 +31,7 @@ public struct Run: Sendable {
     }
 
     /// - Parameter sink: receives the trace as lines of text.
-    public func perform(sink: ((String) -> Void)? = nil) -> Outcome {
+    package func perform(sink: ((String) -> Void)? = nil) -> Outcome {
         var outcome = perform(sink: sink, isBrief: false)
         guard !outcome.passed else { return outcome }
         // The same seed gives the same run, so a second one can print the events that led to the failure.

@@ -3,11 +3,11 @@ import Membership
 
 /// Draws runs from seeds: faults and their strength, size, and load. Each run leaves most kinds of fault out, so that
 /// they do not hide each other's effects (swarm testing, Groce et al. 2012).
-public enum Swarm {
+package enum Swarm {
     /// The length of the phase with faults, in true seconds.
     static let faultSeconds = 90
 
-    public static func run(seed: UInt64) -> Run {
+    package static func run(seed: UInt64) -> Run {
         var generator = PlanGenerator(seed: seed)
         var options = Options(seed: seed, hosts: generator.size())
         options.conditions = generator.conditions()

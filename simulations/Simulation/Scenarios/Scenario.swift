@@ -2,22 +2,22 @@ import GossipCore
 import Membership
 
 /// A named plan, mostly of faults that harmed users of other systems.
-public struct Scenario: Sendable {
-    public var name: String
+package struct Scenario: Sendable {
+    package var name: String
     /// The accident, and the rule that must hold.
-    public var summary: String
+    package var summary: String
     /// The number of hosts, unless `--nodes` gives another one.
-    public var hosts: Int
+    package var hosts: Int
     /// Creates the run for a seed and a number of hosts.
-    public var run: @Sendable (_ seed: UInt64, _ hosts: Int) -> Run
+    package var run: @Sendable (_ seed: UInt64, _ hosts: Int) -> Run
 
-    public static let all: [Scenario] = [
+    package static let all: [Scenario] = [
         firstPath, neverHeals, flappingLink, oneWayLoss, seedGone, resurrection, incarnationReset,
         replacedHostSameName, leftStateGrows, reportsStarveMembership, massJoin, clockIn2038, tombstonesEnd,
         slowNode, tenMinutes, keyRotation, hostileMember,
     ]
 
-    public static func named(_ name: String) -> Scenario? { all.first { $0.name == name } }
+    package static func named(_ name: String) -> Scenario? { all.first { $0.name == name } }
 
     static func starts(_ hosts: Range<Int>, within span: Instant.Span = .milliseconds(200)) -> [Step] {
         hosts.map { Step(span / max(1, hosts.count) * ($0 - hosts.lowerBound), .start($0)) }

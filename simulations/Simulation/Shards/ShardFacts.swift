@@ -1,14 +1,14 @@
 /// Counts of what happened in a run. They show whether the faults that it is about really occurred.
-public struct ShardFacts: Sendable {
+package struct ShardFacts: Sendable {
     private(set) var counts: [String: Int] = [:]
 
-    public init() {}
+    package init() {}
 
     mutating func count(_ name: String, _ number: Int = 1) { counts[name, default: 0] += number }
 
-    public mutating func add(_ other: ShardFacts) { counts.merge(other.counts) { $0 + $1 } }
+    package mutating func add(_ other: ShardFacts) { counts.merge(other.counts) { $0 + $1 } }
 
-    public var summary: String {
+    package var summary: String {
         counts.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }.joined(separator: ", ")
     }
 
@@ -26,5 +26,5 @@ public struct ShardFacts: Sendable {
     ]
 
     /// The events of `wanted` that did not happen.
-    public var missing: [String] { Self.wanted.filter { counts[$0] == nil } }
+    package var missing: [String] { Self.wanted.filter { counts[$0] == nil } }
 }

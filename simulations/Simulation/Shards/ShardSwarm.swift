@@ -2,12 +2,14 @@ import Membership
 
 /// Runs shards and their bots in virtual time with random faults, one run for each seed (docs/shards.md, Why it is
 /// exclusive).
-public enum ShardSwarm {
+package enum ShardSwarm {
     /// One seed in this many runs twice, to check that it gives the same trace (INV-14).
     static let twiceEvery: UInt64 = 16
 
     /// The stories that can run instead of random faults.
-    public static var stories: [String] { ShardStory.allCases.map(\.rawValue) + [liveness, hosts, failover] }
+    package static var stories: [String] {
+        ShardStory.allCases.map(\.rawValue) + [liveness, hosts, failover]
+    }
     /// Random faults of the bots and of Discord (`LivenessRun`).
     private static let liveness = "liveness"
     /// Slow disks, long round trips and shrinking (`HostsRun`).
@@ -18,7 +20,7 @@ public enum ShardSwarm {
     /// - Parameters:
     ///   - story: one of `stories`, or nil for random faults.
     ///   - sink: receives the trace as lines of text.
-    public static func run(
+    package static func run(
         seed: UInt64, story: String? = nil, sink: ((String) -> Void)? = nil
     ) -> ShardOutcome {
         let (isLiveness, isHosts, isFailover) = (story == liveness, story == hosts, story == failover)

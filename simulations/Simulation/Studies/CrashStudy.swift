@@ -1,9 +1,9 @@
 import GossipCore
 
 /// Measures how soon all know that a host has crashed, also while datagrams are lost.
-public struct CrashStudy: Sendable {
+package struct CrashStudy: Sendable {
     /// The profile of the nodes, and the network for which it is meant.
-    public enum Profile: String, Sendable {
+    package enum Profile: String, Sendable {
         case local, lan, wan
 
         var timing: Timing {
@@ -24,17 +24,17 @@ public struct CrashStudy: Sendable {
         }
     }
 
-    public var hosts: Int
-    public var loss: Double
-    public var profile: Profile
+    package var hosts: Int
+    package var loss: Double
+    package var profile: Profile
     /// Whether each wall clock is wrong by up to a minute.
-    public var hasWrongClocks: Bool
+    package var hasWrongClocks: Bool
     /// Seconds after a crash until the first host suspects it, the first calls it dead, and all do.
-    public var suspected = Figures()
-    public var dead = Figures()
-    public var allDead = Figures()
+    package var suspected = Figures()
+    package var dead = Figures()
+    package var allDead = Figures()
 
-    public init(hosts: Int, loss: Double = 0, profile: Profile = .lan, hasWrongClocks: Bool = false) {
+    package init(hosts: Int, loss: Double = 0, profile: Profile = .lan, hasWrongClocks: Bool = false) {
         self.hosts = hosts
         self.loss = loss
         self.profile = profile
@@ -42,7 +42,7 @@ public struct CrashStudy: Sendable {
     }
 
     /// Crashes one host after another. Each starts again before the next one crashes.
-    public mutating func perform(seed: UInt64, crashes: Int) {
+    package mutating func perform(seed: UInt64, crashes: Int) {
         var options = Options(seed: seed, hosts: hosts)
         options.timing = profile.timing
         options.conditions = profile.conditions
@@ -86,12 +86,12 @@ public struct CrashStudy: Sendable {
         allDead.add(seconds(subject.allDead))
     }
 
-    public static let heading = """
+    package static let heading = """
         | profile | hosts | loss | clocks | crashes | first suspects | first dead | all know | 99 % | worst |
         | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |
         """
 
-    public var row: String {
+    package var row: String {
         let cells = [
             profile.rawValue, "\(hosts)", "\(Int((loss * 100).rounded())) %",
             hasWrongClocks ? "wrong" : "right",

@@ -1,24 +1,24 @@
 /// A set of measured values, for tables.
-public struct Figures: Sendable {
+package struct Figures: Sendable {
     private var values: [Double] = []
 
-    public init() {}
+    package init() {}
 
-    public mutating func add(_ value: Double) { values.append(value) }
+    package mutating func add(_ value: Double) { values.append(value) }
 
-    public var count: Int { values.count }
-    public var median: Double { quantile(0.5) }
-    public var worst: Double { values.max() ?? .nan }
+    package var count: Int { values.count }
+    package var median: Double { quantile(0.5) }
+    package var worst: Double { values.max() ?? .nan }
 
     /// The smallest value that is at least as large as this share of all values.
-    public func quantile(_ share: Double) -> Double {
+    package func quantile(_ share: Double) -> Double {
         guard !values.isEmpty else { return .nan }
         let sorted = values.sorted()
         return sorted[min(sorted.count - 1, Int(share * Double(sorted.count)))]
     }
 
     /// The value with two decimals, or a dash if nothing was measured.
-    public static func text(_ value: Double) -> String {
+    package static func text(_ value: Double) -> String {
         guard value.isFinite else { return "-" }
         let hundredths = Int((value * 100).rounded())
         let fraction = hundredths % 100

@@ -2,19 +2,19 @@ import GossipCore
 import Membership
 
 /// Years in the life of a mesh of four nodes, without the idle time (docs/limits.md). A round stands for two weeks.
-public struct LifeStudy {
+package struct LifeStudy {
     /// The state of one voter after a round.
-    public struct Sample {
-        public var round: Int
-        public var voterSets: Int
+    package struct Sample {
+        package var round: Int
+        package var voterSets: Int
         /// Without the voter sets.
-        public var entries: Int
-        public var members: Int
-        public var registers: Int
-        public var diskBytes: Int
+        package var entries: Int
+        package var members: Int
+        package var registers: Int
+        package var diskBytes: Int
     }
 
-    public var rounds = 100
+    package var rounds = 100
     // In each round.
     var identities = 1_000
     var voterChanges = 50
@@ -27,7 +27,7 @@ public struct LifeStudy {
     private var highest: UInt32 = 0
 
     /// - Parameter identitiesKept: nil for the real limit.
-    public init(seed: UInt64, identitiesKept: Int? = nil) {
+    package init(seed: UInt64, identitiesKept: Int? = nil) {
         var options = Options(seed: seed, hosts: 4)
         (options.checks, options.seeds, options.voting) = (false, 4, .lan)
         if let identitiesKept { options.settings.identitiesKept = identitiesKept }
@@ -35,7 +35,7 @@ public struct LifeStudy {
     }
 
     /// - Returns: what went wrong.
-    public mutating func perform(onRound: (Sample) -> Void) -> [String] {
+    package mutating func perform(onRound: (Sample) -> Void) -> [String] {
         SignatureScheme.$current.withValue(.double) {
             world.startAll()
             world.run(for: .seconds(20))

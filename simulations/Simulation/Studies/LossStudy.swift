@@ -1,21 +1,21 @@
 import GossipCore
 
 /// Measures how often healthy members are suspected or called dead while datagrams are lost.
-public struct LossStudy: Sendable {
-    public var hosts: Int
-    public var loss: Double
-    public var nodeHours = 0.0
-    public var falseSuspicions: UInt64 = 0
-    public var falseDeaths: UInt64 = 0
+package struct LossStudy: Sendable {
+    package var hosts: Int
+    package var loss: Double
+    package var nodeHours = 0.0
+    package var falseSuspicions: UInt64 = 0
+    package var falseDeaths: UInt64 = 0
     /// The number of members that any host called dead. Many hosts may see the same false death.
-    public var membersCalledDead = 0
+    package var membersCalledDead = 0
 
-    public init(hosts: Int, loss: Double) {
+    package init(hosts: Int, loss: Double) {
         self.hosts = hosts
         self.loss = loss
     }
 
-    public mutating func perform(seed: UInt64, seconds: Int) {
+    package mutating func perform(seed: UInt64, seconds: Int) {
         var options = Options(seed: seed, hosts: hosts)
         options.keepsDisks = false
         var world = World(options: options)
@@ -39,7 +39,7 @@ public struct LossStudy: Sendable {
         nodeHours += Double(hosts * seconds) / 3_600
     }
 
-    public static let heading = """
+    package static let heading = """
         | loss | hosts | node-hours | suspicions seen a node-hour | deaths seen a node-hour | members called dead |
         | --- | --- | --- | --- | --- | --- |
         """
@@ -47,7 +47,7 @@ public struct LossStudy: Sendable {
     var deathsANodeHour: Double { Double(membersCalledDead) / nodeHours }
     var suspicionsANodeHour: Double { Double(falseSuspicions) / nodeHours / Double(hosts) }
 
-    public var row: String {
+    package var row: String {
         "| \(Int((loss * 100).rounded())) % | \(hosts) | \(Int(nodeHours)) | "
             + Figures.text(suspicionsANodeHour) + " | "
             + Figures.text(Double(falseDeaths) / nodeHours / Double(hosts)) + " | \(membersCalledDead) |"

@@ -1,12 +1,12 @@
 import GossipCore
 
 /// Runs the studies of `simulate --scale`, and writes their page and plots.
-public struct Measurements {
-    public enum Study: String, Sendable, CaseIterable { case sizes, crashes, partitions, loss, stalls }
+package struct Measurements {
+    package enum Study: String, Sendable, CaseIterable { case sizes, crashes, partitions, loss, stalls }
 
-    public struct File {
-        public var name: String
-        public var text: String
+    package struct File {
+        package var name: String
+        package var text: String
     }
 
     private var scale: [ScaleStudy] = []
@@ -17,10 +17,10 @@ public struct Measurements {
     /// Receives each row when it is measured.
     private let progress: (String) -> Void
 
-    public init(progress: @escaping (String) -> Void) { self.progress = progress }
+    package init(progress: @escaping (String) -> Void) { self.progress = progress }
 
     /// - Parameter sizes: numbers of hosts. Above 100 there is one seed and fewer rounds, above 1,000 one round.
-    public mutating func perform(_ study: Study, sizes: [Int], seed: UInt64) {
+    package mutating func perform(_ study: Study, sizes: [Int], seed: UInt64) {
         // Each of thousands of hosts checks the signature of every other one.
         SignatureScheme.$current.withValue(.double) {
             switch study {
@@ -96,7 +96,7 @@ public struct Measurements {
     }
 
     /// The page and its plots, with their names in `docs/measurements`.
-    public var files: [File] {
+    package var files: [File] {
         let tables =
             [Goals.heading] + goals.rows + ["", "## Sizes", "", ScaleStudy.heading] + scale.map(\.row)
             + ["", "## Crashes", "", CrashStudy.heading] + crashes.map(\.row)

@@ -2,18 +2,18 @@ import GossipCore
 
 /// Measures how soon all maps are equal after a partition into halves. Bots register on both sides, so that there is
 /// something to exchange.
-public struct PartitionStudy: Sendable {
-    public var hosts: Int
-    public var seconds: Int
+package struct PartitionStudy: Sendable {
+    package var hosts: Int
+    package var seconds: Int
     /// Seconds from the end of the partition until all maps are equal and each host holds all others alive.
-    public var healed = Figures()
+    package var healed = Figures()
 
-    public init(hosts: Int, seconds: Int) {
+    package init(hosts: Int, seconds: Int) {
         self.hosts = hosts
         self.seconds = seconds
     }
 
-    public mutating func perform(seed: UInt64) {
+    package mutating func perform(seed: UInt64) {
         var options = Options(seed: seed, hosts: hosts)
         options.keepsDisks = false
         let heal = 20 + seconds
@@ -31,12 +31,12 @@ public struct PartitionStudy: Sendable {
         if isHealed { healed.add(Double(world.time) / 1e9 - Double(heal)) }
     }
 
-    public static let heading = """
+    package static let heading = """
         | partition | hosts | healings | all equal after, s (worst) |
         | --- | --- | --- | --- |
         """
 
-    public var row: String {
+    package var row: String {
         let span = seconds < 3_600 ? "\(seconds) s" : "\(seconds / 3_600) h"
         return "| \(span) | \(hosts) | \(healed.count) | "
             + "\(Figures.text(healed.median)) (\(Figures.text(healed.worst))) |"

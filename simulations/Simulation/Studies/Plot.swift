@@ -1,17 +1,17 @@
 /// A line plot as SVG, with values from zero upwards.
-public struct Plot: Sendable {
-    public struct Series: Sendable {
-        public var name: String
-        public var points: [(x: Double, y: Double)]
+package struct Plot: Sendable {
+    package struct Series: Sendable {
+        package var name: String
+        package var points: [(x: Double, y: Double)]
 
-        public init(name: String, points: [(x: Double, y: Double)]) {
+        package init(name: String, points: [(x: Double, y: Double)]) {
             self.name = name
             self.points = points.filter { $0.y.isFinite }
         }
     }
 
     /// The horizontal axis.
-    public enum Axis: Sendable {
+    package enum Axis: Sendable {
         /// Numbers of hosts, on a logarithmic scale.
         case hosts
         /// Other values, from the smallest one on.
@@ -25,23 +25,23 @@ public struct Plot: Sendable {
         }
     }
 
-    public var title: String
-    public var unit: String
-    public var series: [Series]
-    public var axis: Axis
+    package var title: String
+    package var unit: String
+    package var series: [Series]
+    package var axis: Axis
 
     private static let (width, height, left, top, right, bottom) = (640.0, 360.0, 60.0, 40.0, 170.0, 40.0)
     // Colours that colour-blind people can tell apart (Okabe, Ito 2008).
     private static let colors = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00"]
 
-    public init(title: String, unit: String, series: [Series], axis: Axis = .hosts) {
+    package init(title: String, unit: String, series: [Series], axis: Axis = .hosts) {
         self.axis = axis
         self.title = title
         self.unit = unit
         self.series = series
     }
 
-    public var svg: String {
+    package var svg: String {
         let xs = series.flatMap(\.points).map(\.x)
         let top = Self.ceiling(series.flatMap(\.points).map(\.y).max() ?? 1)
         guard let least = xs.min(), let most = xs.max(), least < most else { return "" }

@@ -2,27 +2,27 @@ import GossipCore
 import Membership
 
 /// Measures the speed and the traffic of a mesh of one size without loss: joins, crashes, changes, and idle traffic.
-public struct ScaleStudy: Sendable {
-    public var hosts: Int
+package struct ScaleStudy: Sendable {
+    package var hosts: Int
     /// Seconds until each host lists all, if all start at once.
-    public var massJoin = Figures()
+    package var massJoin = Figures()
     /// Seconds until all hosts list a new one that joins them.
-    public var join = Figures()
-    public var crashes: CrashStudy
+    package var join = Figures()
+    package var crashes: CrashStudy
     /// Seconds after a bot registers until half of the hosts know it, and until all do.
-    public var changeHalf = Figures()
-    public var changeAll = Figures()
+    package var changeHalf = Figures()
+    package var changeAll = Figures()
     /// Traffic of a host in one second while nothing happens, with IP and UDP headers.
-    public var idleBytes = Figures()
-    public var idleDatagrams = Figures()
+    package var idleBytes = Figures()
+    package var idleDatagrams = Figures()
 
-    public init(hosts: Int) {
+    package init(hosts: Int) {
         self.hosts = hosts
         crashes = CrashStudy(hosts: hosts)
     }
 
     /// - Parameter rounds: the number of crashes, joins and changes to measure.
-    public mutating func perform(seed: UInt64, rounds: Int) {
+    package mutating func perform(seed: UInt64, rounds: Int) {
         var options = Options(seed: seed, hosts: hosts)
         options.keepsDisks = hosts <= 200
         options.checks = hosts <= 200
@@ -79,13 +79,13 @@ public struct ScaleStudy: Sendable {
         world.run(until: Instant.Span(nanoseconds: Int64(world.time)) + .seconds(3))
     }
 
-    public static let heading = """
+    package static let heading = """
         | hosts | mass join | join | first suspects | first dead | all know (worst) | change, half | change, all \
         (worst) | bytes/s | datagrams/s |
         | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |
         """
 
-    public var row: String {
+    package var row: String {
         let cells = [
             "\(hosts)", Figures.text(massJoin.median), Figures.text(join.median),
             Figures.text(crashes.suspected.median), Figures.text(crashes.dead.median),

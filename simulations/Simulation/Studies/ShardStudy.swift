@@ -4,16 +4,16 @@ import Membership
 /// Measures the traffic of nodes, and the processor time of the coordinator, while bots hold shards. Each host
 /// has one cluster, with a heartbeat every 15 s. Each shard is renewed every 5 s. To save time, voters do not sign with
 /// Ed25519.
-public struct ShardStudy: Sendable {
+package struct ShardStudy: Sendable {
     private struct Session {
         var host: Int
         var id: SessionID?
         var request: RequestID?
     }
 
-    public let hosts: Int
+    package let hosts: Int
     /// The number of shards, spread evenly over the hosts.
-    public let sessions: Int
+    package let sessions: Int
     /// Seconds until all bots had a shard.
     private var connected = Double.nan
     private var beats = 0
@@ -26,12 +26,12 @@ public struct ShardStudy: Sendable {
     private var coordinatorShare = Double.nan
     private var coordinatorTime = Double.nan
 
-    public init(hosts: Int, sessions: Int) {
+    package init(hosts: Int, sessions: Int) {
         self.hosts = hosts
         self.sessions = sessions
     }
 
-    public mutating func perform(seed: UInt64) {
+    package mutating func perform(seed: UInt64) {
         SignatureScheme.$current.withValue(.double) { measure(seed: seed) }
     }
 
@@ -122,13 +122,13 @@ public struct ShardStudy: Sendable {
         return Double(traffic.sentBytes) + 28 * Double(traffic.sentDatagrams)
     }
 
-    public static let heading = """
+    package static let heading = """
         | hosts | shards | all connected, s | beats refused | ordinary node, bytes/s (worst) | voter | coordinator | \
         coordinator, of a core | for each beat, us |
         | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |
         """
 
-    public var row: String {
+    package var row: String {
         let cells = [
             "\(hosts)", "\(sessions)", Figures.text(connected), "\(refusedBeats) of \(beats)",
             "\(Figures.text(ordinary.median)) (\(Figures.text(ordinary.worst)))", Figures.text(voters.median),

@@ -2,9 +2,9 @@ import GossipCore
 
 /// The Lifeguard experiment (Dadgar, Phillips, Currey 2018, section 5): some members stall again and again. It counts
 /// how often healthy members are called dead, with and without Lifeguard.
-public struct StallStudy: Sendable {
+package struct StallStudy: Sendable {
     /// The way in which a member stalls for 0.2 to 6 s. Between two stalls it is well for up to 2 s.
-    public enum Stall: String, Sendable, CaseIterable {
+    package enum Stall: String, Sendable, CaseIterable {
         /// The whole process is suspended.
         case still = "stand still"
         /// The process sends, and its timers run, but it receives nothing. In the paper its receiving thread is
@@ -12,26 +12,26 @@ public struct StallStudy: Sendable {
         case deaf = "are deaf"
     }
 
-    public var hosts: Int
-    public var stalled: Int
-    public var stall: Stall
+    package var hosts: Int
+    package var stalled: Int
+    package var stall: Stall
     /// Whether Lifeguard is on: local health scales periods and timeouts, and confirmations shorten a suspicion.
     /// Without it `Timing.localHealthMax` is 0 and every suspicion lasts `suspicionMin`, as in SWIM.
-    public var hasLifeguard: Bool
-    public var nodeHours = 0.0
+    package var hasLifeguard: Bool
+    package var nodeHours = 0.0
     /// Deaths of members that never stalled, as seen by such members, and as seen by all.
-    public var falseDeaths = 0
-    public var allFalseDeaths = 0
-    public var falseSuspicions: UInt64 = 0
+    package var falseDeaths = 0
+    package var allFalseDeaths = 0
+    package var falseSuspicions: UInt64 = 0
 
-    public init(hosts: Int, stalled: Int, stall: Stall, hasLifeguard: Bool) {
+    package init(hosts: Int, stalled: Int, stall: Stall, hasLifeguard: Bool) {
         self.hosts = hosts
         self.stalled = stalled
         self.stall = stall
         self.hasLifeguard = hasLifeguard
     }
 
-    public mutating func perform(seed: UInt64, seconds: Int) {
+    package mutating func perform(seed: UInt64, seconds: Int) {
         var options = Options(seed: seed, hosts: hosts)
         options.keepsDisks = false
         if !hasLifeguard {
@@ -64,13 +64,13 @@ public struct StallStudy: Sendable {
         }
     }
 
-    public static let heading = """
+    package static let heading = """
         | hosts | stalling | they | Lifeguard | node-hours | deaths of healthy members, seen by healthy ones | seen by \
         all | false suspicions seen |
         | --- | --- | --- | --- | --- | --- | --- | --- |
         """
 
-    public var row: String {
+    package var row: String {
         "| \(hosts) | \(stalled) | \(stall.rawValue) | \(hasLifeguard ? "on" : "off") | \(Int(nodeHours)) "
             + "| \(falseDeaths) | \(allFalseDeaths) | \(falseSuspicions) |"
     }

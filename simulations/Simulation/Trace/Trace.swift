@@ -1,6 +1,6 @@
 /// A record of a run: a digest of all events and sent bytes (INV-14), and on request each event as a line of text.
-public struct Trace {
-    public enum Kind: UInt8, Sendable {
+package struct Trace {
+    package enum Kind: UInt8, Sendable {
         case started, crashed, paused, resumed, sent, delivered, dropped, member, answered, committed
         case acted
 
@@ -13,18 +13,18 @@ public struct Trace {
         }
     }
 
-    public struct Event: Sendable {
-        public var time: UInt64
-        public var kind: Kind
-        public var host: Int32
-        public var other: Int32
-        public var number: UInt64
+    package struct Event: Sendable {
+        package var time: UInt64
+        package var kind: Kind
+        package var host: Int32
+        package var other: Int32
+        package var number: UInt64
     }
 
     /// The digest of all events until now.
-    public private(set) var digest: UInt64 = 0xCBF2_9CE4_8422_2325
+    package private(set) var digest: UInt64 = 0xCBF2_9CE4_8422_2325
     /// Receives each event as a line of text.
-    public var sink: ((String) -> Void)?
+    package var sink: ((String) -> Void)?
     /// Whether to leave out the lines of single datagrams and commits, and of events that `note` also describes.
     var isBrief = false
 
@@ -66,14 +66,14 @@ public struct Trace {
         }
     }
 
-    public static func line(_ event: Event) -> String {
+    package static func line(_ event: Event) -> String {
         var line = "\(seconds(event.time)) \(event.kind) host \(event.host)"
         if event.other >= 0 { line += " other \(event.other)" }
         return line + " " + String(event.number, radix: 16)
     }
 
     /// `12.345678`: true seconds since the world began.
-    public static func seconds(_ time: UInt64) -> String {
+    package static func seconds(_ time: UInt64) -> String {
         let micros = String(time / 1_000 % 1_000_000)
         return "\(time / 1_000_000_000)." + String(repeating: "0", count: 6 - micros.count) + micros
     }

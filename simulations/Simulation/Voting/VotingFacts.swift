@@ -1,60 +1,60 @@
 /// Counts of what happened in a run of the voters. They show whether all faults really occurred.
-public struct VotingFacts: Sendable, Hashable {
-    public var packets = 0
-    public var lost = 0
-    public var selectivelyLost = 0
-    public var blocked = 0
-    public var duplicated = 0
-    public var starts = 0
-    public var crashes = 0
+package struct VotingFacts: Sendable, Hashable {
+    package var packets = 0
+    package var lost = 0
+    package var selectivelyLost = 0
+    package var blocked = 0
+    package var duplicated = 0
+    package var starts = 0
+    package var crashes = 0
     /// Crashes after a vote was written and before its answer was sent.
-    public var crashesBetweenPersistAndAnswer = 0
+    package var crashesBetweenPersistAndAnswer = 0
     /// Crashes that lost a write.
-    public var crashesBeforePersist = 0
-    public var pauses = 0
-    public var disksLost = 0
+    package var crashesBeforePersist = 0
+    package var pauses = 0
+    package var disksLost = 0
     /// Disks that were rolled back and lack votes, and those that lack none.
-    public var disksRolledBack = 0
-    public var idleDisksRolledBack = 0
-    public var resigned = 0
-    public var partitions = 0
-    public var epochs = 0
+    package var disksRolledBack = 0
+    package var idleDisksRolledBack = 0
+    package var resigned = 0
+    package var partitions = 0
+    package var epochs = 0
     /// Voter sets that a host learned of while one of their voters, or of the set before, was cut off.
-    public var epochsInPartition = 0
-    public var votersStarted = 0
-    public var forged = 0
-    public var forgedRejected = 0
-    public var replayed = 0
+    package var epochsInPartition = 0
+    package var votersStarted = 0
+    package var forged = 0
+    package var forgedRejected = 0
+    package var replayed = 0
     /// Replays that caused no write.
-    public var replaysWithoutWrite = 0
-    public var sealedRefusals = 0
+    package var replaysWithoutWrite = 0
+    package var sealedRefusals = 0
     /// Refusals because of a promise to a higher ballot.
-    public var duels = 0
-    public var decided = 0
-    public var unknown = 0
-    public var numbers = 0
-    public var votersChecked = 0
-    public var realSignatures = 0
-    public var stories = 0
-    public var ranTwice = 0
+    package var duels = 0
+    package var decided = 0
+    package var unknown = 0
+    package var numbers = 0
+    package var votersChecked = 0
+    package var realSignatures = 0
+    package var stories = 0
+    package var ranTwice = 0
     /// Seeds that ended without a majority of the newest voters, and seeds whose newest voters could not copy the
     /// registers of the former ones.
-    public var votersLost = 0
-    public var registersLost = 0
+    package var votersLost = 0
+    package var registersLost = 0
 
-    public init() {}
+    package init() {}
 
-    public mutating func add(_ other: VotingFacts) {
+    package mutating func add(_ other: VotingFacts) {
         for count in Self.all { self[keyPath: count.path] += other[keyPath: count.path] }
     }
 
     /// All counts as text, including zeros.
-    public var summary: String {
+    package var summary: String {
         Self.all.map { "\($0.name) \(self[keyPath: $0.path])" }.joined(separator: ", ")
     }
 
     /// The required events that never happened, so that the runs did not test them.
-    public var missing: [String] {
+    package var missing: [String] {
         Self.all.filter { $0.isRequired && self[keyPath: $0.path] == 0 }.map(\.name)
     }
 

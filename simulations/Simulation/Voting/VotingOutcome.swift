@@ -1,12 +1,12 @@
 /// The result of one seed.
-public struct VotingOutcome: Sendable {
-    public var seed: UInt64
-    public var violation: Violation?
-    public var facts: VotingFacts
+package struct VotingOutcome: Sendable {
+    package var seed: UInt64
+    package var violation: Violation?
+    package var facts: VotingFacts
     /// The digest of the trace.
-    public var digest: UInt64
+    package var digest: UInt64
     /// Whether the story went as written. True if there was none.
     var isPlayed: Bool
 
-    public var passed: Bool { violation == nil }
+    package var passed: Bool { violation == nil }
 }

@@ -1,17 +1,17 @@
 import GossipCore
 
 /// Runs the voters in virtual time with random faults, one run for each seed (docs/voting.md, What was checked).
-public enum VotingSwarm {
+package enum VotingSwarm {
     /// One seed in this many runs twice, to check that it gives the same trace (INV-14).
     static let twiceEvery: UInt64 = 16
 
     /// The stories that can run without random faults.
-    public static var stories: [String] { VotingStory.allCases.map(\.rawValue) }
+    package static var stories: [String] { VotingStory.allCases.map(\.rawValue) }
 
     /// - Parameters:
     ///   - story: one of `stories`, or nil for random faults.
     ///   - sink: receives the trace as lines of text.
-    public static func run(
+    package static func run(
         seed: UInt64, story: String? = nil, sink: ((String) -> Void)? = nil
     ) -> VotingOutcome {
         let story = story.flatMap(VotingStory.init(rawValue:))

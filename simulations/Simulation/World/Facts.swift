@@ -1,60 +1,60 @@
 /// Counts of what happened in a run. They show whether the faults that it is about really occurred.
-public struct Facts: Sendable, Hashable {
-    public var events: UInt64 = 0
-    public var sent: UInt64 = 0
-    public var sentBytes: UInt64 = 0
-    public var delivered: UInt64 = 0
-    public var lost: UInt64 = 0
-    public var blocked: UInt64 = 0
-    public var duplicated: UInt64 = 0
-    public var corrupted: UInt64 = 0
-    public var truncated: UInt64 = 0
-    public var replayed: UInt64 = 0
+package struct Facts: Sendable, Hashable {
+    package var events: UInt64 = 0
+    package var sent: UInt64 = 0
+    package var sentBytes: UInt64 = 0
+    package var delivered: UInt64 = 0
+    package var lost: UInt64 = 0
+    package var blocked: UInt64 = 0
+    package var duplicated: UInt64 = 0
+    package var corrupted: UInt64 = 0
+    package var truncated: UInt64 = 0
+    package var replayed: UInt64 = 0
     /// Datagrams of a hostile member.
-    public var forged: UInt64 = 0
+    package var forged: UInt64 = 0
     /// Starts with the group key of another mesh.
-    public var foreignKeys: UInt64 = 0
+    package var foreignKeys: UInt64 = 0
     /// Datagrams to an address where no host listens.
-    public var unheard: UInt64 = 0
+    package var unheard: UInt64 = 0
     /// Datagrams that a paused host had no room for.
-    public var overflowed: UInt64 = 0
-    public var starts: UInt64 = 0
-    public var crashes: UInt64 = 0
-    public var pauses: UInt64 = 0
-    public var disksLost: UInt64 = 0
-    public var disksRolledBack: UInt64 = 0
-    public var clones: UInt64 = 0
-    public var leaves: UInt64 = 0
-    public var forgets: UInt64 = 0
-    public var clockSteps: UInt64 = 0
+    package var overflowed: UInt64 = 0
+    package var starts: UInt64 = 0
+    package var crashes: UInt64 = 0
+    package var pauses: UInt64 = 0
+    package var disksLost: UInt64 = 0
+    package var disksRolledBack: UInt64 = 0
+    package var clones: UInt64 = 0
+    package var leaves: UInt64 = 0
+    package var forgets: UInt64 = 0
+    package var clockSteps: UInt64 = 0
     /// Clock steps of more than the lifetime of a tombstone.
-    public var clockYears: UInt64 = 0
-    public var addressChanges: UInt64 = 0
-    public var keyRotations: UInt64 = 0
+    package var clockYears: UInt64 = 0
+    package var addressChanges: UInt64 = 0
+    package var keyRotations: UInt64 = 0
     /// The highest epoch of any voter set.
-    public var voterSets: UInt64 = 0
-    public var registrations: UInt64 = 0
-    public var numbersGiven: UInt64 = 0
-    public var beats: UInt64 = 0
-    public var beatsUnknown: UInt64 = 0
+    package var voterSets: UInt64 = 0
+    package var registrations: UInt64 = 0
+    package var numbersGiven: UInt64 = 0
+    package var beats: UInt64 = 0
+    package var beatsUnknown: UInt64 = 0
     /// How often an observer called a healthy member dead.
-    public var falseDeaths: UInt64 = 0
+    package var falseDeaths: UInt64 = 0
     /// How often an observer suspected a healthy member.
-    public var falseSuspicions: UInt64 = 0
+    package var falseSuspicions: UInt64 = 0
 
-    public init() {}
+    package init() {}
 
     /// Datagrams that the network changed, repeated or replayed.
-    public var tampered: UInt64 { duplicated + corrupted + truncated + replayed }
+    package var tampered: UInt64 { duplicated + corrupted + truncated + replayed }
 }
 
 extension Facts {
-    public mutating func add(_ other: Facts) {
+    package mutating func add(_ other: Facts) {
         for count in Self.all { self[keyPath: count.path] += other[keyPath: count.path] }
     }
 
     /// All counts above zero, as text.
-    public var summary: String {
+    package var summary: String {
         Self.all.filter { self[keyPath: $0.path] > 0 }.map { "\($0.name) \(self[keyPath: $0.path])" }
             .joined(separator: ", ")
     }

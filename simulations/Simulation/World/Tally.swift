@@ -1,14 +1,14 @@
-public import GossipCore
+package import GossipCore
 
 /// Counts which hosts hold which others in which state. Studies measure detection and joins with it.
-public struct Tally: Sendable {
-    public struct Subject: Sendable {
+package struct Tally: Sendable {
+    package struct Subject: Sendable {
         /// The true times, in nanoseconds, of the first suspicion and the first death since `watch`, and when all
         /// other running hosts held it dead, or alive.
-        public var firstSuspected: UInt64?
-        public var firstDead: UInt64?
-        public var allDead: UInt64?
-        public var allAlive: UInt64?
+        package var firstSuspected: UInt64?
+        package var firstDead: UInt64?
+        package var allDead: UInt64?
+        package var allAlive: UInt64?
     }
 
     private let hosts: Int
@@ -18,9 +18,9 @@ public struct Tally: Sendable {
     private var running = 0
     /// At `subject * 5 + state`, the number of running observers that hold it in this state.
     private var counts: [Int32]
-    public private(set) var subjects: [Subject]
+    package private(set) var subjects: [Subject]
     /// The number of pairs of running hosts in which the first holds the second alive.
-    public private(set) var alivePairs = 0
+    package private(set) var alivePairs = 0
 
     init(hosts: Int) {
         self.hosts = hosts
@@ -31,19 +31,19 @@ public struct Tally: Sendable {
     }
 
     /// Whether all hosts run, and each holds all others alive.
-    public var isComplete: Bool { running == hosts && alivePairs == hosts * (hosts - 1) }
+    package var isComplete: Bool { running == hosts && alivePairs == hosts * (hosts - 1) }
 
-    public func holds(_ observer: Int, _ subject: Int) -> MemberState? {
+    package func holds(_ observer: Int, _ subject: Int) -> MemberState? {
         MemberState(rawValue: states[observer * hosts + subject])
     }
 
     /// The number of running hosts that hold `subject` in this state.
-    public func count(_ subject: Int, _ state: MemberState) -> Int {
+    package func count(_ subject: Int, _ state: MemberState) -> Int {
         Int(counts[subject * 5 + Int(state.rawValue)])
     }
 
     /// Clears the times of a subject, to measure what follows.
-    public mutating func watch(_ subject: Int) { subjects[subject] = Subject() }
+    package mutating func watch(_ subject: Int) { subjects[subject] = Subject() }
 
     mutating func started(_ host: Int) {
         isRunning[host] = true

@@ -5,7 +5,7 @@ extension World {
     /// Starts a new bot with this home.
     /// - Returns: its index.
     @discardableResult
-    public mutating func addBot(identity: String, fleet: String, home: Int) -> Int {
+    package mutating func addBot(identity: String, fleet: String, home: Int) -> Int {
         bots.append(Bot(identity: identity, fleet: fleet, home: home))
         startBot(bots.count - 1)
         return bots.count - 1

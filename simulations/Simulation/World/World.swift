@@ -1,19 +1,19 @@
-public import GossipCore
+package import GossipCore
 import Membership
 
 /// A mesh in virtual time: the real `Roster` and `Node` of each host on a virtual network, with virtual clocks and
 /// disks. The options and the plan fix everything that happens.
-public struct World {
+package struct World {
     /// Changes concern hosts that start later.
-    public internal(set) var options: Options
+    package internal(set) var options: Options
     /// True nanoseconds since the run began.
-    public var time: UInt64 { queue.time }
-    public internal(set) var facts = Facts()
-    public internal(set) var trace = Trace()
-    public var tally: Tally
+    package var time: UInt64 { queue.time }
+    package internal(set) var facts = Facts()
+    package internal(set) var trace = Trace()
+    package var tally: Tally
     /// For each cluster, the true times in nanoseconds at which hosts learned of it, in order. Empty unless
     /// `watchesClusters` is set.
-    public internal(set) var clusterNews: [String: [UInt64]] = [:]
+    package internal(set) var clusterNews: [String: [UInt64]] = [:]
     /// What hosts reported, if `keepsChanges` is set.
     var changes: [(host: Int, change: Change)] = []
     /// Answers to requests of tests.
@@ -45,7 +45,7 @@ public struct World {
     var hostile: RawSealer
     let hostileKey: SigningKey
 
-    public init(options: Options) {
+    package init(options: Options) {
         self.options = options
         tally = Tally(hosts: options.hosts)
         checkers = Checkers(options: options)
@@ -87,7 +87,7 @@ public struct World {
     }
 
     /// Adds steps to the plan. Steps with the same time happen in the given order.
-    public mutating func schedule(_ steps: [Step]) {
+    package mutating func schedule(_ steps: [Step]) {
         for step in steps {
             queue.schedule(.action(index: Int32(plan.count)), at: UInt64(step.at.nanoseconds))
             plan.append(step)
@@ -95,7 +95,7 @@ public struct World {
     }
 
     /// Runs all events until `end`, the true time since the run began.
-    public mutating func run(until end: Instant.Span) {
+    package mutating func run(until end: Instant.Span) {
         let end = UInt64(end.nanoseconds)
         while let next = queue.next(until: end) {
             facts.events += 1
@@ -106,7 +106,7 @@ public struct World {
 
     /// Runs until `end`, or until `condition` no longer holds. It is checked every `interval`.
     /// - Returns: whether the condition ended in time.
-    public mutating func run(
+    package mutating func run(
         until end: Instant.Span, every interval: Instant.Span, while condition: (inout World) -> Bool
     ) -> Bool {
         while time < UInt64(end.nanoseconds) {
