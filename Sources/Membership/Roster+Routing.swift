@@ -174,7 +174,8 @@ extension Roster {
             poolBoard.read(&shards, at: moment, into: &effects)
         }
         if let due = groupKeys.nextDeadline, due <= now {
-            groupKeys.wake(peerKeys, at: now, into: &effects)
+            let peers = peerKeys
+            withGroupKeys { $0.wake(peers, at: now, into: &$1) }
         }
         if let due = meshLevel.nextDeadline, due <= now { reviewLevels(at: moment) }
         if let due = reports.nextDeadline, due <= now { reports.wake(clusters, at: now, into: &effects) }
@@ -316,7 +317,8 @@ extension Roster {
             tellShardsOfLevels(at: moment.now)
             meshLevel.onChange(node.voting, at: moment.now)
         case .entry(let entry) where entry.key.space == KeyRotation.space:
-            groupKeys.take(entry, members: node.members, at: moment.now, into: &effects)
+            let members = node.members
+            withGroupKeys { $0.take(entry, members: members, at: moment.now, into: &$1) }
             retention.isStale = true
         case .entry(let entry) where entry.key.space == RetiredNumbers.space:
             clusters.take(retired: entry)

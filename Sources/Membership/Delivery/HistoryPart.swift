@@ -45,7 +45,7 @@ struct HistoryPart: Hashable, Sendable {
         var writer = PayloadWriter()
         writer.varint(point.at.milliseconds)
         writer.varint(UInt64(max(0, point.clustersUp)))
-        writer.fixed([UInt8].packed(columns.map { point.metrics[keyPath: $0] }))
+        writer.packed(columns.map { point.metrics[keyPath: $0] })
         return writer.bytes
     }
 
@@ -57,9 +57,11 @@ struct HistoryPart: Hashable, Sendable {
         for point in points { writer.fixed(Self.encoded(point)) }
     }
 
-    private static func point(_ cursor: inout PageCursor) throws(ReportPageError) -> Trend.Point {
-        let at = WallTime(milliseconds: try cursor.varint())
-        var point = Trend.Point(at: at, clustersUp: Int(clamping: try cursor.varint()), metrics: Metrics())
+    private static func point(_ cursor: inout PayloadReader) throws(ReportPageError) -> Trend.Point {
+        let at = WallTime(milliseconds: try cursor.require { $0.varint(max: .max) })
+        var point = Trend.Point(
+            at: at, clustersUp: Int(clamping: try cursor.require { $0.varint(max: .max) }), metrics: Metrics()
+        )
         for (column, value) in zip(columns, try cursor.values(columns.count).values) {
             point.metrics[keyPath: column] = value
         }
@@ -70,13 +72,11 @@ struct HistoryPart: Hashable, Sendable {
 extension HistoryPart {
     init?(from reader: inout PayloadReader) {
         guard let subject = HistorySubject(from: &reader), let step = reader.varint(),
-            let index = reader.byte(), let count = reader.byte(), index < count,
-            let body = reader.fixed(reader.remaining)
+            let index = reader.byte(), let count = reader.byte(), index < count
         else { return nil }
         self.init(subject: subject, step: step, index: Int(index), count: Int(count), points: [])
-        var cursor = PageCursor(body)
-        while !cursor.isAtEnd {
-            guard let point = try? Self.point(&cursor) else { return nil }
+        while reader.remaining > 0 {
+            guard let point = try? Self.point(&reader) else { return nil }
             points.append(point)
         }
     }

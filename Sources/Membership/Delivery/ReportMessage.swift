@@ -74,8 +74,3 @@ enum ReportMessage: Hashable, Sendable {
         }
     }
 }
-
-extension PayloadWriter {
-    /// Begins a message of the domain.
-    init(kind: UInt8) { byte(kind) }
-}

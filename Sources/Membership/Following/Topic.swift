@@ -1,3 +1,5 @@
+import GossipCore
+
 /// Something that a node can follow at another one.
 enum Topic: Hashable, Sendable {
     /// The reports of all clusters, at a voter.

@@ -1,3 +1,5 @@
+import GossipCore
+
 /// Messages by which a node copies the `Logbook` of another.
 ///
 /// ```

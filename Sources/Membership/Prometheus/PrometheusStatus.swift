@@ -1,3 +1,5 @@
+import GossipCore
+
 /// What a node with `--prometheus-url` says about it in its notice. The texts contain no secret.
 package struct PrometheusStatus: Hashable, Sendable {
     static let textBytesMax = 100

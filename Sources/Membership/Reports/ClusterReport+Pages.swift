@@ -22,23 +22,23 @@ extension ClusterReport {
 
     /// The report's pages, page 0 first: one for up to some fifty shards.
     package func encode() -> [[UInt8]] {
-        var pages: [[UInt8]] = [[Self.pageVersion, 0, 0]]
-        pages[0].appendVarint(lastSeen.milliseconds)
+        var first = PayloadWriter()
+        first.fixed([Self.pageVersion, 0, 0])
+        first.varint(lastSeen.milliseconds)
         let values = [
             metrics.latencySeconds, metrics.shardsUp, metrics.guilds, metrics.cachedUsers,
             metrics.interactionsRate, metrics.durationP95Seconds, metrics.ratelimitsRate,
             metrics.uptimeSeconds, commandErrors, commands,
         ]
-        pages[0] += [UInt8].packed(values, flag: !isMeasured)
+        first.packed(values, flag: !isMeasured)
         if isMeasured, sources != MetricSources() {
             let bits = UInt32(sources.prometheus.rawValue) << 16 | UInt32(sources.unreported.rawValue)
-            Self.encode(
-                DiscordShard(id: Self.sourcesID, isUp: true, latencySeconds: Double(bits)), into: &pages[0])
+            first.fixed(
+                Self.encoded(DiscordShard(id: Self.sourcesID, isUp: true, latencySeconds: Double(bits))))
         }
-        var encoded: [UInt8] = []
+        var pages = [first.bytes]
         for shard in shards.prefix(ShardList.countMax) {
-            encoded.removeAll(keepingCapacity: true)
-            Self.encode(shard, into: &encoded)
+            let encoded = Self.encoded(shard)
             if pages[pages.count - 1].count + encoded.count > ReportPage.bytesMax {
                 pages.append([Self.pageVersion, UInt8(pages.count), 0])
             }
@@ -53,14 +53,14 @@ extension ClusterReport {
     /// length that they claim.
     package static func decode(page bytes: [UInt8]) throws(ReportPageError) -> ReportPage {
         guard bytes.count <= ReportPage.bytesMax else { throw .tooLong }
-        var cursor = PageCursor(bytes)
-        guard try cursor.byte() == pageVersion else { throw .unknownVersion }
-        let index = Int(try cursor.byte())
-        let count = Int(try cursor.byte())
+        var cursor = PayloadReader(bytes)
+        guard try cursor.require({ $0.byte() }) == pageVersion else { throw .unknownVersion }
+        let index = Int(try cursor.require { $0.byte() })
+        let count = Int(try cursor.require { $0.byte() })
         guard index < count else { throw .invalid }
         var page = ReportPage(index: index, count: count, summary: nil, shards: [])
         if index == 0 { page.summary = try decodeSummary(&cursor) }
-        while !cursor.isAtEnd { page.shards.append(try decodeShard(&cursor)) }
+        while cursor.remaining > 0 { page.shards.append(try decodeShard(&cursor)) }
         if page.shards.first?.id == sourcesID,
             let bits = page.shards.removeFirst().latencySeconds.flatMap(UInt32.init(exactly:))
         {
@@ -70,8 +70,9 @@ extension ClusterReport {
         return page
     }
 
-    private static func decodeSummary(_ cursor: inout PageCursor) throws(ReportPageError) -> ClusterReport {
-        let lastSeen = WallTime(milliseconds: try cursor.varint())
+    private static func decodeSummary(_ cursor: inout PayloadReader) throws(ReportPageError) -> ClusterReport
+    {
+        let lastSeen = WallTime(milliseconds: try cursor.require { $0.varint(max: .max) })
         let (values, isUnmeasured) = try cursor.values(10)
         var metrics = Metrics()
         metrics.latencySeconds = values[0]
@@ -87,29 +88,28 @@ extension ClusterReport {
             isMeasured: !isUnmeasured)
     }
 
-    private static func encode(_ shard: DiscordShard, into page: inout [UInt8]) {
+    private static func encoded(_ shard: DiscordShard) -> [UInt8] {
         let number = UInt32(shard.id).flatMap { String($0) == shard.id ? $0 : nil }
-        let head = page.count
-        page.append((shard.isUp ? 1 : 0) | (number == nil ? 0 : 8))
+        let form = shard.latencySeconds?.form ?? 0
+        var writer = PayloadWriter()
+        writer.byte((shard.isUp ? 1 : 0) | form << 1 | (number == nil ? 0 : 8))
         if let number {
-            page.appendVarint(UInt64(number))
+            writer.varint(UInt64(number))
         } else {
-            let id = shard.id.utf8.prefix(ShardList.idBytesMax)
-            page.append(UInt8(id.count))
-            page += id
+            writer.text(shard.id, max: ShardList.idBytesMax)
         }
-        if let latency = shard.latencySeconds { page[head] |= page.appendValue(latency) << 1 }
+        if let latency = shard.latencySeconds { writer.value(latency) }
+        return writer.bytes
     }
 
-    private static func decodeShard(_ cursor: inout PageCursor) throws(ReportPageError) -> DiscordShard {
-        let head = try cursor.byte()
+    private static func decodeShard(_ cursor: inout PayloadReader) throws(ReportPageError) -> DiscordShard {
+        let head = try cursor.require { $0.byte() }
         guard head < 16 else { throw .invalid }
         let id: String
         if head & 8 != 0 {
-            guard let number = UInt32(exactly: try cursor.varint()) else { throw .invalid }
-            id = String(number)
+            id = String(try cursor.require { $0.varint(max: UInt64(UInt32.max)) })
         } else {
-            id = try cursor.text(bytesMax: ShardList.idBytesMax)
+            id = try cursor.require { $0.text(max: ShardList.idBytesMax) }
         }
         let form = head >> 1 & 3
         let latency = form == 0 ? nil : try cursor.value(form: form)

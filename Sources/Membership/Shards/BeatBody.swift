@@ -1,3 +1,5 @@
+import GossipCore
+
 /// The body of `POST /beat`: `{"session_id", "guild_count"?, "latency"?, "loop_delay"?, "extra"?}`, in any order, and for a
 /// live resize `"max_shards"?, "ready_for"?, "switched_at"?`. Other keys are ignored, and of a repeated key the last counts. A
 /// value that is omitted or null is unknown from then on.

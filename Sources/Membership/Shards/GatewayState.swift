@@ -1,3 +1,5 @@
+import GossipCore
+
 /// What a bot reports about its connection to Discord (docs/shard-states.md).
 package enum GatewayState: Hashable, Sendable {
     case starting

@@ -1,3 +1,5 @@
+import GossipCore
+
 /// The facts about itself that a bot sends with a beat.
 package struct SessionReport: Hashable, Sendable {
     package var guilds: UInt64?

@@ -52,45 +52,17 @@ package enum ShardRegisters {
 }
 
 extension PayloadWriter {
-    mutating func node(_ node: NodeID) {
-        word64(node.high)
-        word64(node.low)
-    }
-
     mutating func session(_ session: SessionID) {
         word64(session.high)
         word64(session.low)
     }
-
-    mutating func optional<Value>(_ value: Value?, _ write: (inout PayloadWriter, Value) -> Void) {
-        byte(value == nil ? 0 : 1)
-        if let value { write(&self, value) }
-    }
 }
 
 extension PayloadReader {
-    mutating func node() -> NodeID? {
-        guard let high = word64(), let low = word64() else { return nil }
-        return NodeID(high: high, low: low)
-    }
-
     mutating func session() -> SessionID? {
         guard let high = word64(), let low = word64() else { return nil }
         return SessionID(high: high, low: low)
     }
 
     mutating func application() -> ApplicationID? { word64().map { ApplicationID(number: $0) } }
-
-    mutating func flag() -> Bool? { byte().flatMap { $0 < 2 ? $0 == 1 : nil } }
-
-    /// A value that may be missing, in a box, so that nil is left for bytes that do not decode.
-    struct Optionally<Value> {
-        var value: Value?
-    }
-
-    mutating func optional<Value>(_ read: (inout PayloadReader) -> Value?) -> Optionally<Value>? {
-        guard let isThere = flag() else { return nil }
-        guard isThere else { return Optionally(value: nil) }
-        return read(&self).map { Optionally(value: $0) }
-    }
 }

@@ -1,3 +1,4 @@
+import GossipCore
 import Membership
 
 /// The requests that the roster has not answered yet, with their clients.

@@ -1,3 +1,4 @@
+import CNIOLinux
 import GossipCore
 
 #if canImport(Glibc)

@@ -1,5 +1,3 @@
-import GossipCore
-
 /// A decision of the voters to change the group key (docs/protocol.md, The group key). It stands in the map, so all
 /// nodes hear of it. It names the new key only by its hash.
 ///
@@ -8,31 +6,31 @@ import GossipCore
 ///  payload:  attestation 96 | format 1 | digest 32 | excluded: varint count, each a NodeID of 16
 /// ```
 /// The register in which the voters decide it has the payload without the attestation.
-struct KeyRotation: Hashable, Sendable {
+package struct KeyRotation: Hashable, Sendable {
     /// Write-once, and attested by a voter.
-    static let space = Keyspace(rawValue: 194)
+    package static let space = Keyspace(rawValue: 194)
     private static let registerSpace: UInt8 = 24
     private static let format: UInt8 = 1
     /// So many fit into a register and into a message.
-    static let excludedMax = 32
+    package static let excludedMax = 32
 
     /// Counts the rotations of a mesh, from 1.
-    var generation: UInt32
+    package var generation: UInt32
     /// Of the new key.
-    var digest: [UInt8]
+    package var digest: [UInt8]
     /// Nodes that do not get the new key.
-    var excluded: [NodeID] = []
+    package var excluded: [NodeID] = []
 
-    var hint: KeyHint { KeyHint(of: digest) }
+    package var hint: KeyHint { KeyHint(of: digest) }
 
-    var entryKey: EntryKey { EntryKey(space: Self.space, bytes: generation.networkBytes) }
+    package var entryKey: EntryKey { EntryKey(space: Self.space, bytes: generation.networkBytes) }
 
-    var register: RegisterKey { RegisterKey(space: Self.registerSpace, name: [], index: generation) }
+    package var register: RegisterKey { RegisterKey(space: Self.registerSpace, name: [], index: generation) }
 
-    static func owns(_ register: RegisterKey) -> Bool { register.space == registerSpace }
+    package static func owns(_ register: RegisterKey) -> Bool { register.space == registerSpace }
 
     /// The payload after the attestation, and the value of the register.
-    var content: [UInt8] {
+    package var content: [UInt8] {
         var writer = PayloadWriter()
         writer.byte(Self.format)
         writer.fixed(digest)
@@ -42,24 +40,24 @@ struct KeyRotation: Hashable, Sendable {
     }
 
     /// The voter that attested an entry with this payload.
-    static func attester(of payload: [UInt8]) -> NodeID? {
+    package static func attester(of payload: [UInt8]) -> NodeID? {
         VoterKey(bytes: Array(payload.prefix(Attestation.keyBytes)))?.id
     }
 
     /// The payload of the map's entry.
-    func payload(by attestor: Attestor) -> [UInt8] { attestor.attest(entryKey, content) + content }
+    package func payload(by attestor: Attestor) -> [UInt8] { attestor.attest(entryKey, content) + content }
 }
 
 extension KeyRotation {
     /// - Returns: nil where the entry is no such decision.
-    init?(_ entry: Entry) {
+    package init?(_ entry: Entry) {
         guard entry.key.space == Self.space, entry.key.bytes.count == 4 else { return nil }
         let generation = UInt32(networkBytes: entry.key.bytes[...])
         self.init(generation: generation, content: entry.payload.dropFirst(Attestation.byteCount))
     }
 
     /// - Returns: nil where the bytes are not of this format. Bytes after the end are of a later version.
-    init?(generation: UInt32, content: some Sequence<UInt8>) {
+    package init?(generation: UInt32, content: some Sequence<UInt8>) {
         var reader = PayloadReader(Array(content))
         guard generation > 0, reader.byte() == Self.format,
             let digest = reader.fixed(Blake2b256.byteCount),

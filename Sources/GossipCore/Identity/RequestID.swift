@@ -1,4 +1,4 @@
-/// Names one request of the HTTP side until its answer comes.
+/// Names one request of a client until its answer comes.
 package struct RequestID: Hashable, Sendable {
     package var number: UInt64
 

@@ -1,5 +1,3 @@
-import GossipCore
-
 /// The group keys of this node, and its part in a rotation (docs/protocol.md, The group key).
 ///
 /// The voters decide on a rotation, and it stands in the map. From then on each node goes its own way:
@@ -9,9 +7,20 @@ import GossipCore
 ///
 /// The notices say which keys the others have. The driver stores each keyring before the node uses it, so a restart takes
 /// nothing back.
-struct GroupKeys: Sendable {
+package struct GroupKeys: Sendable {
     /// The other members that are alive or suspect, with the hints of their keys; nil where they are unknown.
-    typealias Peers = [(id: NodeID, keys: [KeyHint]?)]
+    package typealias Peers = [(id: NodeID, keys: [KeyHint]?)]
+
+    /// Something that the owner of the node has to do.
+    package enum Effect: Sendable {
+        case send(to: NodeID, [UInt8])
+        case sendUnder(KeyHint, to: Address, [UInt8])
+        case decide(RegisterKey, RegisterChange, within: Instant.Span)
+        /// Store these keys, and then call `use`.
+        case store(Keyring)
+        /// Answer a call of `rotate`. `begun` is the new key, or nil if the voters did not decide in time.
+        case answer(RequestID, begun: KeyHint?)
+    }
 
     /// An operator asked this node for a rotation.
     private struct Request: Sendable {
@@ -61,7 +70,7 @@ struct GroupKeys: Sendable {
     private var storingUntil: Instant?
     private var tellsFrom = Instant.zero
 
-    init(_ configuration: Configuration, _ restored: Restored, at now: Instant) {
+    package init(_ configuration: Configuration, _ restored: Restored, at now: Instant) {
         own = configuration.id
         identity = configuration.voting?.key
         keyring = configuration.keyring
@@ -70,18 +79,18 @@ struct GroupKeys: Sendable {
         for entry in restored.entries { _ = learn(entry, at: now) }
     }
 
-    var nextDeadline: Instant? { Instant.earlier(request?.dueAt, stepAt) }
+    package var nextDeadline: Instant? { Instant.earlier(request?.dueAt, stepAt) }
 
     /// The rotation that counts.
-    var current: (generation: UInt32, attester: NodeID)? {
+    package var current: (generation: UInt32, attester: NodeID)? {
         rotation.flatMap { rotation in KeyRotation.attester(of: payload).map { (rotation.generation, $0) } }
     }
 
     /// The nodes that earlier rotations shut out.
-    var excluded: [NodeID] { rotation?.excluded ?? [] }
+    package var excluded: [NodeID] { rotation?.excluded ?? [] }
 
     /// The key to which the mesh changes, until this node has finished.
-    var next: KeyHint? {
+    package var next: KeyHint? {
         guard let rotation, rotation.digest != keyring.settled, !rotation.excluded.contains(own) else {
             return nil
         }
@@ -92,19 +101,19 @@ struct GroupKeys: Sendable {
 
     /// Has the voters decide to change to `key`. Only a voter may ask them. Otherwise any member could shut others out.
     /// - Parameter excluded: nodes that do not get it.
-    mutating func rotate(
+    package mutating func rotate(
         _ id: RequestID, to key: GroupKey, excluding excluded: [NodeID], at now: Instant,
-        into effects: inout Effects
+        into effects: inout [Effect]
     ) {
-        if let former = request?.id { effects.append(.answer(former, .rotation(.noDecision))) }
+        if let former = request?.id { effects.append(.answer(former, begun: nil)) }
         request = Request(
             id: id, key: key, excluded: excluded, endsAt: now + Self.requestSpan, dueAt: now)
     }
 
-    private mutating func propose(at now: Instant, into effects: inout Effects) {
+    private mutating func propose(at now: Instant, into effects: inout [Effect]) {
         guard let request, request.dueAt <= now else { return }
         if request.endsAt <= now {
-            effects.append(.answer(request.id, .rotation(.noDecision)))
+            effects.append(.answer(request.id, begun: nil))
             self.request = nil
         } else if keyring.keys.contains(where: { $0.digest == request.key.digest }) {
             self.request?.dueAt = now + Self.decisionSpan
@@ -126,13 +135,15 @@ struct GroupKeys: Sendable {
     }
 
     /// The map took an entry.
-    mutating func take(_ entry: Entry, members: [Member], at now: Instant, into effects: inout Effects) {
+    package mutating func take(
+        _ entry: Entry, members: [Member], at now: Instant, into effects: inout [Effect]
+    ) {
         guard learn(entry, at: now), let rotation else { return }
         let isLate = informant?.generation == rotation.generation
         residents = isLate ? [] : Set(members.map(\.record.id))
         guard let request else { return }
         if request.key.digest == rotation.digest {
-            effects.append(.answer(request.id, .rotation(.begun(rotation.hint))))
+            effects.append(.answer(request.id, begun: rotation.hint))
             self.request = nil
         } else {
             // Another operator was faster. This rotation comes after that one.
@@ -158,7 +169,7 @@ struct GroupKeys: Sendable {
 
     // MARK: The steps
 
-    mutating func wake(_ peers: Peers, at now: Instant, into effects: inout Effects) {
+    package mutating func wake(_ peers: Peers, at now: Instant, into effects: inout [Effect]) {
         propose(at: now, into: &effects)
         guard let rotation, next != nil else {
             stepAt = nil
@@ -183,14 +194,14 @@ struct GroupKeys: Sendable {
     }
 
     /// Has the driver store a keyring. `use` follows.
-    private mutating func store(_ keyring: Keyring?, at now: Instant, into effects: inout Effects) {
+    private mutating func store(_ keyring: Keyring?, at now: Instant, into effects: inout [Effect]) {
         guard let keyring, storingUntil.map({ $0 <= now }) ?? true else { return }
         storingUntil = now + Self.storingSpan
-        effects.append(.tell(.keyring(keyring)))
+        effects.append(.store(keyring))
     }
 
     /// The node uses these keys from now on.
-    mutating func use(_ keyring: Keyring, at now: Instant) {
+    package mutating func use(_ keyring: Keyring, at now: Instant) {
         self.keyring = keyring
         storingUntil = nil
         if next != nil { stepAt = now }
@@ -199,7 +210,7 @@ struct GroupKeys: Sendable {
 
     // MARK: The key's way from node to node
 
-    private mutating func ask(for rotation: KeyRotation, _ peers: Peers, into effects: inout Effects) {
+    private mutating func ask(for rotation: KeyRotation, _ peers: Peers, into effects: inout [Effect]) {
         var holders = peers.filter { $0.keys?.contains(rotation.hint) ?? false }.map(\.id)
         if let informant, informant.generation == rotation.generation { holders.append(informant.node) }
         guard !holders.isEmpty, let identity else { return }
@@ -212,9 +223,9 @@ struct GroupKeys: Sendable {
 
     /// Answers a member that asks for the new key.
     /// - Parameter address: where the answer goes.
-    func give(
+    package func give(
         to member: NodeID, _ asker: KeyMessage.Asker, generation: UInt32, at address: Address,
-        into effects: inout Effects
+        into effects: inout [Effect]
     ) {
         guard let rotation, rotation.generation == generation, isEntitled(member), let identity,
             asker.identity.id == member, keyring.keys.contains(where: { $0.digest == rotation.digest })
@@ -230,9 +241,9 @@ struct GroupKeys: Sendable {
     }
 
     /// Takes the new key from a member.
-    mutating func take(
+    package mutating func take(
         _ keys: [KeyMessage.SealedKey], from sender: VoterKey, generation: UInt32, at now: Instant,
-        into effects: inout Effects
+        into effects: inout [Effect]
     ) {
         guard let rotation, rotation.generation == generation, let identity,
             !keyring.keys.contains(where: { $0.digest == rotation.digest })
@@ -260,9 +271,9 @@ struct GroupKeys: Sendable {
     /// - Parameters:
     ///   - keys: what its notice says.
     ///   - attestor: where this node votes. The member may not know the voter that attested the map's entry.
-    mutating func heard(
+    package mutating func heard(
         _ hint: KeyHint, from member: NodeID, _ keys: [KeyHint]?, at address: Address, _ attestor: Attestor?,
-        at now: Instant, into effects: inout Effects
+        at now: Instant, into effects: inout [Effect]
     ) {
         guard let rotation, hint != rotation.hint, isEntitled(member), tellsFrom <= now,
             keyring.isFormer(hint) || !(keys?.contains(rotation.hint) ?? false)
@@ -274,7 +285,7 @@ struct GroupKeys: Sendable {
     }
 
     /// A member told this node of a rotation that it missed.
-    mutating func wasTold(of generation: UInt32, by member: NodeID, at now: Instant) {
+    package mutating func wasTold(of generation: UInt32, by member: NodeID, at now: Instant) {
         informant = (member, generation)
         if next != nil { stepAt = now }
     }

@@ -1,7 +1,6 @@
-import GossipCore
 import Testing
 
-@testable import Membership
+@testable import GossipCore
 
 @Suite("Messages about a new group key")
 struct KeyMessageTests {

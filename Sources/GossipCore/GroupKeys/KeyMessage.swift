@@ -1,5 +1,3 @@
-import GossipCore
-
 /// Messages between nodes during a rotation of the group key. The first byte is the kind, from 128 to 143.
 ///
 /// ```
@@ -7,7 +5,7 @@ import GossipCore
 ///  129 ask     generation varint, identity key 32, hint 4
 ///  130 keys    generation varint, identity key 32, keys: each hash 32, box 48
 /// ```
-enum KeyMessage: Hashable, Sendable {
+package enum KeyMessage: Hashable, Sendable {
     /// Tells a node of a rotation that it missed: the payload of the map's entry.
     case missed(generation: UInt32, payload: [UInt8])
     /// Asks for the new key.
@@ -16,20 +14,20 @@ enum KeyMessage: Hashable, Sendable {
     case keys(generation: UInt32, from: VoterKey, [SealedKey])
 
     /// A group key in a `KeyBox`.
-    struct SealedKey: Hashable, Sendable {
+    package struct SealedKey: Hashable, Sendable {
         var digest: [UInt8]
         var box: [UInt8]
     }
 
-    struct Asker: Hashable, Sendable {
+    package struct Asker: Hashable, Sendable {
         var identity: VoterKey
         /// The key under which it can read the answer.
         var hint: KeyHint
     }
 
-    static func owns(_ message: [UInt8]) -> Bool { message.first.map { 128...143 ~= $0 } ?? false }
+    package static func owns(_ message: [UInt8]) -> Bool { message.first.map { 128...143 ~= $0 } ?? false }
 
-    var encoded: [UInt8] {
+    package var encoded: [UInt8] {
         var writer = PayloadWriter()
         switch self {
         case .missed(let generation, let payload):
@@ -51,7 +49,7 @@ enum KeyMessage: Hashable, Sendable {
     }
 
     /// - Returns: nil for what is damaged, and for another kind.
-    init?(decoding bytes: [UInt8]) {
+    package init?(decoding bytes: [UInt8]) {
         var reader = PayloadReader(bytes)
         guard let kind = reader.byte(), let generation = reader.varint().flatMap(UInt32.init(exactly:))
         else { return nil }

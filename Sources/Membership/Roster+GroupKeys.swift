@@ -20,7 +20,7 @@ extension Roster {
         } else if listed.count > KeyRotation.excludedMax {
             effects.append(.answer(id, .rotation(.tooManyExcluded)))
         } else {
-            groupKeys.rotate(id, to: key, excluding: listed, at: now, into: &effects)
+            withGroupKeys { $0.rotate(id, to: key, excluding: listed, at: now, into: &$1) }
         }
     }
 
@@ -36,9 +36,9 @@ extension Roster {
             effects.append(.put(rotation.entryKey, payload: payload, token: nil))
             groupKeys.wasTold(of: generation, by: sender, at: now)
         case .ask(let generation, let asker):
-            groupKeys.give(to: sender, asker, generation: generation, at: address, into: &effects)
+            withGroupKeys { $0.give(to: sender, asker, generation: generation, at: address, into: &$1) }
         case .keys(let generation, let giver, let keys):
-            groupKeys.take(keys, from: giver, generation: generation, at: now, into: &effects)
+            withGroupKeys { $0.take(keys, from: giver, generation: generation, at: now, into: &$1) }
         }
     }
 
@@ -50,10 +50,29 @@ extension Roster {
         // A forgotten node may have been stolen, so it gets nothing.
         guard let member = node.member(sender)?.record else { return }
         if let message, case .ask(let generation, let asker)? = KeyMessage(decoding: message) {
-            return groupKeys.give(to: sender, asker, generation: generation, at: address, into: &effects)
+            return withGroupKeys {
+                $0.give(to: sender, asker, generation: generation, at: address, into: &$1)
+            }
         }
         let keys = noticeBoard.notices.notice(of: member)?.keys
         let attestor = node.voting.isVoter ? node.attestor : nil
-        groupKeys.heard(key, from: sender, keys, at: address, attestor, at: now, into: &effects)
+        withGroupKeys { $0.heard(key, from: sender, keys, at: address, attestor, at: now, into: &$1) }
+    }
+
+    mutating func withGroupKeys(_ act: (inout GroupKeys, inout [GroupKeys.Effect]) -> Void) {
+        var wants: [GroupKeys.Effect] = []
+        act(&groupKeys, &wants)
+        for want in wants {
+            switch want {
+            case .send(let node, let message): effects.append(.send(to: node, message))
+            case .sendUnder(let key, let address, let message):
+                effects.append(.sendUnder(key, to: address, message))
+            case .decide(let register, let change, let span):
+                effects.append(.decide(register, change, within: span))
+            case .store(let keyring): effects.append(.tell(.keyring(keyring)))
+            case .answer(let id, let begun):
+                effects.append(.answer(id, .rotation(begun.map { .begun($0) } ?? .noDecision)))
+            }
+        }
     }
 }
