@@ -54,9 +54,19 @@ let package = Package(
             exclude: ["README.md"],
             swiftSettings: strict),
         .target(
-            name: "Membership",
+            name: "Sharding",
             dependencies: [
                 "GossipCore",
+                .product(name: "DequeModule", package: "swift-collections"),
+                .product(name: "HeapModule", package: "swift-collections"),
+                .product(name: "OrderedCollections", package: "swift-collections"),
+            ],
+            exclude: ["README.md"],
+            swiftSettings: strict),
+        .target(
+            name: "Membership",
+            dependencies: [
+                "GossipCore", "Sharding",
                 .product(name: "DequeModule", package: "swift-collections"),
                 .product(name: "HeapModule", package: "swift-collections"),
                 .product(name: "OrderedCollections", package: "swift-collections"),
@@ -68,7 +78,7 @@ let package = Package(
         .target(
             name: "ViewerHTTP",
             dependencies: [
-                "CViewerAssets", "CZlib", "GossipCore", "Membership",
+                "CViewerAssets", "CZlib", "GossipCore", "Membership", "Sharding",
                 .product(name: "HummingbirdCore", package: "hummingbird"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -84,7 +94,7 @@ let package = Package(
             name: "member-agent",
             dependencies: [
                 "BuildInfo",
-                "CProcess", "CSodium", "CSQLite", "GossipCore", "Membership", "ViewerHTTP",
+                "CProcess", "CSodium", "CSQLite", "GossipCore", "Membership", "Sharding", "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "Configuration", package: "swift-configuration"),
@@ -102,7 +112,7 @@ let package = Package(
         .target(
             name: "Simulation",
             dependencies: [
-                "GossipCore", "Membership",
+                "GossipCore", "Membership", "Sharding",
                 .product(name: "HeapModule", package: "swift-collections"),
             ],
             path: "simulations/Simulation",
@@ -126,7 +136,7 @@ let package = Package(
         .target(
             name: "Fuzzing",
             dependencies: [
-                "GossipCore", "Membership", "ViewerHTTP",
+                "GossipCore", "Membership", "Sharding", "ViewerHTTP",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
@@ -138,14 +148,15 @@ let package = Package(
         .testTarget(
             name: "GossipCoreTests", dependencies: ["GossipCore", "Simulation", "CSodium"],
             swiftSettings: testing),
+        .testTarget(name: "ShardingTests", dependencies: ["GossipCore", "Sharding"], swiftSettings: testing),
         .testTarget(
-            name: "MembershipTests", dependencies: ["Membership", "GossipCore", "Simulation"],
+            name: "MembershipTests", dependencies: ["Membership", "GossipCore", "Sharding", "Simulation"],
             resources: [.copy("Fixtures")],
             swiftSettings: testing),
         .testTarget(
             name: "ViewerHTTPTests",
             dependencies: [
-                "CZlib", "GossipCore", "Membership", "ViewerHTTP",
+                "CZlib", "GossipCore", "Membership", "Sharding", "ViewerHTTP",
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),
@@ -156,7 +167,7 @@ let package = Package(
         .testTarget(
             name: "AgentTests",
             dependencies: [
-                "member-agent", "GossipCore", "Membership",
+                "member-agent", "GossipCore", "Membership", "Sharding",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -171,7 +182,8 @@ let package = Package(
             resources: [.copy("Corpus")],
             swiftSettings: testing),
         .testTarget(
-            name: "SimulationTests", dependencies: ["Simulation", "simulate", "GossipCore", "Membership"],
+            name: "SimulationTests",
+            dependencies: ["Simulation", "simulate", "GossipCore", "Membership", "Sharding"],
             swiftSettings: testing),
     ]
 )

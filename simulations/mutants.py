@@ -17,7 +17,7 @@ class Mutant(NamedTuple):
 
 
 VOTING = "Sources/GossipCore/Voting/"
-SHARDS = "Sources/Membership/Shards/"
+SHARDS = "Sources/Sharding/"
 NODE = "Sources/GossipCore/Node/"
 
 MUTANTS = [
@@ -124,7 +124,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     # docs/shards.md, Why it is exclusive
     Mutant(
         "actsTooLong",
-        SHARDS + "Election.swift",
+        SHARDS + "Election/Election.swift",
         "right = Instant.Span.seconds(4)",
         "right = Instant.Span.seconds(30)",
         "--shards --story loneCoordinator",
@@ -132,7 +132,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "renewsWithoutChange",
-        SHARDS + "Election.swift",
+        SHARDS + "Election/Election.swift",
         """\
         next.renewal = nextNumber()
         askedAt = now
@@ -145,7 +145,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "repeatsTakeovers",
-        SHARDS + "Election.swift",
+        SHARDS + "Election/Election.swift",
         """\
         next.term += 1
         next.renewal = nextNumber()
@@ -158,7 +158,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "restartsInItsTerm",
-        SHARDS + "Election.swift",
+        SHARDS + "Election/Election.swift",
         """\
         guard now - seen.since >= pause else { return nil }
         let predecessors = predecessors(seen.record, since: seen.since, at: now)
@@ -174,7 +174,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "actsWhileResigning",
-        SHARDS + "Election.swift",
+        SHARDS + "Election/Election.swift",
         "now < rightEnd && !isResigning",
         "now < rightEnd",
         "--shards --story unheardResignation",
@@ -182,7 +182,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "renewsWhatItFrees",
-        SHARDS + "PoolCoordinator.swift",
+        SHARDS + "Coordinator/PoolCoordinator+Beats.swift",
         "case .over, .freeing: return session.shard < size?.shards ?? 0 ? .notFound : .noShards",
         "case .over, .freeing: break",
         "--shards --story beatAfterDeadline",
@@ -190,7 +190,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "revivesEndedRequests",
-        SHARDS + "PoolCoordinator.swift",
+        SHARDS + "Coordinator/PoolCoordinator+Connects.swift",
         "if leases.hasEnded(request) { return .later(1_000) }",
         "",
         "--shards --story lateRequests",
@@ -198,7 +198,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "freesUnheardGrants",
-        SHARDS + "Lease.swift",
+        SHARDS + "Leases/Lease.swift",
         "now + (terms.promise + terms.grace).withClockMargin",
         "now + (hasBeaten ? (terms.promise + terms.grace).withClockMargin : .seconds(5))",
         "--shards --story grantWithoutBeat",
@@ -206,7 +206,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "answersLaterBeats",
-        SHARDS + "BotRequests.swift",
+        SHARDS + "Requests/BotRequests.swift",
         """\
         let key = lastKey
 """,
@@ -228,7 +228,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "waitsForItsOwnPromise",
-        SHARDS + "PoolCoordinator.swift",
+        SHARDS + "Coordinator/PoolCoordinator.swift",
         "former?.hold ?? terms.holdMilliseconds",
         "terms.holdMilliseconds",
         "--shards --story shorterPromise",
@@ -236,7 +236,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "stampsNothing",
-        SHARDS + "LeaseTable.swift",
+        SHARDS + "Leases/LeaseTable.swift",
         "self.term = term",
         "self.term = 1",
         "--shards --story lateRelease",
@@ -244,7 +244,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "forgetsLostGrants",
-        SHARDS + "PoolCoordinator.swift",
+        SHARDS + "Coordinator/PoolCoordinator.swift",
         "if now >= grantsFrom { record.mayHaveLostGrants = false }",
         "record.mayHaveLostGrants = false",
         "--shards --story lostGrant",
@@ -252,7 +252,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "endsResizeBesideFormerSession",
-        SHARDS + "Resize.swift",
+        SHARDS + "Resizing/Resize.swift",
         "lease.mayHaveFormer(at: now) || mayStandBy(lease)",
         "mayStandBy(lease)",
         "--shards --story lateConnectInResize",
@@ -261,7 +261,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     # docs/shards.md, Questions. Random faults find this soon.
     Mutant(
         "believesAnyAnswer",
-        SHARDS + "BotRequests.swift",
+        SHARDS + "Requests/BotRequests.swift",
         "request.asked.contains(sender)",
         "!request.asked.isEmpty",
         "--shards --seeds 60",
@@ -270,7 +270,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     # docs/identifies.md
     Mutant(
         "trustsTheFormerCover",
-        SHARDS + "IdentifyPacer.swift",
+        SHARDS + "Identifies/IdentifyPacer.swift",
         "coveredUntil = min(coveredUntil, now + .milliseconds(Int(clamping: record.turns)))",
         "",
         "--shards --story turnTakenBack",
@@ -279,7 +279,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     # docs/resizing.md. Random faults find these soon.
     Mutant(
         "grantsBesideFormerShards",
-        SHARDS + "Resize.swift",
+        SHARDS + "Resizing/Resize.swift",
         "if counts.isFormer(lease.session) != isFormer { return nil }",
         "",
         "--shards --seeds 60",
@@ -287,7 +287,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "endsResizeUnread",
-        SHARDS + "Resize.swift",
+        SHARDS + "Resizing/Resize.swift",
         "isCurrent(record), leases.isRead,",
         "isCurrent(record),",
         "--shards --seeds 60",
@@ -295,7 +295,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "beginsBeforeTheFormerBotEnds",
-        SHARDS + "Resize.swift",
+        SHARDS + "Resizing/Resize.swift",
         "leases.isWritten(group)\n        else { return nil }",
         "leases.isWritten(group)\n        else { return .now }",
         "--shards --story liveResize",
@@ -304,7 +304,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     # docs/failover.md
     Mutant(
         "shortensLongLeases",
-        SHARDS + "LeaseTable.swift",
+        SHARDS + "Leases/LeaseTable.swift",
         "leases[shard]?.isShort == true",
         "shard >= 0",
         "--shards --story lateShortConnect",
@@ -312,7 +312,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "promisesLongOnShortLeases",
-        SHARDS + "PoolCoordinator.swift",
+        SHARDS + "Coordinator/PoolCoordinator+Beats.swift",
         "lease.isShort ? terms.shortened : terms",
         "terms",
         "--shards --story inheritedShortLease",
@@ -320,7 +320,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "renewsLapsesAfterRecovery",
-        SHARDS + "PoolCoordinator.swift",
+        SHARDS + "Coordinator/PoolCoordinator+Beats.swift",
         "lease.isShort && now < grantsFrom",
         "lease.isShort && now < .zero",
         "--shards --story lapseAndLostGrant",
@@ -328,7 +328,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "givesNoAmnesty",
-        SHARDS + "LeaseTable.swift",
+        SHARDS + "Leases/LeaseTable.swift",
         "now + ShortLease.amnesty",
         "now",
         "--shards --story failover --seeds 10",
@@ -336,7 +336,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "freesLapsedLeases",
-        SHARDS + "Lease.swift",
+        SHARDS + "Leases/Lease.swift",
         "deadline + ShortLease.lapse",
         "deadline",
         "--shards --story failover --seeds 10",
@@ -345,7 +345,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     # docs/invariants.md, Liveness
     Mutant(
         "movesNoShard",
-        SHARDS + "Failover.swift",
+        SHARDS + "Coordinator/Failover.swift",
         "health.darkFor >= patience * factor",
         "health.darkFor >= patience * factor * 100",
         "--shards --story liveness --seeds 10",
@@ -353,7 +353,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "forgetsLateSpares",
-        SHARDS + "PoolCoordinator.swift",
+        SHARDS + "Coordinator/PoolCoordinator+Beats.swift",
         "supervisor.failover.onGiveBack(of: shard, at: now)",
         "",
         "--shards --story liveness --seed 6727",
@@ -361,7 +361,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "prefersBrokenSpares",
-        SHARDS + "Failover.swift",
+        SHARDS + "Coordinator/Failover.swift",
         "bot.abilities.contains(.lastResort) ? 1 : 0",
         "0",
         "--shards --story liveness --seeds 100",
@@ -369,7 +369,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "ignoresSlowDisks",
-        SHARDS + "Election.swift",
+        SHARDS + "Election/Election.swift",
         "conditions.decisionTime * 4",
         "conditions.decisionTime * 0",
         "--shards --story hosts --seeds 8",
@@ -385,7 +385,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "movesInAnOutage",
-        SHARDS + "Failover.swift",
+        SHARDS + "Coordinator/Failover.swift",
         "!isMassFailure, let patience",
         "let patience",
         "--shards --story liveness --seeds 30",
@@ -393,7 +393,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "stopsGroupsEarly",
-        SHARDS + "Resize.swift",
+        SHARDS + "Resizing/Resize.swift",
         "busy.isDisjoint(with: needed), needed.allSatisfy({ pacer.isNear($0, at: now) })",
         "!needed.isEmpty",
         "--shards --story liveness --seeds 10",
@@ -401,7 +401,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "neverBacksOff",
-        SHARDS + "IdentifyBackoff.swift",
+        SHARDS + "Identifies/IdentifyBackoff.swift",
         "freeTries = 5",
         "freeTries = 5_000",
         "--shards --story liveness --seed 1000",

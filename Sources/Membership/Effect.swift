@@ -1,5 +1,6 @@
 import DequeModule
 import GossipCore
+import Sharding
 
 /// Something that a part of a roster wants done. Parts append effects to one queue, and `Roster.route`
 /// carries them out in order.

@@ -1,4 +1,5 @@
 package import GossipCore
+import Sharding
 
 // The traffic between the parts of a roster. All of it is in this file, except some messages about group keys
 // (`Roster+GroupKeys.swift`).
@@ -258,7 +259,8 @@ extension Roster {
 
         case .reported(let identity):
             guard shards.coordinatesAny(at: now), let report = reports.report(of: identity) else { return }
-            withShards(.snapshot(cluster: Shards.hash(identity.text), report.shards), at: now)
+            let states = report.shards.compactMap { shard in Int(shard.id).map { ($0, shard.isUp) } }
+            withShards(.snapshot(cluster: Shards.hash(identity.text), states), at: now)
         case .repaint(let identity):
             if let index = clusters.index(of: identity) { painter.change(index, clusters[index]) }
         case .readWish(let application) where !mayTakePart(in: application): return

@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 /// The domain of one node on top of its `GossipCore.Node`: clusters, numbers, reports and shards. The agent
 /// and the simulator drive this value. It has no input or output. `Roster+Routing.swift` shows the parts, and

@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 /// The answer to one request of the HTTP side.
 package enum Answer: Sendable, Equatable {

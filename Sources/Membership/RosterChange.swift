@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 /// Something that happened, for the log and the event stream.
 package enum Change: Sendable {

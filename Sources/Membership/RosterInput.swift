@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 /// An input to `Roster.handle`.
 package enum RosterInput {

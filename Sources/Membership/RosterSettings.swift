@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 /// The settings of an operator that concern the domain (`member-agent run --help`).
 package struct Settings: Hashable, Sendable {

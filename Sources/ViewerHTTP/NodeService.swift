@@ -1,4 +1,5 @@
 package import Membership
+package import Sharding
 
 /// The node as the HTTP module sees it. The agent implements it; tests use a fake.
 ///

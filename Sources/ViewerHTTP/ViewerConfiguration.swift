@@ -1,4 +1,5 @@
-package import Membership
+import Membership
+package import Sharding
 
 /// The settings of the HTTP server (`member-agent run --help`).
 package struct ViewerConfiguration: Sendable {

@@ -3,6 +3,7 @@ import Membership
 import NIOHTTP1
 import NIOPosix
 import NIOSSL
+import Sharding
 import Testing
 
 @testable import member_agent

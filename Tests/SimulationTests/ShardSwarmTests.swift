@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 import Testing
 
 @testable import Simulation

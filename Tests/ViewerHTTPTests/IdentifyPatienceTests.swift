@@ -3,6 +3,7 @@ import Logging
 import Membership
 import NIOCore
 import NIOEmbedded
+import Sharding
 import Testing
 
 @testable import ViewerHTTP

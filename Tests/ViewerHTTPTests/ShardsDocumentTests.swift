@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 import Testing
 
 @testable import ViewerHTTP

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// What a member with the group key can send: any bytes in place of a prologue and records, in any order and number. They
 /// go to a node with clusters and shards, whose peers answer it.

@@ -3,6 +3,7 @@ import Membership
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import Sharding
 import Synchronization
 import ViewerHTTP
 

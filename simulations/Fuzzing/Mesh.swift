@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// A few real nodes in virtual time, whose network and disks never fail. It is a value: every input of the fuzzer gets a
 /// copy of the same mesh, so it does the same each time.

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// What a node may find in its store: rows of the voters, entries of the map and records of members, with any contents. The
 /// node starts with them, or refuses them with an error.

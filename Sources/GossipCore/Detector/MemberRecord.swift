@@ -51,6 +51,8 @@ package enum MemberState: UInt8, Comparable, Hashable, Sendable, CaseIterable {
     /// A tombstone, which no view shows. An operator forgot the member, or it left long ago.
     case forgotten = 4
 
+    package var isGone: Bool { !isLiving }
+
     @inlinable
     package static func < (left: MemberState, right: MemberState) -> Bool { left.rawValue < right.rawValue }
 }

@@ -1,12 +1,5 @@
 package import GossipCore
-
-/// Why a bot is asked to give up its shard. The raw value is the header `Rollcall-Leave`.
-package enum LeaveReason: String, Hashable, Sendable {
-    /// The process should start again, with the code that is on its disk now.
-    case restart
-    /// The process may stay, as a spare.
-    case move
-}
+import Sharding
 
 /// How far a rolling restart is. The raw values are on the wire.
 package enum RestartState: UInt8, Sendable {
@@ -26,12 +19,6 @@ struct RestartOrder: Hashable, Sendable {
 }
 
 extension ShardPool {
-    /// A session that an operator asked to end.
-    struct Release: Hashable, Sendable {
-        var since: WallTime
-        var reason: LeaveReason
-    }
-
     /// A rolling restart that is under way.
     package struct Restart: Hashable, Sendable {
         /// The name of the node that leads it.

@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 /// An operator's restart or evacuation: it takes shards from their bots one by one, each only when the one before runs again
 /// (docs/actions.md). It reads pictures and makes requests, so it outlives a change of coordinator. It only asks bots to leave,

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// Something that a node can follow at another one.
 enum Topic: Hashable, Sendable {

@@ -1,4 +1,5 @@
 package import GossipCore
+import Sharding
 
 /// One node's part in the history of the mesh, without input or output (docs/history.md).
 ///

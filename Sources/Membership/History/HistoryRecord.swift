@@ -1,4 +1,5 @@
 package import GossipCore
+import Sharding
 
 /// One fact of the mesh's history: an event, or a span of time (docs/history.md).
 package struct HistoryRecord: Hashable, Sendable {

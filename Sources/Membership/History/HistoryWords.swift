@@ -1,3 +1,5 @@
+import Sharding
+
 /// What an event of the history says. The raw values are stored, and are the `change` of `/v1/history`.
 enum HistoryChange: String, Sendable {
     case started, stopped, dead, back, drained, undrained

@@ -1,4 +1,5 @@
 package import GossipCore
+import Sharding
 
 /// The outages and timelines of one pool, as a logbook has them.
 package struct PoolHistory: Sendable {

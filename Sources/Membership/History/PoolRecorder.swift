@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// Records who ran the shards of a pool, and when they were not connected. Only the coordinator does so.
 struct PoolRecorder: Sendable {

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// Shards that have a bot and no connection to Discord, and the causes that a coordinator can tell.
 enum ConnectionProblems {

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// A picture, arranged for the questions that the rules ask.
 struct Evidence {

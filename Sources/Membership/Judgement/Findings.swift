@@ -1,4 +1,5 @@
 package import GossipCore
+import Sharding
 
 /// What a node knows besides the view: of its host, its HTTP server and its gossip.
 package struct Findings: Hashable, Sendable {

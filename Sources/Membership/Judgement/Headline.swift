@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// The answer to the first question of an operator: is my bot up?
 enum Headline {

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// Decides what is wrong. It is the only place that does.
 struct Judge: Sendable {

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// Shards without a bot, and pools that run out of shards or identifies.
 enum PoolProblems {

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// Nodes that are set up differently, though they should be alike. `Judge` looks for them only when the picture has a new
 /// version.

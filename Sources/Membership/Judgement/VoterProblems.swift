@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// What keeps the voters from deciding, and what that means for the bots.
 enum VoterProblems {

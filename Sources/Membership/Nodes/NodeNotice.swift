@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 /// A node's notice about itself. It writes one into the map at each start, and when its group keys change.
 /// People see by them how far an upgrade or a rotation of keys has come. Nodes see which of them can send

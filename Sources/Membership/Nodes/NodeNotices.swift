@@ -1,4 +1,5 @@
 package import GossipCore
+import Sharding
 
 /// The notices of all nodes, in the order of their ids. Each node has one until it is forgotten.
 package struct NodeNotices: Sendable, Sequence {

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// The notices of all nodes, and the one that this node writes. By them the nodes also see which of them does
 /// a job for all.

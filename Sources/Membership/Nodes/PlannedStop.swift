@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// An operator's `leave` or `drain`, until the voters can go on without this node (docs/voting.md, Shrinking).
 struct PlannedStop: Sendable {

@@ -1,4 +1,5 @@
 package import GossipCore
+import Sharding
 
 /// The numbers that are left when the voters lost their majority for good: those of the map, which were
 /// decided, and those that registers of survivors hold (docs/voting.md, A majority that is lost for good).

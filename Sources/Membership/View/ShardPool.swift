@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 /// One application's shards as a node knows them, for `/status`, `/v1/shards`, `/metrics` and the page.
 package struct ShardPool: Sendable {
@@ -18,11 +19,11 @@ package struct ShardPool: Sendable {
     package var configuredShards: Int?
     /// `--grow-to` of this node.
     var growsTo: Int?
-    var health = PoolHealth()
+    var health = PoolHealth.unknown
     var source = Source.followed
     package var restart: Restart?
     /// Only the coordinator knows it.
-    var lastRelease: Release?
+    var lastRelease: ShardRelease?
     /// Since when no bot has held a shard; nil while one does, and if none ever did.
     package var idleSince: WallTime?
     /// Ordered by shard; each shard at most once. A shard below `size` that is not here is free.

@@ -1,4 +1,5 @@
 import GossipCore
+package import Sharding
 
 /// Whether a shard answers its guilds (docs/shard-states.md). Every surface shows this one state.
 package enum ShardState: String, CaseIterable, Sendable {

@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 import Synchronization
 
 /// The tokens and shard secrets that requests are checked against. They can change while the server runs.

@@ -1,5 +1,6 @@
 import Membership
 import NIOHTTP1
+import Sharding
 
 /// Checks the secret of a bot, and finds its application (docs/http.md).
 ///

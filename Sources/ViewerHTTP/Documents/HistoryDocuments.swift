@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// The parameters of `/v1/history` and `/v1/availability`.
 struct HistoryQuery: Sendable {

@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 
 /// The summary of a shard pool.
 extension JSONWriter {

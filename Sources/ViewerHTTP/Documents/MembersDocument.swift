@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// `GET /v1/members`: the nodes of the mesh, as this one sees them.
 enum MembersDocument {

@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 
 extension NodeMetrics {
     /// The shard pools by application. Unknown values are left out, because an autoscaler would act on a zero.

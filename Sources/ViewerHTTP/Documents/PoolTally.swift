@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 
 /// Counts the shards of a pool by state, in one pass.
 struct PoolTally {

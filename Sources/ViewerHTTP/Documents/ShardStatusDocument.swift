@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 
 /// `GET /status`: the held shards of an application, in shardman's format.
 enum ShardStatusDocument {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// `GET /v1/shards`: the shard pools of all applications, with a row for each shard; with `since` only the changed rows.
 enum ShardsDocument {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// The changes of a shard pool between two pictures of a node.
 struct PoolDifference {

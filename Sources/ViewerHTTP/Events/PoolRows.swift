@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 
 /// Access to the rows of a pool by position (see `PoolAges`).
 struct PoolRows {

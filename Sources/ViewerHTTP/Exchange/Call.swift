@@ -1,5 +1,6 @@
 import Membership
 import NIOHTTP1
+import Sharding
 
 /// The head of a request that passed all checks.
 struct Call: Sendable {

@@ -1,6 +1,7 @@
 import GossipCore
 import Membership
 import NIOHTTP1
+import Sharding
 
 /// A mistake in the request of a bot, for a 422 in the form of FastAPI with pydantic 1.
 struct RequestProblem {

@@ -1,6 +1,7 @@
 import Membership
 package import NIOCore
 import NIOPosix
+import Sharding
 
 /// Frees the shard of a local bot as soon as its process is gone (docs/failover.md).
 ///

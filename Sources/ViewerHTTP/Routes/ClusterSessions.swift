@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 import Synchronization
 
 /// Follows the requests of bots that name their cluster, to tell when one is without a shard of its own accord. A crash ends

@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import NIOCore
 import NIOHTTP1
+import Sharding
 
 /// The routes of bots: `/connect`, `/beat`, `/disconnect`, `/identify` (docs/http.md).
 extension Responder {

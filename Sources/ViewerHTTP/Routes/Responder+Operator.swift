@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import NIOCore
 import NIOHTTP1
+import Sharding
 
 /// The routes that change something for an operator.
 extension Responder {

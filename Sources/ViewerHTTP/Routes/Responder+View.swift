@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import NIOCore
 import NIOHTTP1
+import Sharding
 
 /// The documents of the web view. They are written for each request, and not on the event loops, since the largest take
 /// milliseconds.

@@ -3,6 +3,7 @@ import GossipCore
 import Logging
 import Membership
 import NIOSSL
+import Sharding
 
 #if canImport(Glibc)
     import Glibc

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Membership
+import Sharding
 
 struct RestartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

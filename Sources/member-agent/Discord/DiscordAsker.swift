@@ -2,6 +2,7 @@ import GossipCore
 import Logging
 import Membership
 import NIOHTTP1
+import Sharding
 import Synchronization
 
 /// Asks Discord for the recommended number of shards and the remaining identifies of an application, when the roster

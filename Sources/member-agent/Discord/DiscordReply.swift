@@ -2,6 +2,7 @@ import FoundationEssentials
 import GossipCore
 import Membership
 import NIOHTTP1
+import Sharding
 
 /// The outcome of `GET /gateway/bot`.
 enum DiscordReply: Hashable {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 import ViewerHTTP
 
 /// Connects the HTTP routes with the gossip loop: requests go through the mailbox, reads take the newest picture.

@@ -2,6 +2,7 @@ import GossipCore
 import Logging
 import Membership
 import NIOCore
+import Sharding
 
 /// Runs the roster on an event loop: passes datagrams, requests, commits and the time to it, and carries out its
 /// outbox. Everything happens on this loop, so the roster needs no lock.

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// The requests that the roster has not answered yet, with their clients.
 struct OpenRequests {

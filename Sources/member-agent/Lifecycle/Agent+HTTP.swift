@@ -4,6 +4,7 @@ import Membership
 import NIOCore
 import NIOPosix
 import ServiceLifecycle
+import Sharding
 import ViewerHTTP
 
 extension Agent {

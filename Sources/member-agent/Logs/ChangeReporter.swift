@@ -1,6 +1,7 @@
 import GossipCore
 import Logging
 import Membership
+import Sharding
 
 /// Logs the changes that the roster reports: members, clusters, shards and voters. Only a cluster's home logs above
 /// `debug` that it got a number, or went up or down. Else a thousand nodes would write the same line. If the home dies,

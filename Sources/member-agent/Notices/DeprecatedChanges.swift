@@ -1,6 +1,7 @@
 import FoundationEssentials
 import GossipCore
 import Membership
+import Sharding
 
 /// Finds the `changes` of the JSON webhook, which `notices` has superseded (docs/deprecated.md). A change is reported once it
 /// has lasted for `ProblemWatch.patience`, so a quick restart sends nothing.

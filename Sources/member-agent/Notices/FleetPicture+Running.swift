@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 extension FleetPicture {
     /// Whether an outage is over. Bots that do not report are never "up", so for them it is enough to hold every shard.

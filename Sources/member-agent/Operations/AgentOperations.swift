@@ -1,6 +1,7 @@
 import GossipCore
 import Logging
 import Membership
+import Sharding
 import ViewerHTTP
 
 /// Drives this node's `Rollout`, one at a time, and serves the history.

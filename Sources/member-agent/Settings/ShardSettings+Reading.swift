@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 extension ShardSettings {
     /// A shorter lease could end while its session moves to another node. With a longer one the shards of a dead host

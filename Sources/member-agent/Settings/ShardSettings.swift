@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// The settings of the shard pools (docs/shards.md).
 struct ShardSettings: Sendable {

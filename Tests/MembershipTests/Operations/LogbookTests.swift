@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 import Testing
 
 @testable import Membership

@@ -1,5 +1,6 @@
 import Foundation
 import GossipCore
+import Sharding
 import Testing
 
 @testable import Membership

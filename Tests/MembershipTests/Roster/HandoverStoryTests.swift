@@ -3,6 +3,7 @@ import Testing
 
 @testable import Membership
 @testable import Simulation
+@testable import Sharding
 
 @Suite("A bot leaves its session at Discord to the next one")
 struct HandoverStoryTests {

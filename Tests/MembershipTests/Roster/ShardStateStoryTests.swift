@@ -3,6 +3,7 @@ import Testing
 
 @testable import Membership
 @testable import Simulation
+@testable import Sharding
 
 @Suite("Up means connected to Discord")
 struct ShardStateStoryTests {

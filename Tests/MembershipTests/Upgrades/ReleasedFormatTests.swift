@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Sharding
 import Testing
 
 @testable import GossipCore

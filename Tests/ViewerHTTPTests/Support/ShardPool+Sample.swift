@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 
 @testable import GossipCore
 

@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 
 /// A bot that reports its connection, and keeps the rules of docs/bots.md. Times are seconds.
 struct GatewayBot {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// INV-16 with whole nodes at the default timings: slow disks, long round trips and planned stops cost a healthy bot nothing.
 enum HostsRun {

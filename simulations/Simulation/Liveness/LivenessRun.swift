@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// Draws faults and resizes from a seed, and holds each to its bound in docs/invariants.md (INV-16).
 package enum LivenessRun {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// The real `Shards` of four hosts, bots and Discord, at the default timings. Liveness presumes a majority, so registers are
 /// decided at once. Time passes in steps of half a second, which makes days affordable.

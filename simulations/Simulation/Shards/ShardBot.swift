@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// A bot that obeys its answers. It runs a shard from the answer to `/connect` until it is told to stop, or until the
 /// promise of its last 204 ends on its own clock. Then it takes a moment to close its connection. If its sidecar does

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// A future event of a run.
 enum ShardEvent {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// A host with its clock, and its process while that runs.
 struct ShardHost {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// The settings of a simulated world of shards. Together with the code they fix every step of a run (INV-14).
 struct ShardOptions: Sendable {

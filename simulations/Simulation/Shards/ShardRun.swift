@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// A run with faults that are drawn from a seed. Each run leaves most kinds of fault out (swarm testing).
 struct ShardRun {

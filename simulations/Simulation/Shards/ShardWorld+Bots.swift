@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 // The behaviour of bots.
 extension ShardWorld {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 // Faults of hosts, bots and the network.
 extension ShardWorld {

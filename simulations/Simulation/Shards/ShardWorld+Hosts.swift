@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 // The part of the agent that serves shards.
 extension ShardWorld {

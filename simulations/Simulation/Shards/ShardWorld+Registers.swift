@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 // A test double of the voters' registers. Each register has one history, decided by a majority. If a proposer gets no
 // answer, its change may have been made, may be made later, or never.

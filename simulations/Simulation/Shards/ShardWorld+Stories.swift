@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 // The course of each story. Hosts 0 to 2 vote. Bot 0 runs the only shard, on host 3 or beside the coordinator. The
 // other bots wait for it on host 4. Only in `turnTakenBack` each bot has a shard.

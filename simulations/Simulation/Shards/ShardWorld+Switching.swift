@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 // Bots that change to another number of shards while they run. Discord's clock shows the true time.
 extension ShardWorld {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// Shards and their bots in virtual time: the real `Shards` of each host, on a test double of the voters' registers.
 ///

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// Measures the traffic of nodes, and the processor time of the coordinator, while bots hold shards. Each host
 /// has one cluster, with a heartbeat every 15 s. Each shard is renewed every 5 s. To save time, voters do not sign with

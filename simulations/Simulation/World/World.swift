@@ -1,5 +1,6 @@
 package import GossipCore
 import Membership
+import Sharding
 
 /// A mesh in virtual time: the real `Roster` and `Node` of each host on a virtual network, with virtual clocks and
 /// disks. The options and the plan fix everything that happens.

@@ -1,0 +1,100 @@
+import GossipCore
+import Sharding
+
+/// One pool as this node shows it, by what the coordinator said. The coordinator may be this node itself.
+struct PoolTable: Sendable {
+    private var summary: PoolSummary?
+    private var holdings: [Int: ShardHolding] = [:]
+    private var coordinator: NodeID?
+    /// The shards that the coordinator has named so far, while it sends its whole table; nil at other times.
+    private var told: Set<Int>?
+
+    /// The coordinator begins to send its whole table.
+    mutating func begin() { told = [] }
+
+    /// The whole table has been sent. Shards that it did not name are free.
+    mutating func complete() {
+        guard let told else { return }
+        holdings = holdings.filter { told.contains($0.key) }
+        self.told = nil
+    }
+
+    /// A bot that was heard before this has to be heard anew by a new coordinator.
+    private static let memoryMilliseconds: UInt64 = 30_000
+
+    /// - Returns: how the shard changed; nil if it did not.
+    @discardableResult
+    mutating func take(_ row: ShardRow, from coordinator: NodeID, at wall: WallTime) -> ShardChange? {
+        self.coordinator = coordinator
+        told?.insert(row.key)
+        switch row {
+        case .pool(let summary):
+            self.summary = summary
+            return nil
+        case .free(let shard): return holdings.removeValue(forKey: shard) == nil ? nil : .free
+        case .held(var holding):
+            let former = holdings[row.key]
+            // A new coordinator knows nothing of the bot before its next beat.
+            if holding.node == nil, let former, former.session == holding.session {
+                (holding.node, holding.turnAt, holding.report) = (former.node, former.turnAt, former.report)
+                (holding.isFromSnapshot, holding.darkSince) = (former.isFromSnapshot, former.darkSince)
+                if former.heardAt.milliseconds + Self.memoryMilliseconds > wall.milliseconds {
+                    holding.heardAt = former.heardAt
+                }
+            }
+            holdings[row.key] = holding
+            if holding.isOver { return former?.isOver == true ? nil : .ended }
+            return former?.session == holding.session ? nil : holding.node.map { .held(by: $0) }
+        }
+    }
+
+    /// A node as the view shows it.
+    typealias NodeName = (name: String?, isGone: Bool)
+
+    /// - Parameter cluster: finds one by its hash (`Shards.hash`).
+    /// - Returns: the pool, and until when it stays as it is if nothing is heard.
+    func painted(
+        _ application: ShardApplication, at wall: WallTime, node: (NodeID) -> NodeName,
+        cluster: (UInt64) -> ShardPool.Cluster?
+    ) -> (pool: ShardPool, until: WallTime?) {
+        var pool = ShardPool(
+            application: application.id, name: application.name, size: summary?.size,
+            discord: summary?.discord)
+        pool.coordinator = coordinator.map { node($0).name ?? $0.description }
+        pool.term = summary?.term
+        pool.health = summary?.health ?? .unknown
+        pool.resize = summary?.resize
+        pool.lastRelease = summary?.lastRelease
+        pool.idleSince = summary?.idleSince
+        pool.configuredShards = application.shards
+        pool.growsTo = application.growsTo
+        var until: WallTime?
+        for holding in holdings.values where wall < holding.freeAt {
+            let next = wall < holding.endsAt ? holding.endsAt : holding.freeAt
+            var holder = Self.holder(holding, at: wall, holding.node.map(node), cluster(holding.cluster))
+            let (state, end) = holding.state(at: wall, isNodeGone: holder.state == .lost)
+            (holder.shardState, holder.count, holder.connectedAt) = (
+                state, holding.count, holding.connectedAt
+            )
+            if holding.darkSince.milliseconds > 0 { holder.darkSince = holding.darkSince }
+            until = min(until ?? next, end ?? next, next)
+            pool.holders.append(holder)
+        }
+        pool.holders.sort { $0.shard < $1.shard }
+        // The coordinator may be gone since then.
+        if pool.holders.isEmpty { pool.idleSince = pool.idleSince ?? holdings.values.map(\.endsAt).max() }
+        return (pool, until)
+    }
+
+    private static func holder(
+        _ holding: ShardHolding, at wall: WallTime, _ node: NodeName?, _ cluster: ShardPool.Cluster?
+    ) -> ShardPool.Holder {
+        let state: ShardPool.Holder.State =
+            holding.isOver || holding.endsAt <= wall ? .grace : node?.isGone == true ? .lost : .held
+        return ShardPool.Holder(
+            shard: holding.session.shard, state: state, home: holding.node ?? NodeID(high: 0, low: 0),
+            homeName: node?.name, cluster: cluster, since: holding.session.madeAt,
+            lastBeat: holding.heardAt, endsAt: holding.endsAt, freeAt: holding.freeAt, turnAt: holding.turnAt,
+            report: holding.report)
+    }
+}

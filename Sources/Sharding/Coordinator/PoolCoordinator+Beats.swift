@@ -1,0 +1,144 @@
+import GossipCore
+import OrderedCollections
+
+/// How leases are renewed and ended.
+extension PoolCoordinator {
+    /// - Returns: nil where the slot was not read yet; the node asks again.
+    mutating func beat(
+        _ session: SessionID, _ report: SessionReport, at node: NodeID, _ now: Instant
+    ) -> CoordinatorAnswer? {
+        guard let lease = lease(of: session) else { return missing(session) }
+        switch lease.phase {
+        case .granting: return nil
+        // After a resize there may be no such shard any more.
+        case .over, .freeing: return session.shard < size?.shards ?? 0 ? .notFound : .noShards
+        case .held: break
+        }
+        changed.insert(session.shard)
+        // A renewal tells this bot that nobody else had its shard, which is unknown if grants were lost.
+        let isUncertain = lease.isShort && now < grantsFrom && !terms.runsWithoutMajority
+        if isUncertain || lease.leave.map({ $0.until <= now }) == true {
+            leases.end(session.shard, deadline: lease.deadline)
+            return .notFound
+        }
+        let terms = terms
+        leases.update(session.shard) { lease in
+            lease.promise(terms, at: now)
+            lease.node = node
+            lease.heardAt = now
+            lease.hasBeaten = true
+            lease.health.onBeat(report.gateway, at: now)
+            let known = lease.report.switching
+            lease.report = report
+            // An old beat that comes late does not undo what the bot said since.
+            if let known, report.switching.map({ $0.since < known.since }) ?? false {
+                lease.report.switching = known
+            }
+        }
+        supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
+        supervisor.backoff.onBeat(report.gateway, of: session.shard)
+        switch resize.step(on: session.shard, leases, at: now) {
+        case .goOn(let order):
+            return .renewed(
+                promise: promiseMilliseconds(of: lease), order ?? lease.leave.map { .leave($0.reason) })
+        case .hasMoved:
+            leases.move(session.shard, to: resize.counts.generation)
+            resize.noteChange(at: now)
+            return .renewed(promise: promiseMilliseconds(of: lease))
+        case .stop:
+            leases.end(session.shard, deadline: leases[session.shard]?.deadline ?? now)
+            return .notFound
+        }
+    }
+
+    mutating func onSnapshot(_ shards: [(shard: Int, isUp: Bool)], of cluster: UInt64, at now: Instant) {
+        for (shard, isUp) in shards where shard >= 0 && leases[shard]?.cluster == cluster {
+            leases.update(shard) { $0.health.onSnapshot(isUp: isUp, at: now) }
+            supervisor.failover.onBeat(leases[shard]?.health.gateway, of: shard, at: now)
+            changed.insert(shard)
+        }
+    }
+
+    /// Nodes renewed the leases of their bots themselves while this coordinator could not act. So each session
+    /// goes on until its bot had time to beat again.
+    mutating func renewAll(at now: Instant) {
+        for shard in 0..<leases.reach where leases[shard]?.phase == .held {
+            leases.update(shard) { lease in
+                lease.promise(terms, at: now)
+                lease.heardAt = now
+            }
+            changed.insert(shard)
+        }
+    }
+
+    func lease(of session: SessionID) -> Lease? {
+        guard case .held(let shard) = leases.place(of: session) else { return nil }
+        return leases[shard]
+    }
+
+    /// The answer about a session without a lease: not found, or nil while its slot was not read yet.
+    mutating func missing(_ session: SessionID) -> CoordinatorAnswer? {
+        guard case .unread = leases.place(of: session) else { return .notFound }
+        leases.hurry(session.shard)
+        return nil
+    }
+
+    func promiseMilliseconds(of lease: Lease) -> UInt64 {
+        UInt64(max((lease.isShort ? terms.shortened : terms).promise.nanoseconds, 0) / 1_000_000)
+    }
+
+    /// The bot says that nobody runs the session any more.
+    /// - Parameter handover: for the next bot on the shard.
+    mutating func end(
+        _ session: SessionID, leaving handover: [UInt8] = [], at now: Instant
+    ) -> CoordinatorAnswer? {
+        guard let lease = lease(of: session) else { return missing(session) }
+        switch lease.phase {
+        case .granting: return nil
+        case .freeing: return .notFound
+        case .held, .over: break
+        }
+        pacer.end(session, at: now)
+        handovers.leave(handover, on: session.shard, of: resize.counts.count(of: lease.session), at: now)
+        // A bot that has sent a beat has shown that the session before it is gone.
+        let mayHaveFormer = lease.phase == .over && !lease.hasBeaten
+        leases.end(session.shard, deadline: mayHaveFormer ? max(now, lease.formerDeadline) : now)
+        changed.insert(session.shard)
+        return .ended
+    }
+
+    /// An operator wants the bot whose session began at `since` to give its shard back.
+    mutating func release(_ shard: Int, since: WallTime, _ reason: LeaveReason, at now: Instant)
+        -> CoordinatorAnswer
+    {
+        guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
+            return .notFound
+        }
+        if lease.leave == nil {
+            leases.update(shard) { $0.leave = (reason, now + Lease.leaveSpan) }
+            supervisor.backoff.onRelease(of: shard)
+            lastRelease = ShardRelease(since: since, reason: reason)
+            changed.insert(ShardRow.poolKey)
+        }
+        return .ended
+    }
+
+    /// A node has told the bot of this request to ask again, so nobody runs a shard that is granted to it.
+    mutating func giveBack(_ request: SessionID, at now: Instant) -> CoordinatorAnswer? {
+        connects[request.request]?.isGivenUp = true
+        leases.refuse(request)
+        guard let shard = leases.shard(of: request), let lease = leases[shard], !lease.hasBeaten else {
+            return leases.isRead ? .ended : nil
+        }
+        switch lease.phase {
+        case .granting, .held:
+            pacer.end(lease.session, at: now)
+            handovers.giveBack(lease.session)
+            leases.giveBack(shard, at: now)
+            supervisor.failover.onGiveBack(of: shard, at: now)
+            changed.insert(shard)
+        case .over, .freeing: break
+        }
+        return .ended
+    }
+}

@@ -1,0 +1,68 @@
+import GossipCore
+
+/// Whose turn it is to identify.
+extension PoolCoordinator {
+    mutating func identify(
+        _ session: SessionID, _ turn: IdentifyTurn, age: UInt64, for asker: Asker, at now: Instant
+    ) -> CoordinatorAnswer? {
+        let sessions = [session] + turn.others
+        guard Set(sessions).count == sessions.count else { return .notFound }
+        for session in sessions {
+            guard let lease = lease(of: session) else { return missing(session) }
+            guard lease.phase == .held else { return .notFound }
+        }
+        guard let size else { return .notFound }
+        if turn.isFirst, turn.others.isEmpty, leases[session.shard]?.health.mayBeBeforeIdentify == true,
+            pacer.replaceTurn(
+                of: session, in: session.shard % size.buckets, by: turn.span, for: asker, at: now)
+        {
+            leases.update(session.shard) { $0.permitted = BotRequests.key(of: asker.number) }
+            return .permit
+        }
+        let bot = leases[session.shard]?.bot ?? BotPlace(node: asker.node, instance: 0)
+        let isPermitLost = leases[session.shard]?.permitted == BotRequests.key(of: asker.number)
+        if !isPermitLost, !pacer.hasTurn(session, in: session.shard % size.buckets, at: now),
+            let delay = supervisor.backoff.delay(of: session.shard, for: bot, at: now)
+        {
+            // The bot asks again after a minute at most, in case the coordinator has changed.
+            return wait(min(delay, .seconds(60)), sessions, isSlowed: true, at: now)
+        }
+        let lease = leases[session.shard]
+        let rank = IdentifyPacer.Rank(
+            isPreparing: resize.isLive
+                && (lease?.health.gateway == .connected || lease?.report.switching?.isStandby == true),
+            isRetry: supervisor.backoff.isRetrying(session.shard),
+            round: (sessions.map(\.shard).min() ?? 0) / size.buckets)
+        let since = now + Instant.Span(nanoseconds: -Int64(clamping: min(age, 600_000)) * 1_000_000)
+        let waiting = IdentifyPacer.Waiting(
+            session: session, shards: sessions.count,
+            buckets: Set(sessions.map { $0.shard % size.buckets }).sorted(), span: turn.span, asker: asker,
+            since: since, askedAt: now, rank: rank, others: turn.others)
+        switch pacer.ask(waiting, at: now) {
+        case .permit: return .permit
+        case .wait(let span):
+            for session in sessions { leases.update(session.shard) { $0.turnAt = now + span } }
+            return wait(span, sessions, isSlowed: false, at: now)
+        case .superseded: return .later(1_000)
+        }
+    }
+
+    private mutating func wait(_ span: Instant.Span, _ sessions: [SessionID], isSlowed: Bool, at now: Instant)
+        -> CoordinatorAnswer
+    {
+        for session in sessions {
+            leases.update(session.shard) { $0.health.onWait(until: now + span, isSlowed: isSlowed) }
+            changed.insert(session.shard)
+        }
+        return .turn(UInt64(max(span.nanoseconds / 1_000_000, 1)))
+    }
+
+    mutating func countIdentify(of shard: Int, at turn: Instant) {
+        leases.update(shard) { $0.health.onTurn(at: turn) }
+        if let bot = leases[shard]?.bot { supervisor.backoff.onIdentify(of: shard, by: bot, at: turn) }
+    }
+
+    mutating func permitDelivered(_ session: SessionID, at now: Instant) {
+        pacer.delivered(session, at: now)
+    }
+}

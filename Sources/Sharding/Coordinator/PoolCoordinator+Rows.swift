@@ -1,0 +1,56 @@
+import GossipCore
+
+/// The table of the pool, as other nodes are told it.
+extension PoolCoordinator {
+    /// The keys of the rows that changed since the last call, ascending.
+    /// - Parameter all: whether to include every row, for a reader that begins anew within a term.
+    mutating func takeChanges(all: Bool) -> [Int] {
+        if all { changed.formUnion([ShardRow.poolKey] + (0..<leases.reach).filter { leases[$0] != nil }) }
+        defer { changed.removeAll(keepingCapacity: true) }
+        return changed.sorted()
+    }
+
+    /// The present row of a shard, or of the pool.
+    func row(_ key: Int, _ record: PoolRecord?, at moment: Moment) -> ShardRow {
+        guard key != ShardRow.poolKey else {
+            var discord = record?.discord
+            // Include the identifies that this coordinator took and has not given out yet.
+            if let left = pacer.left { discord?.identifiesLeft = left }
+            let progress = resize.progress(leases)
+            let idleSince = idleMilliseconds(at: moment.now).map {
+                WallTime(milliseconds: moment.wall.milliseconds - min(moment.wall.milliseconds, $0))
+            }
+            return .pool(
+                PoolSummary(
+                    size: size, term: term, discord: discord, resize: progress, idleSince: idleSince,
+                    health: supervisor.health, lastRelease: lastRelease))
+        }
+        guard key < leases.reach, let lease = leases[key], lease.phase != .granting else {
+            return .free(shard: key)
+        }
+        var holding = ShardHolding(lease, at: moment)
+        holding.count = resize.counts.count(of: lease.session)
+        // A bot that crashes right after READY would look connected until it is silent, again and again.
+        if lease.health.hasJustConnected, supervisor.backoff.hasRestarted(key) {
+            holding.report.gateway = .starting
+        }
+        return .held(holding)
+    }
+
+    func idleMilliseconds(at now: Instant) -> UInt64? {
+        idle.map { $0.milliseconds + UInt64(max(0, (now - $0.at).nanoseconds / 1_000_000)) }
+    }
+
+    /// Notes whether bots hold shards.
+    mutating func watchUse(at now: Instant) {
+        if leases.isHeld {
+            wasHeld = true
+            guard idle != nil else { return }
+            idle = nil
+        } else {
+            guard wasHeld, idle == nil else { return }
+            idle = (0, now)
+        }
+        changed.insert(ShardRow.poolKey)
+    }
+}

@@ -1,0 +1,232 @@
+import GossipCore
+import OrderedCollections
+
+/// The bot's node that an answer goes to.
+struct Asker: Hashable, Sendable {
+    var node: NodeID
+    /// The voter that passed the question on.
+    var relay: NodeID?
+    /// Of the question.
+    var number: UInt64
+}
+
+/// Serves one pool for one term: grants shards, renews leases, and says whose turn it is to identify. It is
+/// made at the takeover and dropped when the term is over. `Pool` asks it only while it has the right to act.
+/// The extensions in this folder answer the questions of bots.
+struct PoolCoordinator: Sendable {
+    typealias Reply = (asker: Asker, answer: CoordinatorAnswer)
+
+    /// A bot that waits for a shard.
+    struct Connect: Sendable {
+        var asker: Asker
+        var instance: UInt64
+        var cluster: UInt64
+        var abilities: BotAbilities
+        var askedAt: Instant
+        /// The bot was told to ask again. Until it does, it still counts as one that waits.
+        var isGivenUp = false
+
+        var bot: BotPlace { BotPlace(node: asker.node, instance: instance) }
+        var spare: Failover.Spare { Failover.Spare(place: bot, abilities: abilities) }
+    }
+
+    var conditions = PoolConditions()
+    let term: UInt64
+    let terms: ShardTerms
+    var size: PoolSize?
+    var resize = Resize()
+    private var growth = PoolGrowth()
+    var leases: LeaseTable
+    var pacer: IdentifyPacer
+    var connects: OrderedDictionary<SessionID, Connect> = [:]
+    var handovers = Handovers()
+    /// Nothing is granted before this.
+    let grantsFrom: Instant
+    /// Until then a promise of a former coordinator may run that is longer than those of this node.
+    private let formerHoldEnd: Instant
+    /// Whether it knows all that former coordinators left.
+    private(set) var hasReadAll = false
+    /// Whether the register must say something new before a bot can be answered.
+    var needsRenewal = false
+    private var budget = DailyBudget()
+    var supervisor = PoolSupervisor()
+    var discord: DiscordSchedule
+    /// For how long no bot had held a shard, and when that was; nil while one does, and if none ever did.
+    var idle: (milliseconds: UInt64, at: Instant)?
+    var wasHeld = false
+    var lastRelease: ShardRelease?
+    /// Shards that changed since the last `takeChanges`. `ShardRow.poolKey` stands for the pool itself.
+    var changed: Set<Int> = [ShardRow.poolKey]
+
+    /// A request to connect is dropped when its node has not repeated it for this long. Nodes repeat it twice
+    /// a second.
+    private static let connectPatience = Instant.Span.seconds(2)
+
+    init(
+        _ record: PoolRecord, askedAt: Instant, after former: Election.Predecessors?, terms: ShardTerms,
+        at now: Instant
+    ) {
+        self.terms = terms
+        term = record.term
+        // The pool's register can be lost alone. So shards may be held although no former coordinator is
+        // known.
+        let hold = Instant.Span.milliseconds(Int(clamping: former?.hold ?? terms.holdMilliseconds))
+        // With `runsWithoutMajority`, nodes may have answered until now.
+        let answeredUntil = terms.runsWithoutMajority ? now : former?.answeredUntil ?? now
+        let inheritedDeadline = answeredUntil + hold.withClockMargin
+        leases = LeaseTable(
+            term: record.term, reach: Int(clamping: record.reach), inheritedDeadline: inheritedDeadline,
+            ofShortLeases: answeredUntil + (ShortLease.promise + ShortLease.grace).withClockMargin)
+        grantsFrom = record.mayHaveLostGrants ? inheritedDeadline : now
+        formerHoldEnd = inheritedDeadline
+        pacer = IdentifyPacer(opensAt: former.map { $0.turnsEnd + IdentifyPacer.window } ?? now)
+        discord = DiscordSchedule(dueAt: now)
+        idle = record.idle.map { ($0, now) }
+        adopt(record, askedAt: askedAt)
+    }
+
+    // MARK: Resizing
+
+    mutating func resize(to shards: Int, _ mode: ResizeMode) -> CoordinatorAnswer? {
+        guard let size else { return .later(5_000) }
+        if !resize.isUnderWay, shards != size.shards {
+            // A new coordinator learns the guilds from the next beats.
+            if shards < size.shards,
+                !leases.isRead || leases.held.contains(where: { leases[$0]?.heardAt == nil })
+            {
+                return nil
+            }
+            if let refusal = ShardLimits(size, budget.discord, leases).refusal(of: shards) {
+                return .resize(refusal)
+            }
+        }
+        let reply = resize.request(shards, mode)
+        if reply == nil { needsRenewal = true }
+        return reply.map { .resize($0) }
+    }
+
+    /// Moves further shards to the new count.
+    private mutating func moveShards(at now: Instant) {
+        guard leases.isRead, now >= grantsFrom else { return }
+        let moved = resize.endPass(
+            &leases, pacer, buckets: size?.buckets ?? 1, at: now)
+        changed.formUnion(moved)
+    }
+
+    // MARK: Time
+
+    /// Frees shards, answers waiting bots and gives permits, as far as time and decisions allow by now.
+    mutating func advance(at now: Instant, into replies: inout [Reply]) {
+        changed.formUnion(leases.expire(at: now))
+        if !hasReadAll { leases.excuseLapses(at: now) }
+        hasReadAll = hasReadAll || leases.isRead
+        if resize.isUnderWay {
+            let waiting = connects.count { request, connect in
+                leases.shard(of: request) == nil && (!resize.isLive || connect.abilities.contains(.standBy))
+            }
+            resize.beginPass(waiting: waiting, at: now)
+        }
+        for request in Array(connects.keys) {
+            guard let connect = connects[request] else { continue }
+            if now - connect.askedAt > Self.connectPatience {
+                connects[request] = nil
+                // Its node gave up. If no answer was ever sent, no bot can know of the shard.
+                if let shard = leases.shard(of: request), let lease = leases[shard], !lease.isTold {
+                    pacer.end(lease.session, at: now)
+                    leases.giveBack(shard, at: now)
+                }
+            } else if !connect.isGivenUp, let answer = serve(request, connect, at: now) {
+                connects[request] = nil
+                replies.append((connect.asker, answer))
+            }
+        }
+        for waiting in pacer.due(at: now) {
+            replies.append((waiting.asker, .permit))
+            let request = waiting.request.key
+            for session in [waiting.session] + waiting.others
+            where leases[session.shard]?.permitted != request {
+                leases.update(session.shard) { $0.permitted = request }
+                countIdentify(of: session.shard, at: now + waiting.span)
+            }
+        }
+        if supervisor.isDue(at: now) {
+            changed.formUnion(
+                supervisor.review(
+                    &leases, resize, pacer, budget, discord, terms: terms, moveAfter: conditions.moveAfter,
+                    at: now))
+        }
+        if resize.isUnderWay { moveShards(at: now) }
+        watchUse(at: now)
+    }
+
+    func nextDeadline(at now: Instant) -> Instant? { pacer.nextDeadline(at: now) }
+
+    // MARK: Registers
+
+    /// The changes of slots to decide now.
+    mutating func slotProposals() -> [(block: Int, change: RegisterChange)] { leases.proposals() }
+
+    mutating func decided(_ block: Int, _ outcome: Outcome) {
+        changed.formUnion(leases.decided(block, outcome))
+    }
+
+    /// Updates what the register says of the pool. `adopt` follows when that is decided.
+    mutating func update(_ record: inout PoolRecord, _ wish: PoolWish, at now: Instant) {
+        if now >= formerHoldEnd { record.hold = terms.holdMilliseconds }
+        if now >= grantsFrom { record.mayHaveLostGrants = false }
+        if let answer = discord.answer {
+            pacer.limit(toLeft: answer.info.identifiesLeft, askedAt: answer.askedAt)
+            let unused = UInt64(pacer.permits ?? 0) + UInt64(pacer.uncounted(at: answer.askedAt))
+            record.discord = answer.info
+            record.discord?.identifiesLeft -= min(unused, answer.info.identifiesLeft)
+        }
+        record.size = wish.size(after: record.size, record.discord)
+        budget.refill(&record, limit: identifyLimit(wish), pacer, at: conditions.time)
+        if let next = growth.next(record, limit: wish.growsTo, leases, at: now) {
+            _ = resize.request(next, leases.canAllSwitch ? .live : .stepwise)
+        }
+        record.reach = max(record.reach, UInt64(record.size?.shards ?? 0))
+        resize.update(&record, leases, at: now)
+        record.idle = idleMilliseconds(at: now)
+        budget.draw(
+            from: &record, for: &pacer, wanted: connects.count, mayExtend: conditions.mayExtendRegisters,
+            at: now)
+    }
+
+    private func identifyLimit(_ wish: PoolWish) -> UInt64 {
+        wish.identifies.map(UInt64.init)
+            ?? AssumedBudget.limit(
+                shards: size?.shards ?? 0, guilds: size.map { ShardLimits($0, nil, leases).totalGuilds } ?? 0)
+    }
+
+    /// The register has this record now.
+    mutating func adopt(_ record: PoolRecord, askedAt: Instant) {
+        needsRenewal = false
+        discord.adopt(record.discord)
+        if size != record.size || record.discord != nil || resize.isUnderWay {
+            changed.insert(ShardRow.poolKey)
+        }
+        if size?.buckets != record.size?.buckets { pacer.emptyQueues() }
+        // Under another count, a shard's number stands for other guilds.
+        if size?.shards != record.size?.shards {
+            supervisor.forgetShards()
+        }
+        size = record.size
+        resize.adopt(record, at: askedAt)
+        leases.grow(to: Int(clamping: record.reach))
+        budget.adopt(record, for: &pacer, askedAt: askedAt)
+    }
+
+    // MARK: Discord
+
+    /// - Returns: the node that is to ask Discord now.
+    mutating func nodeToAskDiscord(_ wish: PoolWish, at now: Instant) -> NodeID? {
+        discord.next(of: wish.nodesWithToken, at: now)
+    }
+
+    mutating func onTokenRefused(at node: NodeID) { discord.onRefusal(at: node) }
+
+    mutating func take(_ info: GatewayInfo, from node: NodeID, at now: Instant) {
+        if discord.take(info, from: node, at: now) { needsRenewal = true }
+    }
+}

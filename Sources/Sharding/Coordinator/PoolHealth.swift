@@ -1,0 +1,81 @@
+package import GossipCore
+
+/// The identifies of a day.
+package struct IdentifyBudget: Hashable, Sendable {
+    package var total: UInt64
+    package var left: UInt64
+    /// When there are more.
+    package var resetAt: WallTime
+
+    package init(total: UInt64, left: UInt64, resetAt: WallTime) {
+        self.total = total
+        self.left = left
+        self.resetAt = resetAt
+    }
+}
+
+/// What a coordinator has found out about its pool as a whole. It is the tail of the pool's row.
+package struct PoolHealth: Hashable, Sendable {
+    /// A shard in a crash loop, and the node of its last identify.
+    package struct Loop: Hashable, Sendable {
+        package var shard: Int
+        package var node: NodeID
+    }
+
+    package var assumedBudget: IdentifyBudget?
+    package var fatalCode: CloseCode?
+    package var isMassFailure = false
+    /// A node whose bot token Discord refuses.
+    package var refusedToken: NodeID?
+    package var stall: ResizeStall?
+    /// The first `loopsMax`.
+    package var loops: [Loop] = []
+    package var spares = 0
+
+    static let loopsMax = 8
+}
+
+extension PoolHealth {
+    package static let unknown = PoolHealth()
+}
+
+/// The fields in their order. Each optional one begins with a byte 0 or 1, and the loops with their count.
+extension PoolHealth {
+    func write(to writer: inout PayloadWriter) {
+        writer.optional(assumedBudget) { writer, budget in
+            for number in [budget.total, budget.left, budget.resetAt.milliseconds] { writer.varint(number) }
+        }
+        writer.optional(fatalCode) { $0.varint(UInt64($1.number)) }
+        writer.byte(isMassFailure ? 1 : 0)
+        writer.optional(refusedToken) { $0.node($1) }
+        writer.optional(stall) { writer, stall in
+            writer.byte(stall.cause.rawValue)
+            writer.varint(UInt64(stall.shard))
+        }
+        writer.byte(UInt8(loops.count))
+        for loop in loops {
+            writer.varint(UInt64(loop.shard))
+            writer.node(loop.node)
+        }
+        writer.varint(UInt64(spares))
+    }
+
+    init(from reader: inout PayloadReader) {
+        if reader.flag() == true, let total = reader.varint(), let left = reader.varint(),
+            let reset = reader.varint()
+        {
+            assumedBudget = IdentifyBudget(total: total, left: left, resetAt: WallTime(milliseconds: reset))
+        }
+        if reader.flag() == true { fatalCode = reader.varint().flatMap(CloseCode.init) }
+        isMassFailure = reader.flag() == true
+        if reader.flag() == true { refusedToken = reader.node() }
+        if reader.flag() == true, let cause = reader.byte(), let shard = reader.varint() {
+            stall = ResizeStall.Cause(rawValue: cause).map { ResizeStall(cause: $0, shard: Int(shard)) }
+        }
+        for _ in 0..<(reader.byte() ?? 0) {
+            guard let shard = reader.varint(), let node = reader.node() else { return }
+            loops.append(Loop(shard: Int(shard), node: node))
+        }
+        spares = Int(reader.varint() ?? 0)
+    }
+}

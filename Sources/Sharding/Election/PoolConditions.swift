@@ -1,0 +1,19 @@
+package import GossipCore
+
+/// The facts from outside the pools that their coordinators go by.
+package struct PoolConditions: Sendable {
+    /// By most clocks of the mesh.
+    package var time = WallTime(milliseconds: 0)
+    /// `--move-after`; zero for never.
+    package var moveAfter = Instant.Span.seconds(30)
+    /// How long the voters take for a decision at present.
+    package var decisionTime = Instant.Span.zero
+    /// Whether pools may grow by themselves at this time of the day.
+    package var mayGrow = true
+    /// Whether the mesh and all voters have `Feature.extensibleFormats`.
+    package var mayExtendRegisters = true
+    /// Whether that may become true within seconds, as in a new mesh.
+    package var isLevelSettling = false
+
+    package init() {}
+}

@@ -1,0 +1,57 @@
+import GossipCore
+
+/// Why a resize makes no progress, and the first shard that shows it.
+package struct ResizeStall: Hashable, Sendable {
+    package enum Cause: UInt8, Sendable {
+        case noIdentifies = 1
+        case notStopped
+        case notConnected
+        case noBot
+        /// In a live resize, a bot has no connection under the new count.
+        case notReady
+        case noTurn
+    }
+
+    package var cause: Cause
+    package var shard: Int
+}
+
+/// Notices a resize that makes no progress.
+struct ResizeWatch: Sendable {
+    private(set) var stall: ResizeStall?
+    /// The most progress so far. A bot that fails again and again does not raise it.
+    private var best: (steps: Int, at: Instant)?
+
+    /// - Parameter patience: longer than a lease, because a bot that stops need not say so.
+    mutating func review(
+        _ resize: Resize, _ leases: LeaseTable, identifies: UInt64?, patience: Instant.Span, at now: Instant
+    ) {
+        guard let progress = resize.progress(leases) else { return self = ResizeWatch() }
+        let counts = resize.counts
+        let ready = leases.held.count { leases[$0]?.report.switching?.readyFor == UInt64(counts.current) }
+        let former = (0..<leases.reach).count { leases[$0].map { counts.isFormer($0.session) } ?? false }
+        let steps = 2 * progress.movedShards + ready - former
+        guard let best, steps <= best.steps else { return (best, stall) = ((steps, now), nil) }
+        guard now - best.at >= patience else { return }
+        let isSpent = identifies ?? .max < counts.size(of: 0)
+        stall = isSpent ? ResizeStall(cause: .noIdentifies, shard: 0) : Self.cause(resize, leases, at: now)
+    }
+
+    private static func cause(_ resize: Resize, _ leases: LeaseTable, at now: Instant) -> ResizeStall {
+        let counts = resize.counts
+        func find(_ cause: ResizeStall.Cause, _ test: (Lease) -> Bool) -> ResizeStall? {
+            (0..<leases.reach).first { leases[$0].map(test) ?? false }.map {
+                ResizeStall(cause: cause, shard: $0)
+            }
+        }
+        if let stall = find(.notStopped, { $0.phase == .over && counts.isFormer($0.session) }) {
+            return stall
+        }
+        if let stall = find(.notConnected, { !$0.health.hasStarted(at: now) }) { return stall }
+        if let free = (0..<counts.current).first(where: leases.isFree) {
+            return ResizeStall(cause: .noBot, shard: free)
+        }
+        return find(.notReady) { resize.isLive && $0.report.switching?.readyFor != UInt64(counts.current) }
+            ?? ResizeStall(cause: .noTurn, shard: 0)
+    }
+}

@@ -1,0 +1,37 @@
+import Testing
+
+@testable import GossipCore
+@testable import Sharding
+
+@Suite("The right to act follows the speed of the voters")
+struct ElectionTests {
+    private func conditions(seconds: Int, mayExtend: Bool = true) -> PoolConditions {
+        var conditions = PoolConditions()
+        (conditions.decisionTime, conditions.mayExtendRegisters) = (.seconds(seconds), mayExtend)
+        return conditions
+    }
+
+    @Test(
+        "Nobody takes over while the coordinator may act, even if it never hears of a shorter renewal",
+        arguments: [(false, true, 17), (true, true, 6), (false, false, 5)])
+    func exclusive(shortens: Bool, mayExtend: Bool, takeoverSecond: Int) throws {
+        var first = Election(own: NodeID(high: 0, low: 1), boot: 1)
+        var second = Election(own: NodeID(high: 0, low: 2), boot: 2)
+        first.adapt(to: conditions(seconds: 4, mayExtend: mayExtend), ShardTerms())
+        var register = first.takeOver(rank: 0, hold: 70_000, at: .zero) { _ in }?.applied(to: nil)
+        _ = first.decided(.decided(register), at: .zero)
+        #expect(first.mayAct(at: .zero + .seconds(15)) == mayExtend)
+        var now = Instant.zero
+        if shortens {
+            now = now + .seconds(1)
+            first.adapt(to: conditions(seconds: 0), ShardTerms())
+            register = first.renew(isUrgent: true, at: now) { _ in }?.applied(to: register)
+        }
+        second.see(register, at: now)
+        while second.takeOver(rank: 0, hold: 70_000, at: now, { _ in }) == nil {
+            now = now + .milliseconds(100)
+        }
+        #expect(!first.mayAct(at: now))
+        #expect(Int((now - .zero).seconds) == takeoverSecond)
+    }
+}

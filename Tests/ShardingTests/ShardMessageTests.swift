@@ -1,0 +1,125 @@
+import GossipCore
+import Testing
+
+@testable import Sharding
+
+@Suite("What nodes tell each other about shards")
+struct ShardMessageTests {
+    private let application = ApplicationID(name: "a secret")
+    private let session = SessionID(high: 1 << 40, low: 77)
+    private let node = NodeID(high: .max, low: 3)
+
+    private func messages() throws -> [ShardMessage] {
+        var report = SessionReport()
+        report.guilds = 2_400
+        report.latency = 42_000
+        report.loopDelay = 800_000
+        report.extra = Array(repeating: 55, count: SessionReport.extraBytesMax)
+        var standby = SessionReport()
+        standby.switching = Switching(shards: 0)
+        standby.switching?.readyFor = 16
+        standby.switching?.since = 1_800_000_000_000
+        let questions: [ShardQuestion] = [
+            .beat(session, standby), .connect(session, instance: 0, cluster: 0, can: .standBy),
+            .resize(16, .live),
+            .connect(session, instance: .max, cluster: 0), .beat(session, SessionReport()),
+            .beat(session, report), .end(session), .end(session, handover: [1, 2]), .giveBack(session),
+            .identify(session, age: 44_000),
+            .identify(
+                session, age: 0,
+                IdentifyTurn(
+                    others: Array(repeating: session, count: IdentifyTurn.othersMax), span: .seconds(320))),
+        ]
+        let answers: [CoordinatorAnswer] = [
+            .connected(session, shards: 16_384, promise: 60_000, sleep: 45_000),
+            .connected(
+                session, shards: 1, promise: 1, sleep: 0,
+                handover: Array(repeating: 1, count: SessionID.handoverBytesMax)),
+            .connected(session, shards: 1, promise: 1, sleep: 0, isStandby: true),
+            .renewed(promise: 60_000), .renewed(promise: 1, .prepare(shards: 300)),
+            .renewed(promise: 1, .now),
+            .renewed(promise: 1, .at(1_800_000_000_000)),
+            .ended, .notFound, .noShards, .later(1_000), .turn(5_250), .permit,
+        ]
+        let info = GatewayInfo(
+            recommendedShards: 16, buckets: 1, identifiesTotal: 1_000, identifiesLeft: 990,
+            resetAt: WallTime(milliseconds: 1_700_000_000_000), askedAt: WallTime(milliseconds: 1))
+        return questions.map { .question(PayloadReader.numberMax, application, $0) }
+            + answers.map { .answer(300, $0) } + [
+                .coordinator(application, node), .permitDelivered(application, session),
+                .askDiscord(application),
+                .discord(application, info),
+            ]
+    }
+
+    @Test("Each reads as it was written, and fits a message")
+    func roundTrip() throws {
+        let plain = try messages()
+        for message in plain + plain.map({ .relayed(node, $0.encoded) }) {
+            let bytes = message.encoded
+            #expect(ShardMessage(encoded: bytes) == message)
+            #expect(bytes.count <= Limits.messageBytesMax)
+            #expect(ShardMessage.owns(bytes))
+        }
+    }
+
+    @Test("INV-10: what is cut off, too long or changed is another message or none")
+    func garbage() throws {
+        for message in try messages() {
+            let bytes = message.encoded
+            for count in 0..<bytes.count { #expect(ShardMessage(encoded: Array(bytes.prefix(count))) == nil) }
+            #expect(ShardMessage(encoded: bytes + [0]) == message)
+            for place in bytes.indices {
+                var changed = bytes
+                changed[place] ^= 0xFF
+                #expect(ShardMessage(encoded: changed) != message)
+            }
+        }
+    }
+
+    @Test(
+        "A request for an impossible number of shards is refused", arguments: [0, 16_385, UInt64.max])
+    func wrongSize(shards: UInt64) {
+        let application = ApplicationID(name: "default")
+        func read(_ shards: UInt64) -> ShardMessage? {
+            ShardMessage(encoded: ShardMessage.question(1, application, .resize(shards, .stepwise)).encoded)
+        }
+        #expect(read(16_384) != nil)
+        #expect(read(shards) == nil)
+    }
+
+    @Test("A full register of slots fits, and reads as it was written")
+    func slots() {
+        var block = SlotBlock(term: PayloadReader.numberMax)
+        for place in block.slots.indices {
+            block.slots[place] = ShardSlot(session: session, instance: .max, cluster: .max)
+        }
+        #expect(block.encoded.count <= Limits.registerBytesMax)
+        #expect(SlotBlock(encoded: block.encoded) == block)
+        #expect(SlotBlock(encoded: Array(block.encoded.dropLast())) == nil)
+    }
+
+    @Test("The register of a pool reads as it was written")
+    func pool() {
+        var record = PoolRecord(coordinator: node, boot: .max, hold: 70_000)
+        (record.term, record.renewal, record.state, record.reach) = (3, 300, .resigned, 16)
+        #expect(PoolRecord(encoded: record.encoded) == record)
+        record.size = PoolSize(shards: 16, buckets: 2, source: .discord)
+        #expect(PoolRecord(encoded: record.encoded) == record)
+        #expect(PoolRecord(encoded: record.encoded + [0]) == nil)
+    }
+
+    @Test("A session is a ULID that names its shard and term, in either case of its letters")
+    func sessions() throws {
+        let granted = session.granted(4_097, 0, in: 3)
+        #expect(granted.description.count == 26)
+        let read = try #require(SessionID(granted.description.lowercased()))
+        #expect(read == granted)
+        #expect(read.shard == 4_097)
+        #expect(read.request == session.request)
+        #expect(session.granted(4_097, 0, in: 4) != granted, "a late request brings no ended session back")
+        #expect(SessionID("8ZZZZZZZZZZZZZZZZZZZZZZZZZ") == nil)
+        #expect(SessionID("0123") == nil)
+        #expect(SessionID("7ZZZZZZZZZZZZZZZZZZZZZZZZU") == nil)
+    }
+}
