@@ -17,6 +17,8 @@ let package = Package(
     name: "rollcall",
     platforms: [.macOS(.v15)],
     products: [
+        .library(name: "GossipCore", targets: ["GossipCore"]),
+        .library(name: "GossipRuntime", targets: ["GossipRuntime"]),
         .executable(name: "member-agent", targets: ["member-agent"]),
         .executable(name: "simulate", targets: ["simulate"]),
     ],
@@ -26,6 +28,7 @@ let package = Package(
         .package(url: "https://github.com/swift-server/async-http-client.git", from: "1.37.0"),
         .package(url: "https://github.com/apple/swift-log.git", from: "1.16.0"),
         .package(url: "https://github.com/apple/swift-collections.git", from: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-system.git", from: "1.8.0"),
         .package(url: "https://github.com/apple/swift-argument-parser.git", from: "1.8.0"),
         // Its trait `JSON` would bring all of Foundation and ICU; the file is read with FoundationEssentials.
         .package(
@@ -50,6 +53,18 @@ let package = Package(
                 .product(name: "DequeModule", package: "swift-collections"),
                 .product(name: "HeapModule", package: "swift-collections"),
                 .product(name: "OrderedCollections", package: "swift-collections"),
+            ],
+            exclude: ["README.md"],
+            swiftSettings: strict),
+        .target(
+            name: "GossipRuntime",
+            dependencies: [
+                "CSodium", "CSQLite", "GossipCore",
+                .product(name: "Logging", package: "swift-log"),
+                .product(name: "NIOCore", package: "swift-nio"),
+                .product(name: "NIOPosix", package: "swift-nio"),
+                .product(name: "OrderedCollections", package: "swift-collections"),
+                .product(name: "SystemPackage", package: "swift-system"),
             ],
             exclude: ["README.md"],
             swiftSettings: strict),
@@ -94,7 +109,8 @@ let package = Package(
             name: "member-agent",
             dependencies: [
                 "BuildInfo",
-                "CProcess", "CSodium", "CSQLite", "GossipCore", "Membership", "Sharding", "ViewerHTTP",
+                "CProcess", "CSodium", "CSQLite", "GossipCore", "GossipRuntime", "Membership", "Sharding",
+                "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "Configuration", package: "swift-configuration"),
@@ -105,6 +121,7 @@ let package = Package(
                 .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "NIOSSL", package: "swift-nio-ssl"),
                 .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
+                .product(name: "SystemPackage", package: "swift-system"),
                 .product(name: "UnixSignals", package: "swift-service-lifecycle"),
             ],
             exclude: ["README.md"],
@@ -148,6 +165,10 @@ let package = Package(
         .testTarget(
             name: "GossipCoreTests", dependencies: ["GossipCore", "Simulation", "CSodium"],
             swiftSettings: testing),
+        .testTarget(
+            name: "GossipRuntimeTests",
+            dependencies: ["GossipCore", "GossipRuntime", .product(name: "Logging", package: "swift-log")],
+            swiftSettings: testing),
         .testTarget(name: "ShardingTests", dependencies: ["GossipCore", "Sharding"], swiftSettings: testing),
         .testTarget(
             name: "MembershipTests", dependencies: ["Membership", "GossipCore", "Sharding", "Simulation"],
@@ -167,7 +188,7 @@ let package = Package(
         .testTarget(
             name: "AgentTests",
             dependencies: [
-                "member-agent", "GossipCore", "Membership", "Sharding",
+                "member-agent", "GossipCore", "GossipRuntime", "Membership", "Sharding",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),

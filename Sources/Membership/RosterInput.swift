@@ -31,7 +31,7 @@ package enum RosterInput {
     /// Why the disk takes no writes; nil when it does again.
     case diskError(String?)
     /// The disk is slow or hangs; nil when it is fast again.
-    case diskDelay(Findings.DiskDelay?)
+    case diskDelay(DiskDelay?)
     /// The addresses of this node have changed.
     case advertise(Address, http: Address?)
     /// The webhooks of this node whose last request failed.

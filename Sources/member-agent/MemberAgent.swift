@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 #if canImport(Glibc)
     import Glibc

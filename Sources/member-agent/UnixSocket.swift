@@ -1,3 +1,6 @@
+import GossipRuntime
+import SystemPackage
+
 #if canImport(Glibc)
     import Glibc
 #elseif canImport(Musl)
@@ -9,7 +12,7 @@
 /// The system calls for Unix sockets. SwiftNIO knows no abstract names.
 enum UnixSocket {
     /// Makes a socket that no program inherits.
-    static func make(isStream: Bool) throws(FileAccess.SystemError) -> Int32 {
+    static func make(isStream: Bool) throws(Errno) -> Int32 {
         #if canImport(Glibc)
             let kind = Int32((isStream ? SOCK_STREAM : SOCK_DGRAM).rawValue)
         #else
@@ -22,22 +25,22 @@ enum UnixSocket {
     }
 
     /// Connects a stream socket, without waiting.
-    static func connected(to name: String) throws(FileAccess.SystemError) -> Int32 {
+    static func connected(to name: String) throws(Errno) -> Int32 {
         try stream(name) { connect($0, $1, $2) == 0 }
     }
 
     /// Binds a stream socket to which every user may connect. It replaces only a socket on which nobody listens.
-    static func bound(to name: String) throws(FileAccess.SystemError) -> Int32 {
+    static func bound(to name: String) throws(Errno) -> Int32 {
         var file = stat()
         let isPath = !name.hasPrefix("@")
         if isPath, lstat(name, &file) == 0, file.st_mode & S_IFMT == S_IFSOCK {
-            do { close(try connected(to: name)) } catch { if error.code == ECONNREFUSED { unlink(name) } }
+            do { close(try connected(to: name)) } catch { if error == .connectionRefused { unlink(name) } }
         }
         return try stream(name) { bind($0, $1, $2) == 0 && (!isPath || chmod(name, 0o666) == 0) }
     }
 
     private static func stream(_ name: String, _ call: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Bool)
-        throws(FileAccess.SystemError) -> Int32
+        throws(Errno) -> Int32
     {
         let descriptor = try make(isStream: true)
         GuardSocket.waitNoMore(descriptor)
@@ -51,10 +54,10 @@ enum UnixSocket {
     /// - Parameter call: makes a system call, and returns whether it succeeded.
     static func withAddress(
         _ name: String, _ call: (UnsafePointer<sockaddr>, socklen_t) -> Bool
-    ) throws(FileAccess.SystemError) {
+    ) throws(Errno) {
         var address = sockaddr_un()
         guard name.utf8.count < MemoryLayout.size(ofValue: address.sun_path) else {
-            throw FileAccess.SystemError(code: ENAMETOOLONG)
+            throw Errno(rawValue: ENAMETOOLONG)
         }
         address.sun_family = sa_family_t(AF_UNIX)
         withUnsafeMutableBytes(of: &address.sun_path) { path in

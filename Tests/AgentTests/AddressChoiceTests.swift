@@ -2,6 +2,7 @@ import GossipCore
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("The address that a node advertises")
 struct AddressChoiceTests {
@@ -17,7 +18,7 @@ struct AddressChoiceTests {
     private func host(bound: String = "::", advertise: String? = nil) -> AddressChoice {
         AddressChoice(
             bound: Self.ip(bound), advertise: advertise.flatMap { Endpoint($0) },
-            source: { $0.isLoopback ? $0 : $0.ipv4 == nil ? six : $0.host.hasPrefix("10.") ? mesh : uplink },
+            source: { $0.isLoopback ? $0 : $0.ipv4 == nil ? six : $0.ip.hasPrefix("10.") ? mesh : uplink },
             interfaces: { [Self.ip("127.0.0.1"), Self.ip("fe80::1"), mesh, uplink, six] })
     }
 

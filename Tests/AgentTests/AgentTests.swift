@@ -5,6 +5,7 @@ import NIOPosix
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("A node", .serialized)
 struct AgentTests {
@@ -98,8 +99,8 @@ struct AgentTests {
                 let met = try await picture(of: service) { $0.members.count == 2 }
                 #expect(met.members.map(\.record.name).sorted() == ["m", "n"])
                 // A busy machine may take long for the goodbye.
-                joined.gossip.leave(within: .seconds(60))
-                try await joined.gossip.waitForEnd()
+                joined.gossip.node.leave()
+                try await joined.gossip.node.waitForEnd()
             }
             let parted = try await picture(of: service) { picture in
                 picture.members.contains { $0.record.state == .left }
@@ -132,7 +133,7 @@ struct AgentTests {
     func rebinding() async throws {
         let directory = try TemporaryDirectory()
         try await withAgent(try settings(directory)) { agent, service in
-            try await agent.gossip.closeSocket()
+            try await agent.gossip.node.closeSocket()
             let sender = try await DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                 .bind(host: "127.0.0.1", port: 0).get()
             let target = try SocketAddress(ipAddress: "127.0.0.1", port: Int(agent.gossipAddress.port))

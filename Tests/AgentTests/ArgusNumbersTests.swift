@@ -1,6 +1,7 @@
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("Numbers of an Argus control plane")
 struct ArgusNumbersTests {

@@ -1,3 +1,4 @@
+import GossipRuntime
 import Membership
 import NIOCore
 import Testing
@@ -112,8 +113,8 @@ struct BeatTests {
             agent, service, _ in
             async let answer = service.register(registration("bot"))
             while service.picture.fleets.isEmpty { try await Task.sleep(for: .milliseconds(5)) }
-            agent.gossip.leave(within: .seconds(3))
-            try await agent.gossip.waitForEnd()
+            agent.gossip.node.leave()
+            try await agent.gossip.node.waitForEnd()
             let told = await answer
             #expect(told == nil)
             #expect(await service.register(registration("late")) == nil)

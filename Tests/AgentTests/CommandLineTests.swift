@@ -2,6 +2,7 @@ import ArgumentParser
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("The command line")
 struct CommandLineTests {

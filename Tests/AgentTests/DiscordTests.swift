@@ -7,6 +7,7 @@ import Sharding
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("Asking Discord")
 struct DiscordTests {
@@ -24,7 +25,7 @@ struct DiscordTests {
     ) async throws -> (words: [GatewayInfo?], asked: [FakeService.Asked], log: [String]) {
         try await FakeService.run(replies, isSecure: isSecure) { service in
             let lines = LogLines()
-            let mailbox = Mailbox()
+            let mailbox = Mailbox<Letter>()
             let token = ShardSettings.BotToken(secret: Secret(Self.token), origin: "BOT_TOKEN")
             let application = ShardSettings.Application(name: "default", botToken: token)
             var address = service.address.appending("/api/v10/")
@@ -44,8 +45,8 @@ struct DiscordTests {
         }
     }
 
-    private func letter(in mailbox: Mailbox) async throws -> GatewayInfo? {
-        var letters: [Mailbox.Letter] = []
+    private func letter(in mailbox: Mailbox<Letter>) async throws -> GatewayInfo? {
+        var letters: [Letter] = []
         while true {
             mailbox.take(emptied: &letters)
             if case .discord(_, let info)? = letters.first { return info }
@@ -118,7 +119,7 @@ struct DiscordTests {
 
     @Test("An application without a token here is answered at once", .timeLimit(.minutes(3)))
     func withoutToken() async throws {
-        let mailbox = Mailbox()
+        let mailbox = Mailbox<Letter>()
         let asker = DiscordAsker(
             applications: [ShardSettings.Application(name: "default")], address: .discord,
             client: WebClient(group: MultiThreadedEventLoopGroup.singleton), mailbox: mailbox,

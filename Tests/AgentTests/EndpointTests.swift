@@ -2,6 +2,7 @@ import GossipCore
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("Endpoints and addresses")
 struct EndpointTests {

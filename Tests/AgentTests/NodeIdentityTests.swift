@@ -3,6 +3,7 @@ import GossipCore
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("The identity of a node")
 struct NodeIdentityTests {

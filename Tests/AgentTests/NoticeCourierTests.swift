@@ -6,6 +6,7 @@ import NIOPosix
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("Sending changes to a webhook")
 struct NoticeCourierTests {

@@ -4,6 +4,7 @@ import ArgumentParser
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("recover-voters")
 struct RecoverVotersTests {

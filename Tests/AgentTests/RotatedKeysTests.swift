@@ -2,6 +2,7 @@ import GossipCore
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("The file with changed group keys")
 struct RotatedKeysTests {

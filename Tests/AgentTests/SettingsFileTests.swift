@@ -1,6 +1,7 @@
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("The configuration file")
 struct SettingsFileTests {

@@ -2,6 +2,7 @@ import FoundationEssentials
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("Settings")
 struct SettingsTests {

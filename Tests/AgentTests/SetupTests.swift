@@ -3,6 +3,7 @@ import GossipCore
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("Setting up a host")
 struct SetupTests {

@@ -3,6 +3,7 @@ import FoundationEssentials
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("The store")
 struct StoreTests {

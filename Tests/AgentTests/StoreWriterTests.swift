@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("The store's thread")
 struct StoreWriterTests {

@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("Text for people and collectors")
 struct TextTests {

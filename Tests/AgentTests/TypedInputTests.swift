@@ -4,6 +4,7 @@ import Membership
 import Testing
 
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("Input as people type and save it")
 struct TypedInputTests {

@@ -8,6 +8,7 @@ import Testing
 
 @testable import ViewerHTTP
 @testable import member_agent
+@testable import GossipRuntime
 
 @Suite("A blocked log, a stuck loop and a slow disk")
 struct VitalsTests {
@@ -61,7 +62,7 @@ struct VitalsTests {
             meter.end(at: now)
             return meter.delay(at: now)
         }
-        let slow = Findings.DiskDelay.slow(milliseconds: 250)
+        let slow = DiskDelay.slow(milliseconds: 250)
         #expect(delays == [nil, nil, slow, slow, slow, nil])
         #expect(!meter.isProbeDue(at: now) && meter.isProbeDue(at: now + .seconds(1)))
         meter.begin(at: now)

@@ -2,9 +2,9 @@ import CSodium
 
 /// Starts libsodium. Until then it would use its portable implementations, and not the fastest ones for this
 /// processor.
-enum Sodium {
+package enum Sodium {
     /// Safe to call from any thread, any number of times.
-    static func prepare() { precondition(isReady, "libsodium did not start") }
+    package static func prepare() { precondition(isReady, "libsodium did not start") }
 
     private static let isReady = sodium_init() >= 0
 }

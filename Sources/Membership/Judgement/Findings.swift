@@ -36,13 +36,6 @@ package struct Findings: Hashable, Sendable {
         }
     }
 
-    /// A disk that takes too long.
-    package enum DiskDelay: Hashable, Sendable {
-        /// The typical time of the last writes.
-        case slow(milliseconds: Int)
-        case hung
-    }
-
     /// A clock that differs from those of most nodes.
     package struct Clock: Hashable, Sendable {
         package var node: NodeID

@@ -1,3 +1,4 @@
+import GossipRuntime
 import Logging
 import Membership
 import Synchronization

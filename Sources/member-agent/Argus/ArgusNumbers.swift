@@ -1,3 +1,4 @@
+import GossipRuntime
 import Membership
 
 /// The numbers that an Argus control plane has given out, from its state file or its view.

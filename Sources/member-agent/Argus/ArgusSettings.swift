@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// The variables of an Argus control plane that do not map to one of our settings: its address and its state file.
 /// Our own settings win over them, except for the values that our container image presets.
 struct ArgusSettings {

@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// `GET /v1/action`.
 struct ActionAnswer: Decodable {
     var startedAt: String

@@ -1,3 +1,4 @@
+import GossipRuntime
 import NIOCore
 import NIOHTTP1
 import NIOPosix

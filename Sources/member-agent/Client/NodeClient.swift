@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GossipRuntime
 import NIOCore
 import NIOHTTP1
 import NIOPosix

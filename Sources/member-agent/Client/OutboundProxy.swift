@@ -1,6 +1,7 @@
 import AsyncHTTPClient
 import FoundationEssentials
 import GossipCore
+import GossipRuntime
 import NIOCore
 
 /// Chooses the proxy for an `https://` request by `HTTPS_PROXY` and `NO_PROXY`. As in curl, the lower-case names go first.

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import GossipCore
+import GossipRuntime
 import NIOCore
 import NIOHTTP1
 import Synchronization

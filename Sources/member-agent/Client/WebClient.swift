@@ -1,5 +1,6 @@
 import AsyncHTTPClient
 import FoundationEssentials
+import GossipRuntime
 import NIOCore
 import NIOHTTP1
 import NIOSSL

@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 /// The flags that name a running node and its token. Without them, a command finds the node on this host.
 struct ClientOptions: ParsableArguments {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 import Logging
 
 struct DemoCommand: AsyncParsableCommand {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 import Membership
 import NIOCore
 

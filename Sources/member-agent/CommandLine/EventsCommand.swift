@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import GossipRuntime
 import NIOCore
 
 struct EventsCommand: AsyncParsableCommand {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipCore
+import GossipRuntime
 import Logging
 import Membership
 import NIOSSL

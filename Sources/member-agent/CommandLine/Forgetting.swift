@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 import ViewerHTTP
 
 /// What `forget` and `forget-cluster` share.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipCore
+import GossipRuntime
 
 struct IdentifyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

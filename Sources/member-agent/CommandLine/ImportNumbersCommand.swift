@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import GossipRuntime
 import NIOHTTP1
 
 struct ImportNumbersCommand: AsyncParsableCommand {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipCore
+import GossipRuntime
 
 struct InitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -181,7 +182,7 @@ struct InitCommand: AsyncParsableCommand {
         let found = HostAddress.sending(towards: code.join)
         guard
             let host = address
-                ?? found.map({ answer("Address at which other hosts reach this one", usual: $0.host) })
+                ?? found.map({ answer("Address at which other hosts reach this one", usual: $0.ip) })
         else { throw .usage("The address of this host cannot be determined. Set --address.") }
         let own = try HostAddress(host, found: found, port: Self.port)
         code.failover = try chooseFailover(usual: code.failover)

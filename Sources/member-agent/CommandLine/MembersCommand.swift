@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import GossipRuntime
 
 struct MembersCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 struct NotifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

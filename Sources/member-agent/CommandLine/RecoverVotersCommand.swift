@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import GossipCore
+import GossipRuntime
 import Membership
 
 struct RecoverVotersCommand: ParsableCommand {

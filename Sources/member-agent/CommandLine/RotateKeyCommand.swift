@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 struct RotateKeyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

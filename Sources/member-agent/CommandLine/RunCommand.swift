@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

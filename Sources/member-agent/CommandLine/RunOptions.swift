@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 /// The flags of `run`, as text. `RunSettings` checks them together with the environment and the
 /// configuration file.

@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 struct ShardsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

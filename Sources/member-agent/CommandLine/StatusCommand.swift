@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 
 struct ViewCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 
 /// The simulated activity of a sample bot: guilds come and go, commands are used, a few fail, and now and then a shard
 /// reconnects. Each bot has its own seed.

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import NIOHTTP1
 
 /// The shard sessions of a sample bot, as described in docs/bots.md. The bot sends beats for each session. It gives

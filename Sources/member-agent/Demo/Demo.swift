@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import Logging
 import ServiceLifecycle
 
@@ -29,7 +30,7 @@ enum Demo {
             // `leave` stops one node, not the demo.
             services.append(
                 agent.httpService(
-                    on: loops, beginLeave: { gossip.leave(within: GossipService.goodbyeMax) },
+                    on: loops, beginLeave: { gossip.node.leave() },
                     log: log))
             services += [GossipService(gossip: gossip), agent.operations.historyService]
         }

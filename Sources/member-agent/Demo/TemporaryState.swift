@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GossipRuntime
 
 /// The temporary directory for the state of the demo.
 struct TemporaryState {

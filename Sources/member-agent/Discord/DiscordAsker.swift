@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import Logging
 import Membership
 import NIOHTTP1
@@ -11,7 +12,7 @@ final class DiscordAsker: Sendable {
     private let applications: [ApplicationID: ShardSettings.Application]
     private let address: WebAddress
     private let client: WebClient
-    private let mailbox: Mailbox
+    private let mailbox: Mailbox<Letter>
     private let log: Logger
     private let states = Mutex<[ApplicationID: State]>([:])
 
@@ -33,7 +34,8 @@ final class DiscordAsker: Sendable {
 
     /// - Parameter address: the URL of the API, such as `https://discord.com/api/v10`.
     init(
-        applications: [ShardSettings.Application], address: WebAddress, client: WebClient, mailbox: Mailbox,
+        applications: [ShardSettings.Application], address: WebAddress, client: WebClient,
+        mailbox: Mailbox<Letter>,
         log: Logger
     ) {
         self.applications = Dictionary(

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GossipRuntime
 import Membership
 
 /// The results of `doctor`. The node itself says what is wrong (`Judgement`); only the clock of this host is

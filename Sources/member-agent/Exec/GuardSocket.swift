@@ -1,3 +1,6 @@
+import GossipRuntime
+import SystemPackage
+
 #if canImport(Glibc)
     import Glibc
 #elseif canImport(Musl)
@@ -11,7 +14,7 @@ enum GuardSocket {
     /// Its descriptor in the process of the guard.
     static let number: Int32 = 3
 
-    static func makePair() throws(FileAccess.SystemError) -> (own: Int32, other: Int32) {
+    static func makePair() throws(Errno) -> (own: Int32, other: Int32) {
         var pair: [Int32] = [-1, -1]
         #if canImport(Glibc)
             let stream = Int32(SOCK_STREAM.rawValue)

@@ -1,5 +1,7 @@
 import CProcess
 import GossipCore
+import GossipRuntime
+import SystemPackage
 
 #if canImport(Glibc)
     import Glibc
@@ -35,7 +37,7 @@ final class GuardedProgram {
         // What a killed guard leaves behind becomes a child of this process.
         cprocess_adopt_orphans()
         others = ProcessTree.descendants(of: getpid())
-        do throws(FileAccess.SystemError) {
+        do throws(Errno) {
             let (own, other) = try GuardSocket.makePair()
             defer { GuardSocket.end(other) }
             socket = own

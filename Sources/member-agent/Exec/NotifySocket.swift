@@ -1,3 +1,6 @@
+import GossipRuntime
+import SystemPackage
+
 #if canImport(Glibc)
     import Glibc
 #elseif canImport(Musl)
@@ -22,7 +25,7 @@ final class NotifySocket {
     private var directoryLock: Int32 = -1
 
     /// Creates the socket in a new directory below `parent`.
-    init(in parent: String) throws(FileAccess.SystemError) {
+    init(in parent: String) throws(Errno) {
         func randomName() -> String { String(UInt64.random(in: 0...UInt64.max), radix: 36) }
         let directory = "\(parent)/rollcall-\(randomName())"
         guard mkdir(directory, 0o700) == 0 else { throw .last }
@@ -65,7 +68,7 @@ final class NotifySocket {
 
     /// Sends one datagram.
     /// - Parameter address: a path, or an abstract name after `@`.
-    static func send(_ message: String, to address: String) throws(FileAccess.SystemError) {
+    static func send(_ message: String, to address: String) throws(Errno) {
         let descriptor = try UnixSocket.make(isStream: false)
         defer { close(descriptor) }
         let bytes = Array(message.utf8)

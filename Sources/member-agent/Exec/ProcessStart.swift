@@ -1,4 +1,5 @@
 import FoundationEssentials
+import SystemPackage
 
 #if canImport(Glibc)
     import Glibc
@@ -37,7 +38,7 @@ enum ProcessStart {
     static func spawn(
         _ file: String, _ arguments: [String], _ environment: [String: String], socket: Int32? = nil,
         passing: Int32? = nil
-    ) throws(FileAccess.SystemError) -> pid_t {
+    ) throws(Errno) -> pid_t {
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
@@ -66,7 +67,7 @@ enum ProcessStart {
                 posix_spawnp(&process, file, &actions, &attributes, arguments, environment)
             }
         }
-        guard code == 0 else { throw FileAccess.SystemError(code: code) }
+        guard code == 0 else { throw Errno(rawValue: code) }
         return process
     }
 

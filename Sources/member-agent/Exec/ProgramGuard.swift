@@ -1,5 +1,7 @@
 import CProcess
 import GossipCore
+import GossipRuntime
+import SystemPackage
 
 #if canImport(Glibc)
     import Glibc
@@ -42,7 +44,7 @@ struct ProgramGuard {
         guard !command.isEmpty, let patience = GuardSocket.receive(from: GuardSocket.number),
             let end = GuardSocket.receive(from: GuardSocket.number)
         else { return 1 }
-        do throws(FileAccess.SystemError) {
+        do throws(Errno) {
             #if os(Linux)
                 let program = try ProcessStart.spawn(
                     ProcessStart.ownExecutable, [ProgramStart.name, "\(getpid())"] + command,

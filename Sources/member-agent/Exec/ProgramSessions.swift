@@ -1,5 +1,6 @@
 import FoundationEssentials
 import GossipCore
+import GossipRuntime
 
 /// The sessions of a program's shards, for `member-agent identify`. `exec` passes them in an environment variable.
 struct ProgramSessions: Codable {

@@ -1,4 +1,5 @@
 import CProcess
+import SystemPackage
 
 #if canImport(Glibc)
     import Glibc
@@ -26,7 +27,7 @@ enum ProgramStart {
         execvp(command.first ?? "", &copies)
         let code = errno
         StandardError.write(
-            line: "member-agent: Cannot start \(command.first ?? ""): \(FileAccess.SystemError(code: code)).")
+            line: "member-agent: Cannot start \(command.first ?? ""): \(Errno(rawValue: code)).")
         return code == ENOENT ? 127 : 126
     }
 }

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import Membership
 import Sharding
 import ViewerHTTP
@@ -81,7 +82,7 @@ struct AgentNodeService: NodeService {
 
     /// While the voters change, even those that stay do not vote for a moment. This waits for that to pass.
     private func askAsVoter<Value: Equatable>(
-        refusal: Value, _ letter: (Mailbox.Reply<Value>) -> Mailbox.Letter
+        refusal: Value, _ letter: (Reply<Value>) -> Letter
     ) async -> Value? {
         let deadline = Clocks.monotonic() + .seconds(8)
         while true {
@@ -93,7 +94,7 @@ struct AgentNodeService: NodeService {
         }
     }
 
-    private func ask<Value>(_ letter: (Mailbox.Reply<Value>) -> Mailbox.Letter) async -> Value? {
+    private func ask<Value>(_ letter: (Reply<Value>) -> Letter) async -> Value? {
         await withCheckedContinuation { reply in
             if !gossip.mailbox.post(letter(reply)) { reply.resume(returning: nil) }
         }

@@ -6,14 +6,14 @@ import Sharding
 struct OpenRequests {
     /// The client that waits for an answer.
     enum Client {
-        case register(Mailbox.Reply<Answer.Register>)
-        case heartbeat(ClusterIdentity?, Mailbox.Reply<Answer.Heartbeat>?)
-        case forget(Mailbox.Reply<Answer.Forget>)
-        case stop(Mailbox.Reply<Bool>)
-        case shard(Mailbox.Reply<ShardAnswer>)
-        case look(Mailbox.Reply<Answer.Look>?)
-        case rotation(Mailbox.Reply<Answer.Rotation>)
-        case admission(Mailbox.Reply<Answer.Admission>)
+        case register(Reply<Answer.Register>)
+        case heartbeat(ClusterIdentity?, Reply<Answer.Heartbeat>?)
+        case forget(Reply<Answer.Forget>)
+        case stop(Reply<Bool>)
+        case shard(Reply<ShardAnswer>)
+        case look(Reply<Answer.Look>?)
+        case rotation(Reply<Answer.Rotation>)
+        case admission(Reply<Answer.Admission>)
 
         /// Ends the request without an answer, because the node stops.
         func cancel() {
@@ -46,26 +46,5 @@ struct OpenRequests {
     mutating func cancelAll() {
         for client in clients.values { client.cancel() }
         clients.removeAll()
-    }
-}
-
-extension Mailbox.Letter {
-    /// Ends the request of an unread letter without an answer, because the node stops.
-    func cancel() {
-        switch self {
-        case .register(_, let reply): reply.resume(returning: nil)
-        case .heartbeat(_, let reply): reply?.resume(returning: nil)
-        case .forget(_, let reply), .forgetCluster(_, let reply): reply.resume(returning: nil)
-        case .prepareStop(_, let reply): reply.resume(returning: nil)
-        case .shard(_, let reply): reply.resume(returning: nil)
-        case .look(_, let reply): reply?.resume(returning: nil)
-        case .rotateKey(_, let reply): reply.resume(returning: nil)
-        case .admit(_, let reply), .beAdmitted(_, let reply): reply.resume(returning: nil)
-        case .scraped, .prometheus, .persisted, .seeds, .leave, .discord, .tokenRefused, .refusals,
-            .weakSecrets, .diskError, .drain, .undrain, .leadRestart, .clusterIdle, .history,
-            .keyring,
-            .webhookFailures, .diskDelay, .advertise:
-            break
-        }
     }
 }

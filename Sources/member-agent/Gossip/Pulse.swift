@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import Membership
 import NIOCore
 import Synchronization
@@ -8,7 +9,7 @@ import ViewerHTTP
 final class Pulse: Sendable {
     private struct State {
         var beatAt = NIODeadline.now()
-        var diskDelay: Findings.DiskDelay?
+        var diskDelay: DiskDelay?
         var task: RepeatedTask?
     }
 
@@ -16,9 +17,9 @@ final class Pulse: Sendable {
 
     private let state = Mutex(State())
     private let store: StoreWriter
-    private let mailbox: Mailbox
+    private let mailbox: Mailbox<Letter>
 
-    init(on loop: any EventLoop, store: StoreWriter, mailbox: Mailbox) {
+    init(on loop: any EventLoop, store: StoreWriter, mailbox: Mailbox<Letter>) {
         self.store = store
         self.mailbox = mailbox
         let task = loop.scheduleRepeatedTask(initialDelay: Self.period, delay: Self.period) { _ in self.beat()

@@ -1,3 +1,6 @@
+import GossipRuntime
+import SystemPackage
+
 /// Text as people type it and editors save it. Every file and variable from an operator passes through here
 /// (docs/settings.md).
 enum TypedText {

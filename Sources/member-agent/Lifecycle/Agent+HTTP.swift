@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import Logging
 import Membership
 import NIOCore
@@ -52,7 +53,7 @@ extension Agent {
     func viewerConfiguration(_ settings: RunSettings) -> ViewerConfiguration {
         let access = settings.access
         var configuration = ViewerConfiguration(
-            host: httpAddress.host, port: Int(httpAddress.port), version: MemberAgent.version,
+            host: httpAddress.ip, port: Int(httpAddress.port), version: MemberAgent.version,
             ingestTokens: access.ingestTokens, viewerTokens: access.viewerTokens)
         // Without any token everybody has access.
         if !access.viewerTokens.isEmpty { configuration.viewerTokens.append(localAccess.token) }

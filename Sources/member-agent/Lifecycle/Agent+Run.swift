@@ -1,4 +1,5 @@
 import CSodium
+import GossipRuntime
 import Logging
 import NIOCore
 import NIOPosix

@@ -1,5 +1,6 @@
 import BuildInfo
 import GossipCore
+import GossipRuntime
 import Logging
 import Membership
 import NIOCore
@@ -43,7 +44,7 @@ struct Agent: Sendable {
         let (identity, store) = try NodeIdentity.open(directory)
         directory.unmarkAsLeft()
         let localAccess = LocalAccess(
-            http: Endpoint(host: httpAddress.host, port: httpAddress.port), isSecure: certificate != nil)
+            http: Endpoint(host: httpAddress.ip, port: httpAddress.port), isSecure: certificate != nil)
         do {
             try localAccess.write(in: directory)
         } catch {
@@ -54,10 +55,7 @@ struct Agent: Sendable {
         let loop = loops.gossip.next()
         let channel = try await PortCheck.gossip(exposure.gossip, on: loop)
         let port = UInt16(clamping: channel.localAddress?.port ?? 0)
-        let members = identity.restored.members.filter { $0.state != .forgotten }.sorted {
-            $0.state < $1.state
-        }
-        let advertised = try exposure.advertised(settings, boundPort: port, members: members.map(\.gossip))
+        let advertised = try exposure.advertised(settings, boundPort: port, members: identity.peers)
         let configuration = Configuration(
             name: settings.name, region: settings.region, gossip: advertised,
             http: httpAddress.advertised(beside: advertised), boot: .random(),
@@ -75,7 +73,7 @@ struct Agent: Sendable {
         let web = WebClient(group: loops.http)
         let writer = StoreWriter(store: store, thread: loops.disk, timer: loop)
         do {
-            let gossip = try await GossipLoop.start(
+            let gossip = try await GossipLoop(
                 plan, channel: channel, store: writer, directory: directory.path, loops: loops, web: web,
                 log: log)
             gossip.mailbox.post(.weakSecrets(exposure.weakSecrets(settings)))
@@ -130,8 +128,4 @@ extension RunSettings {
         settings.commit = AgentVersion(buildCommit())
         return settings
     }
-}
-
-extension BootID {
-    static func random() -> BootID { BootID(high: SecureRandom.word(), low: SecureRandom.word()) }
 }

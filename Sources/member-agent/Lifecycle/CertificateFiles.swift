@@ -1,3 +1,4 @@
+import GossipRuntime
 import Logging
 import ServiceLifecycle
 import Synchronization

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import Membership
 
 /// The addresses that the node binds. Beyond loopback it needs a token and a group key
@@ -8,11 +9,9 @@ struct Exposure {
     var http: Address
 
     init(_ settings: RunSettings) throws(Failure) {
-        gossip = try Self.bindAddress(settings.gossip, flag: Setting.gossip)
-        if gossip.isWildcard {
-            let isDual = (gossip.ipv4 == nil || Self.needsIPv6(settings)) && Resolver.supportsIPv6
-            gossip = isDual ? .everyInterface.withPort(gossip.port) : Address(ipv4: 0, port: gossip.port)
-        }
+        gossip = AddressChoice.socketAddress(
+            for: try Self.bindAddress(settings.gossip, flag: Setting.gossip),
+            settings.join + [settings.advertise].compactMap(\.self))
         http = try Self.bindAddress(settings.http, flag: Setting.http)
         if http.isWildcard, http.ipv4 == nil {
             // So one configuration fits all hosts: with IPv4 alone, `[::]` cannot be bound.
@@ -73,7 +72,7 @@ struct Exposure {
         }
         if gossip.isLoopback, !settings.gossip.isLoopback {
             warnings.append(
-                "other hosts cannot reach this node: --gossip \(settings.gossip) is the loopback address \(gossip.host)"
+                "other hosts cannot reach this node: --gossip \(settings.gossip) is the loopback address \(gossip.ip)"
             )
         }
         guard settings.access.isInsecure else { return warnings }
@@ -88,8 +87,7 @@ struct Exposure {
         return warnings
     }
 
-    /// The gossip address for other nodes at the start, with the actual port. It does not wait for DNS: `AddressWatch`
-    /// corrects it when the names resolve.
+    /// The gossip address for other nodes at the start, with the actual port.
     /// - Parameter members: the addresses of the members of the last run.
     func advertised(_ settings: RunSettings, boundPort: UInt16, members: [Address] = []) throws(Failure)
         -> Address
@@ -100,23 +98,11 @@ struct Exposure {
                 "--advertise \(named) is not an address that other nodes can reach. Set the address of this host."
             )
         }
-        let choice = AddressChoice(bound: gossip.withPort(boundPort), advertise: settings.advertise)
-        let seeds = settings.join.compactMap(Resolver.literal)
-        if let address = choice.choose(named: named.map { [$0] } ?? [], seeds: seeds, members: members) {
-            return address
-        }
-        // The host has only loopback, and the name is not resolved yet.
-        if settings.advertise != nil { return Address(ipv4: 0x7F00_0001, port: boundPort) }
+        let choice = AddressChoice(gossip.withPort(boundPort), advertise: settings.advertise)
+        if let address = choice.first(seeds: settings.join, members: members) { return address }
         throw .failed(
             "\(choice.bound) binds every interface, and the address of this host cannot be determined. Set --advertise "
                 + "to the address that other nodes can reach.")
-    }
-
-    /// Whether a socket on 0.0.0.0 could not work: the settings have an IPv6 address, or the host has no other.
-    private static func needsIPv6(_ settings: RunSettings) -> Bool {
-        let endpoints = settings.join + [settings.advertise].compactMap(\.self)
-        if endpoints.compactMap(Resolver.literal).contains(where: { $0.ipv4 == nil }) { return true }
-        return AddressChoice(bound: .everyInterface).choose().map { $0.ipv4 == nil } ?? false
     }
 
     private static func bindAddress(_ endpoint: Endpoint, flag: Setting) throws(Failure) -> Address {

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 
 extension RunSettings.GroupKeySource {
     /// Reads the group keys.

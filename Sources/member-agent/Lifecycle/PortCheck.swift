@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import NIOCore
 import NIOPosix
 
@@ -12,7 +13,7 @@ enum PortCheck {
             let channel = try await ServerBootstrap(group: group)
                 .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
                 .serverChannelOption(.autoRead, value: false)
-                .bind(host: address.host, port: Int(address.port)).get()
+                .bind(host: address.ip, port: Int(address.port)).get()
             let port = channel.localAddress?.port ?? Int(address.port)
             try await channel.close()
             return address.withPort(UInt16(clamping: port))
@@ -30,7 +31,6 @@ enum PortCheck {
     }
 
     private static func failure(_ setting: Setting, _ address: Address, _ error: any Error) -> Failure {
-        let reason = (error as? IOError).map { "\(FileAccess.SystemError(code: $0.errnoCode))" } ?? "\(error)"
-        return .failed("Cannot bind \(setting.flag) \(address): \(reason).")
+        .failed("Cannot bind \(setting.flag) \(address): \(GossipPort.reason(error)).")
     }
 }

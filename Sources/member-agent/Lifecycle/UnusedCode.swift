@@ -1,3 +1,5 @@
+import GossipRuntime
+
 #if canImport(Glibc)
     import Glibc
 #elseif canImport(Musl)

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import Logging
 import Membership
 import NIOCore

@@ -1,4 +1,5 @@
 import Dispatch
+import GossipRuntime
 import Logging
 import Membership
 

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import GossipCore
+import GossipRuntime
 import Membership
 
 /// The file `history.sqlite`. It is apart from the node's state, because it may be lost: other nodes have copies. So commits

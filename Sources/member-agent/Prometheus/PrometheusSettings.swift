@@ -1,3 +1,4 @@
+import GossipRuntime
 import NIOSSL
 
 /// The Prometheus that supplies values (docs/prometheus.md).

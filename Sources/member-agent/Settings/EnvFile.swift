@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// The variables of `--env-file`.
 struct EnvFile {
     private(set) var path = ""

@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// The webhooks that are told what is wrong.
 struct NoticeSettings: Sendable {
     /// A Discord webhook.

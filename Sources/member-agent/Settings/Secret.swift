@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// A text that is never printed, so that no log or error can show it.
 struct Secret: Hashable, Sendable, CustomStringConvertible, CustomDebugStringConvertible, CustomReflectable {
     let text: String

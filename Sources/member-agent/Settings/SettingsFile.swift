@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// The configuration file: one JSON object, its keys the flags in snake_case, its values text,
 /// numbers, booleans or lists of text.
 struct SettingsFile {

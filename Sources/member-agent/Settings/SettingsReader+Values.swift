@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 
 /// Typed reads. Errors name the flag, variable or key at fault.
 extension SettingsReader {

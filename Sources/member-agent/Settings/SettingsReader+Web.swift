@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// Reads URLs of other services, and the text that is sent to them.
 extension SettingsReader {
     /// A URL that is not a secret.

@@ -1,4 +1,5 @@
 import Configuration
+import GossipRuntime
 
 /// Reads the text of settings from flags, the environment, the environment file or the configuration file.
 /// `RunSettings` checks them.

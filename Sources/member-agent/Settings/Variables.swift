@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// The environment variables that a node reads, and advice on those that look as if it did.
 enum Variables {
     private static let read = Set(

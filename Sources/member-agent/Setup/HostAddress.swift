@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 
 /// The address that `init` records for this host, and the addresses that its node must bind for that.
 struct HostAddress {
@@ -19,7 +20,7 @@ struct HostAddress {
         let all = try Resolver.addresses(of: own)
         let usable = own.isLoopback ? all : all.filter(\.isRoutable)
         if !usable.isEmpty {
-            (endpoint, advertise) = (own, own.host == found?.host ? nil : own)
+            (endpoint, advertise) = (own, own.host == found?.ip ? nil : own)
             isIPv6 = usable.allSatisfy { $0.ipv4 == nil }
             note =
                 own.isLoopback
@@ -28,8 +29,8 @@ struct HostAddress {
             (endpoint, advertise) = (own, nil)
             isIPv6 = found.ipv4 == nil
             note = """
-                On this host, \(own.host) is the loopback address \(loopback.host), so the node finds its address itself \
-                (now \(found.host)). Other hosts must be able to resolve \(own.host).
+                On this host, \(own.host) is the loopback address \(loopback.ip), so the node finds its address itself \
+                (now \(found.ip)). Other hosts must be able to resolve \(own.host).
                 """
         } else {
             throw .usage(
@@ -41,6 +42,6 @@ struct HostAddress {
     /// The address from which this host sends to the others; nil if it has no network.
     static func sending(towards hosts: [String]) -> Address? {
         let seeds = hosts.compactMap { Endpoint($0) }.flatMap { (try? Resolver.addresses(of: $0)) ?? [] }
-        return AddressChoice(bound: .everyInterface).choose(seeds: seeds)
+        return AddressChoice(.everyInterface).choose(seeds: seeds)
     }
 }

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 
 /// The running node of this host, as `init` sees it.
 struct HostNode {

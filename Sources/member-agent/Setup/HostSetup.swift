@@ -1,5 +1,6 @@
 import FoundationEssentials
 import GossipCore
+import GossipRuntime
 
 #if canImport(Glibc)
     import Glibc

@@ -1,6 +1,7 @@
 import CSodium
 import FoundationEssentials
 import GossipCore
+import GossipRuntime
 
 /// What the next host needs to join the mesh. People copy it from the terminal of one host to that of another.
 struct JoinCode: Codable, Equatable {

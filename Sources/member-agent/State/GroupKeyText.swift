@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 
 /// Reads and creates group keys, the secret of the mesh. A file or variable holds one or more keys of 32 bytes in
 /// base64, on separate lines or separated by commas. The first encrypts, all decrypt.

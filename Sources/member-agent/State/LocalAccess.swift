@@ -1,3 +1,6 @@
+import GossipRuntime
+import SystemPackage
+
 /// How commands on this host reach the running node: its HTTP address, and a token for them.
 ///
 /// The node writes both into its state directory, where only its own user and root can read them. It makes a new token at
@@ -27,7 +30,7 @@ struct LocalAccess: Equatable {
         token = String(lines[1])
     }
 
-    func write(in directory: StateDirectory) throws(FileAccess.SystemError) {
+    func write(in directory: StateDirectory) throws(Errno) {
         try FileAccess.writeSecret(
             Array("\(isSecure ? "https://" : "")\(http)\n\(token)\n".utf8), to: Self.path(in: directory.path))
     }

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 
 /// The file with the group keys of this node since `member-agent rotate-key`. The operator's own key file stays as it was: a key
 /// in it that was replaced stands for its successors.

@@ -1,3 +1,5 @@
+import GossipRuntime
+
 /// Opens the state of a stopped node, for the commands that change it.
 enum StoppedNode {
     /// - Throws: if there is no state, or if its node is running.

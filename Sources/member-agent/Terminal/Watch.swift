@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GossipRuntime
 import UnixSignals
 
 /// Refreshes a screen in place until Ctrl-C: every two seconds, and when the window is resized. If the node stops

@@ -1,0 +1,125 @@
+import GossipCore
+import Logging
+
+/// The node of a `Mesh` as the runtime drives it. It puts what happens on the board.
+final class MeshMachine: StateMachine {
+    typealias Reply = CheckedContinuation<Result<Void, MeshError>, Never>
+
+    enum Letter: DriverLetter {
+        case write(SharedValue, Reply)
+        case persisted([PersistToken])
+        case seeds([Address], isFirstSeed: Bool)
+        case advertise(Address)
+        case diskError(String?)
+        case leave
+        case stop
+
+        func cancel() { if case .write(_, let reply) = self { reply.resume(returning: .failure(stopped)) } }
+    }
+
+    private static let stopped = MeshError("This member has stopped.")
+    private static let reviewPeriod = Instant.Span.seconds(10)
+
+    private var node: Node
+    private let board: MeshBoard
+    private let log: Logger
+    private let clock: () -> Moment
+    private let resolveSeeds: () -> Void
+    private var writes: [PersistToken: Reply] = [:]
+    private var writeCount: UInt64 = 0
+    private var reviewAt: Instant
+    private var throttle = LogThrottle()
+    private var ending: Result<Void, Failure>?
+
+    init(
+        _ node: Node, board: MeshBoard, log: Logger,
+        clock: @escaping () -> Moment = { Moment(now: Clocks.monotonic(), wall: Clocks.wall()) },
+        resolveSeeds: @escaping () -> Void
+    ) {
+        self.node = node
+        self.board = board
+        self.log = log
+        self.clock = clock
+        self.resolveSeeds = resolveSeeds
+        reviewAt = clock().now + Self.reviewPeriod
+    }
+
+    var nextDeadline: Instant? { Instant.earlier(node.nextDeadline, reviewAt) }
+
+    func handle(_ input: Input, into outbox: inout Outbox) {
+        let moment = clock()
+        node.handle(input, at: moment.now, wall: moment.wall, into: &outbox)
+        if !outbox.events.isEmpty { for event in outbox.takeEvents() { take(event) } }
+        if case .wake = input, reviewAt <= moment.now { review(at: moment.now, into: &outbox) }
+    }
+
+    func read(_ letter: Letter, into outbox: inout Outbox) {
+        switch letter {
+        case .write(let shared, let reply): write(shared, reply, into: &outbox)
+        case .persisted(let tokens): for token in tokens { handle(.persisted(token), into: &outbox) }
+        case .seeds(let addresses, _): handle(.command(.seeds(addresses)), into: &outbox)
+        case .advertise(let address):
+            handle(.command(.advertise(address, http: nil)), into: &outbox)
+            board.take(node.own)
+        case .diskError(let reason?):
+            log.error(
+                "cannot write to the state directory; writes wait for it", metadata: ["reason": "\(reason)"])
+        case .diskError(nil): log.notice("writing to the state directory works again")
+        case .leave:
+            handle(.command(.leave), into: &outbox)
+            board.take(node.own)
+        case .stop: ending = .success(())
+        }
+    }
+
+    func react() -> Result<Void, Failure>? { ending.take() }
+
+    func finish() { board.isSynchronised = node.isSynchronised }
+
+    func cancelRequests() {
+        for reply in exchange(&writes, with: [:]).values { reply.resume(returning: .failure(Self.stopped)) }
+    }
+
+    private func write(_ shared: SharedValue, _ reply: Reply, into outbox: inout Outbox) {
+        // The others might not hear of it any more.
+        guard node.own.state == .alive else { return reply.resume(returning: .failure(Self.stopped)) }
+        writeCount += 1
+        let token = PersistToken(writeCount)
+        handle(.command(.put(shared.entryKey, payload: shared.payload, token: token)), into: &outbox)
+        guard node.entry(shared.entryKey) != nil else {
+            return reply.resume(
+                returning: .failure(MeshError("The map is full: it has \(Limits.entriesMax) keys.")))
+        }
+        writes[token] = reply
+    }
+
+    private func take(_ event: Event) {
+        switch event {
+        case .member(let record, _): board.take(record)
+        case .memberDropped(let id): board.drop(id)
+        case .entry(let entry): if let shared = SharedValue(entry) { board.take(shared) }
+        case .persisted(let token): writes.removeValue(forKey: token)?.resume(returning: .success(()))
+        case .resolveSeeds: resolveSeeds()
+        case .cloned(let address, isLater: true): ending = .failure(.copy(of: "\(address)"))
+        case .left: ending = .success(())
+        default: break
+        }
+    }
+
+    /// Warns of what keeps members apart, and forgets those that are long dead. In other meshes the voters do that.
+    private func review(at now: Instant, into outbox: inout Outbox) {
+        reviewAt = now + Self.reviewPeriod
+        if let stranger = node.stranger, throttle.allows("stranger", at: now) {
+            log.warning("a node with another key sends to this one", metadata: ["address": "\(stranger)"])
+        }
+        if node.isAlone, !node.isSynchronised, throttle.allows("alone", at: now) {
+            log.warning("no other member answers; check the seeds, the key, and that UDP gets through")
+        }
+        // A member that is alone may be the one that is cut off.
+        guard !node.isAlone else { return }
+        for member in node.members
+        where member.record.state == .dead && now - member.since >= .seconds(Limits.deadHours * 3_600) {
+            handle(.command(.forget(member.record.id)), into: &outbox)
+        }
+    }
+}

@@ -1,0 +1,264 @@
+import GossipCore
+import GossipRuntime
+import Logging
+import Membership
+import NIOCore
+import Sharding
+
+/// The roster as the runtime drives it: turns letters into its inputs, delivers its answers, and publishes its pictures.
+final class RosterMachine: StateMachine {
+    /// The services that the roster needs. None of them blocks the loop.
+    struct Services: Sendable {
+        var pictures: PictureBox
+        var known: KnownClusters
+        var addresses: AddressWatch<Letter>
+        /// The bound address of the HTTP server.
+        var http: Address
+        /// Asks Discord about an application and posts the answer to the mailbox.
+        var askDiscord: @Sendable (ApplicationID) -> Void
+        /// Stores group keys, and posts them to the mailbox.
+        var keepKeys: @Sendable (Keyring) -> Void
+        var historyMessages: AsyncStream<(NodeID, [UInt8])>.Continuation
+    }
+
+    private let loop: any EventLoop
+    private let log: Logger
+    private var roster: Roster
+    private var outbox = RosterOutbox()
+    private var requests = OpenRequests()
+    /// Answers that wait for the next picture, so that a client that then reads the view sees its own change.
+    private var answersAwaitingPicture: [() -> Void] = []
+    private var reminder: Scheduled<Void>?
+    private var pictureTask: (at: Instant, task: Scheduled<Void>)?
+    private var pictureAt = Instant.zero
+    private var pictureCost = Instant.Span.zero
+    private var reporter: ChangeReporter
+    private let services: Services
+
+    /// Building pictures of news may take at most a two-hundredth of the loop's time, with one picture a second at least.
+    static let picturePeriodMin = Instant.Span.milliseconds(5)
+    static let picturePeriodMax = Instant.Span.seconds(1)
+    static let pictureCostFactor = 200
+    /// Without news, little changes that anybody sees at once.
+    static let picturePeriodWithoutNews = Instant.Span.seconds(1)
+    /// How long an answer waits for its picture at most.
+    static let answerDelayMax = Instant.Span.milliseconds(200)
+
+    /// - Parameter founder: the host that founds the voters if there are none; nil if `--bootstrap-expect` says who does.
+    init(roster: Roster, loop: any EventLoop, services: Services, founder: Endpoint?, log: Logger) {
+        self.roster = roster
+        self.loop = loop
+        self.services = services
+        self.log = log
+        let own = roster.node.configuration
+        self.reporter = ChangeReporter(
+            log: log, applications: roster.settings.applications, own: (own.id, own.name),
+            runsWithoutMajority: roster.settings.shardTerms.runsWithoutMajority)
+        reminder = loop.assumeIsolated().scheduleTask(in: Self.reminderDelay) {
+            self.reporter.remind(
+                self.roster.node.voting, founder: founder, expected: own.voting?.bootstrapExpect ?? 0)
+        }
+    }
+
+    /// By then the node has found its mesh, if there is one.
+    private static let reminderDelay = TimeAmount.seconds(10)
+
+    var nextDeadline: Instant? { Self.nextDeadline(of: &roster) }
+
+    func handle(_ input: Input, into gossip: inout Outbox) {
+        swap(&outbox.gossip, &gossip)
+        handle(.gossip(input))
+        swap(&outbox.gossip, &gossip)
+    }
+
+    func read(_ letter: Letter, into gossip: inout Outbox) {
+        swap(&outbox.gossip, &gossip)
+        read(letter)
+        swap(&outbox.gossip, &gossip)
+    }
+
+    func finish() { schedulePicture() }
+
+    func cancelRequests() {
+        reminder?.cancel()
+        sendAnswersAwaitingPicture()
+        requests.cancelAll()
+    }
+
+    private func read(_ letter: Letter) {
+        switch letter {
+        case .register(let registration, let reply):
+            let secret = LeaseSecret(random: SecureRandom.bytes(LeaseSecret.byteCount))
+            handle(.register(requests.open(for: .register(reply)), registration, secret: secret))
+        case .heartbeat(let heartbeat, let reply):
+            let request = requests.open(for: .heartbeat(ClusterIdentity(heartbeat.identity), reply))
+            handle(.heartbeat(request, heartbeat))
+        case .forget(let name, let reply):
+            handle(.forget(requests.open(for: .forget(reply)), name: name))
+        case .forgetCluster(let identity, let reply):
+            handle(.forgetCluster(requests.open(for: .forget(reply)), identity: identity))
+        case .shard(let request, let reply):
+            let fresh = SessionID(Clocks.wall(), random: SecureRandom.bytes(SessionID.randomByteCount))
+            handle(.shard(requests.open(for: .shard(reply)), request, fresh: fresh))
+        case .look(let subject, let reply):
+            handle(.look(requests.open(for: .look(reply)), subject))
+        case .discord(let application, let info):
+            handle(.discord(application, info))
+        case .tokenRefused(let application):
+            handle(.tokenRefused(application))
+        case .scraped(let values):
+            handle(.scraped(values))
+        case .prometheus(let status):
+            handle(.prometheus(status))
+        case .refusals(let refusals):
+            reporter.report(refusals)
+            handle(.refusals(refusals))
+        case .weakSecrets(let secrets):
+            handle(.weakSecrets(secrets))
+        case .diskError(let error):
+            if let error {
+                log.error(
+                    "cannot write to the state directory; registrations fail until this works again",
+                    metadata: ["reason": "\(error)"])
+            } else {
+                log.notice("writing to the state directory works again")
+            }
+            handle(.diskError(error))
+        case .diskDelay(let delay):
+            handle(.diskDelay(delay))
+        case .advertise(let gossip):
+            handle(.advertise(gossip, http: services.http.advertised(beside: gossip)))
+        case .webhookFailures(let failures):
+            handle(.webhookFailures(failures))
+        case .drain:
+            handle(.drain)
+        case .undrain:
+            handle(.undrain)
+        case .leadRestart(let application, let state):
+            handle(.leadRestart(application, state))
+        case .clusterIdle(let identity, let isIdle):
+            handle(.clusterIdle(identity: identity, isIdle))
+        case .history(let target, let message):
+            handle(.history(to: target, message))
+        case .prepareStop(let isForGood, let reply):
+            handle(.prepareStop(requests.open(for: .stop(reply)), isForGood: isForGood))
+        case .keyring(let keyring):
+            handle(.keyring(keyring))
+        case .rotateKey(let names, let reply):
+            handle(.rotateKey(requests.open(for: .rotation(reply)), .random(), without: names))
+        case .admit(let names, let reply):
+            handle(.admit(requests.open(for: .admission(reply)), names: names))
+        case .beAdmitted(let proof, let reply):
+            handle(.beAdmitted(requests.open(for: .admission(reply)), proof: proof))
+        case .persisted(let tokens):
+            for token in tokens { handle(.gossip(.persisted(token))) }
+        case .seeds(let addresses, let isFirstSeed):
+            handle(.gossip(.command(.seeds(addresses, isFirstSeed: isFirstSeed))))
+        case .leave:
+            handle(.leave)
+        }
+    }
+
+    private func handle(_ input: RosterInput) {
+        roster.handle(input, at: Clocks.monotonic(), wall: Clocks.wall(), into: &outbox)
+    }
+
+    func react() -> Result<Void, Failure>? {
+        defer { outbox.removeAll() }
+        var ending: Result<Void, Failure>?
+        for (request, answer) in outbox.answers { deliver(answer, to: request) }
+        for change in outbox.changes {
+            reporter.report(change)
+            switch change {
+            case .resolveSeeds: services.addresses.resolveSeeds()
+            case .discordIsDue(let application): services.askDiscord(application)
+            case .keyring(let keyring): services.keepKeys(keyring)
+            case .history(let sender, let message): services.historyMessages.yield((sender, message))
+            case .startedOver:
+                requests.cancelAll()
+                services.known.removeAll()
+            case .cloned(let address, isLater: true): ending = .failure(.copy(of: "\(address)"))
+            case .left: ending = .success(())
+            default: break
+            }
+        }
+        return ending
+    }
+
+    private func deliver(_ answer: Answer, to request: RequestID) {
+        guard let client = requests.close(request) else { return }
+        switch (client, answer) {
+        case (.heartbeat(let identity, let reply), .heartbeat(let answer)):
+            if let identity {
+                // If leases are required, the roster must check each heartbeat.
+                if answer == .accepted, reply != nil, !roster.settings.requireLease {
+                    services.known.insert(identity)
+                } else if answer != .accepted {
+                    services.known.remove(identity)
+                }
+            }
+            reply?.resume(returning: answer)
+        case (.register(let reply), .register(let answer)):
+            // Only a reservation has no lease. An import makes thousands in a row, and reads no view.
+            if case .numbered(_, lease: "") = answer { return reply.resume(returning: answer) }
+            answersAwaitingPicture.append { reply.resume(returning: answer) }
+        case (.shard(let reply), .shard(let answer)):
+            reply.resume(returning: answer)
+        case (.look(let reply), .look(let answer)):
+            if let reply { answersAwaitingPicture.append { reply.resume(returning: answer) } }
+        case (.rotation(let reply), .rotation(let answer)):
+            reply.resume(returning: answer)
+        case (.admission(let reply), .admission(let answer)):
+            answersAwaitingPicture.append { reply.resume(returning: answer) }
+        case (.stop(let reply), .mayStop(let answer)):
+            answersAwaitingPicture.append { reply.resume(returning: answer) }
+        case (.forget(let reply), .forget(let answer)):
+            answersAwaitingPicture.append { reply.resume(returning: answer) }
+        default:
+            preconditionFailure("the roster sent an answer of the wrong type")
+        }
+    }
+}
+
+// Timers.
+extension RosterMachine {
+    /// Reads the deadline in place: a read through `self` would copy the whole roster.
+    @inline(never)
+    private static func nextDeadline(of roster: inout Roster) -> Instant? { roster.nextDeadline }
+
+    private func schedulePicture() {
+        let share = min(pictureCost, Self.picturePeriodMax) * Self.pictureCostFactor
+        var pause = min(max(share, Self.picturePeriodMin), Self.picturePeriodMax)
+        if !answersAwaitingPicture.isEmpty {
+            pause = min(pause, Self.answerDelayMax)
+        } else if !Self.hasNews(&roster) {
+            pause = max(pause, Self.picturePeriodWithoutNews)
+        }
+        let at = pictureAt + pause
+        if let pictureTask, pictureTask.at <= at { return }
+        pictureTask?.task.cancel()
+        let delay = max(.zero, at - Clocks.monotonic())
+        let task = loop.assumeIsolated().scheduleTask(in: .nanoseconds(delay.nanoseconds)) {
+            self.buildPicture()
+        }
+        pictureTask = (at, task)
+    }
+
+    /// Read in place, like the deadline.
+    @inline(never)
+    private static func hasNews(_ roster: inout Roster) -> Bool { roster.hasNews }
+
+    private func buildPicture() {
+        pictureTask = nil
+        let start = Clocks.monotonic()
+        services.pictures.current = roster.picture(at: start, wall: Clocks.wall())
+        pictureAt = Clocks.monotonic()
+        pictureCost = pictureAt - start
+        sendAnswersAwaitingPicture()
+    }
+
+    private func sendAnswersAwaitingPicture() {
+        for tell in answersAwaitingPicture { tell() }
+        answersAwaitingPicture.removeAll(keepingCapacity: true)
+    }
+}

@@ -1,0 +1,15 @@
+import GossipRuntime
+
+extension Endpoint {
+    /// Reads where a command finds a node: HOST:PORT, or a URL without a path.
+    static func ofNode(_ text: some StringProtocol) -> (endpoint: Endpoint, isSecure: Bool)? {
+        var rest = TypedText.value(String(text))[...]
+        let scheme = ["http://", "https://"].first { rest.lowercased().hasPrefix($0) }
+        let isSecure = scheme == "https://"
+        rest = rest.dropFirst(scheme?.count ?? 0)
+        while rest.last == "/" { rest.removeLast() }
+        guard !rest.contains("/") else { return nil }
+        let endpoint = Endpoint(rest) ?? (scheme == nil ? nil : Endpoint("\(rest):\(isSecure ? 443 : 80)"))
+        return endpoint.map { ($0, isSecure) }
+    }
+}

@@ -1,0 +1,19 @@
+// swift-tools-version: 6.2
+import PackageDescription
+
+let package = Package(
+    name: "swift-mesh",
+    platforms: [.macOS(.v15)],
+    dependencies: [
+        // In a project of your own, give the git URL instead (docs/swift.md).
+        .package(name: "rollcall", path: "../..")
+    ],
+    targets: [
+        .executableTarget(
+            name: "Example",
+            dependencies: [
+                .product(name: "GossipCore", package: "rollcall"),
+                .product(name: "GossipRuntime", package: "rollcall"),
+            ])
+    ]
+)
