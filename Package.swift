@@ -79,6 +79,14 @@ let package = Package(
             exclude: ["README.md"],
             swiftSettings: strict),
         .target(
+            name: "ShardRunner",
+            dependencies: [
+                "CProcess", "GossipCore", "GossipRuntime",
+                .product(name: "SystemPackage", package: "swift-system"),
+            ],
+            exclude: ["README.md"],
+            swiftSettings: strict),
+        .target(
             name: "Membership",
             dependencies: [
                 "GossipCore", "Sharding",
@@ -109,7 +117,7 @@ let package = Package(
             name: "member-agent",
             dependencies: [
                 "BuildInfo",
-                "CProcess", "CSodium", "CSQLite", "GossipCore", "GossipRuntime", "Membership", "Sharding",
+                "CSodium", "GossipCore", "GossipRuntime", "Membership", "Sharding", "ShardRunner",
                 "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
@@ -169,6 +177,8 @@ let package = Package(
             name: "GossipRuntimeTests",
             dependencies: ["GossipCore", "GossipRuntime", .product(name: "Logging", package: "swift-log")],
             swiftSettings: testing),
+        .testTarget(
+            name: "ShardRunnerTests", dependencies: ["GossipCore", "ShardRunner"], swiftSettings: testing),
         .testTarget(name: "ShardingTests", dependencies: ["GossipCore", "Sharding"], swiftSettings: testing),
         .testTarget(
             name: "MembershipTests", dependencies: ["Membership", "GossipCore", "Sharding", "Simulation"],

@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipRuntime
+import ShardRunner
 
 #if canImport(Glibc)
     import Glibc
@@ -43,10 +44,16 @@ struct MemberAgent: ParsableCommand {
         defaultSubcommand: RunCommand.self)
 
     static func main() async {
-        switch CommandLine.arguments.first {
-        case ProgramGuard.name: end(ProgramGuard.run(Array(CommandLine.arguments.dropFirst())))
-        case ProgramStart.name: end(ProgramStart.run(Array(CommandLine.arguments.dropFirst())))
-        default: break
+        do throws(StartError) {
+            let arguments = Array(CommandLine.arguments.dropFirst())
+            switch CommandLine.arguments.first {
+            case ProgramGuard.name: end(try ProgramGuard.run(arguments, RunSettings.Host.environment))
+            case ProgramStart.name: end(try ProgramStart.run(arguments))
+            default: break
+            }
+        } catch {
+            StandardError.write(line: "member-agent: \(error.text)")
+            end(error.exitCode)
         }
         do {
             if let failure = UnknownCommand.failure(Array(CommandLine.arguments.dropFirst())) {

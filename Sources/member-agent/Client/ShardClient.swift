@@ -3,34 +3,11 @@ import GossipCore
 import GossipRuntime
 import NIOCore
 import NIOHTTP1
+import ShardRunner
 import Synchronization
 
 /// What `exec` asks of the sidecar for its program (docs/bots.md).
 struct ShardClient: Sendable {
-    /// A shard that the bot may run.
-    struct Lease: Sendable {
-        var session: String
-        var shard: Int
-        var shards: Int
-        /// Until when the bot may run it, unless a beat extends this.
-        var end: Instant
-        /// How long the bot may run it after each accepted beat.
-        var span: Instant.Span
-    }
-
-    /// Why the bot did not get what it asked for.
-    struct Refusal: Error {
-        /// nil if there was no answer.
-        var status: Int?
-        var text: String
-        /// When to ask again.
-        var retryAfter = Instant.Span.seconds(1)
-        /// Whether another node may do better.
-        var isOfNode: Bool { (status == nil || status == 503) && !isHostDrained }
-        /// Whether this host is to get no shards, from any node.
-        var isHostDrained = false
-    }
-
     /// Which of the nodes is asked.
     final class Choice: Sendable {
         let place = Atomic(0)
@@ -47,8 +24,25 @@ struct ShardClient: Sendable {
     var lifelines: Lifelines?
     let choice = Choice()
 
+    func ask(_ request: NodeRequest) async -> NodeAnswer {
+        do {
+            switch request {
+            case .connect(let place, let hasFailed):
+                return .granted(try await connect(place, hasFailed: hasFailed))
+            case .beat(let session, let health, let limit):
+                let (end, isAskedToLeave) = try await beat(session, health: health, within: limit)
+                return .renewed(until: end, isAskedToLeave: isAskedToLeave)
+            case .identify(let sessions, let seconds): try await identify(sessions, seconds: seconds)
+            case .disconnect(let session): await disconnect(session)
+            }
+            return .done
+        } catch {
+            return .refused(error)
+        }
+    }
+
     /// - Parameter place: which one of its shards the program asks for, from 0.
-    func connect(_ place: Int, hasFailed: Bool = false) async throws(Refusal) -> Lease {
+    func connect(_ place: Int, hasFailed: Bool = false) async throws(ShardRefusal) -> ShardGrant {
         var headers: HTTPHeaders = ["Rollcall-Identify": "ask"]
         if hasFailed { headers.add(name: "Rollcall-Failed", value: "1") }
         if wantsShortLease { headers.add(name: "Rollcall-Lease", value: "short") }
@@ -58,17 +52,17 @@ struct ShardClient: Sendable {
         let (answer, end) = try await send(
             HTTPRequest(path: "/connect", headers: headers), within: .seconds(10))
         guard let shard = ConnectAnswer(answer.body) else {
-            throw Refusal(status: answer.status, text: "it sent an unexpected answer")
+            throw ShardRefusal(status: answer.status, text: "it sent an unexpected answer")
         }
         lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
-        return Lease(
+        return ShardGrant(
             session: shard.sessionId, shard: shard.shardId, shards: shard.maxShards, end: end,
             span: ConnectAnswer.span(in: answer))
     }
 
     /// Waits for the turn to identify, for up to 45 s.
     /// - Parameter seconds: how long the program needs for all of these sessions.
-    func identify(_ sessions: [String], seconds: Int, isFirst: Bool = false) async throws(Refusal) {
+    func identify(_ sessions: [String], seconds: Int, isFirst: Bool = false) async throws(ShardRefusal) {
         let query = sessions.map { "session_id=" + PercentEncoding.segment($0) } + ["seconds=\(seconds)"]
         let path = "/identify?" + query.joined(separator: "&") + (isFirst ? "&first=1" : "")
         _ = try await send(HTTPRequest(method: .POST, path: path), within: .seconds(50))
@@ -76,7 +70,7 @@ struct ShardClient: Sendable {
 
     /// - Returns: until when the bot may run the shard now, and whether an operator wants it back.
     func beat(_ session: String, health: ProgramHealth.State?, within limit: Instant.Span)
-        async throws(Refusal) -> (end: Instant, isAskedToLeave: Bool)
+        async throws(ShardRefusal) -> (end: Instant, isAskedToLeave: Bool)
     {
         let fields =
             switch health {
@@ -114,7 +108,7 @@ struct ShardClient: Sendable {
 
     private func send(
         _ request: HTTPRequest, within limit: TimeAmount
-    ) async throws(Refusal) -> (answer: HTTPResponse, end: Instant) {
+    ) async throws(ShardRefusal) -> (answer: HTTPResponse, end: Instant) {
         let place = choice.place.load(ordering: .relaxed)
         do { return try await send(request, to: nodes[place], within: limit) } catch {
             if error.isOfNode {
@@ -127,7 +121,7 @@ struct ShardClient: Sendable {
 
     private func send(
         _ request: HTTPRequest, to node: NodeClient, within limit: TimeAmount
-    ) async throws(Refusal) -> (answer: HTTPResponse, end: Instant) {
+    ) async throws(ShardRefusal) -> (answer: HTTPResponse, end: Instant) {
         var request = request
         request.headers.add(name: "Authorization", value: secret.text)
         if let cluster { request.headers.add(name: "Rollcall-Cluster", value: cluster) }
@@ -137,11 +131,11 @@ struct ShardClient: Sendable {
         do throws(Failure) {
             answer = try await node.send(request, within: limit)
         } catch {
-            throw Refusal(status: nil, text: "\(error)")
+            throw ShardRefusal(status: nil, text: "\(error)")
         }
         guard (200..<300).contains(answer.status) else {
             let seconds = answer.headers.first(name: "Retry-After").flatMap(Int.init) ?? 2
-            throw Refusal(
+            throw ShardRefusal(
                 status: answer.status, text: answer.text, retryAfter: .seconds(seconds),
                 isHostDrained: node.endpoint.isLoopback && answer.headers.contains(name: "Rollcall-Drained"))
         }

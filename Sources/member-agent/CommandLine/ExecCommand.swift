@@ -4,6 +4,7 @@ import GossipRuntime
 import Logging
 import Membership
 import NIOSSL
+import ShardRunner
 import Sharding
 
 #if canImport(Glibc)
@@ -117,7 +118,7 @@ struct ExecCommand: AsyncParsableCommand {
         guard (1...3_600).contains(watchdog) else {
             throw Failure.usage("--watchdog must be from 1 to 3600 seconds.")
         }
-        let monitoring = ProgramMonitor.Context(watchdog: .seconds(watchdog), check: try healthCheck())
+        let check = try healthCheck()
         let sidecar = Sidecar(http: http, shardSecretFile: shardSecretFile)
         var client = try sidecar.client(
             environment,
@@ -131,8 +132,8 @@ struct ExecCommand: AsyncParsableCommand {
         // If it were ignored, as some parents leave it, nobody would learn that the program has ended.
         signal(SIGCHLD, SIG_DFL)
         let program = ShardProgram(
-            command: program, shardsMax: shards, environment: environment, sidecar: sidecar, client: client,
-            monitoring: monitoring, signals: await ReceivedSignals(), log: Logger(label: "member-agent"))
+            command: program, shardsMax: shards, watchdog: .seconds(watchdog), check: check,
+            environment: environment, sidecar: sidecar, client: client, log: Logger(label: "member-agent"))
         MemberAgent.end(await program.run())
     }
 

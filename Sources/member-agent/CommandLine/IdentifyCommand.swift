@@ -1,6 +1,7 @@
 import ArgumentParser
 import GossipCore
 import GossipRuntime
+import ShardRunner
 
 struct IdentifyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -29,7 +30,7 @@ struct IdentifyCommand: AsyncParsableCommand {
         let client = try program.sidecar.client(environment)
         let isFirst = environment["ROLLCALL_FIRST_IDENTIFY"] == "1" || program.hasJustStarted
         while true {
-            do throws(ShardClient.Refusal) {
+            do throws(ShardRefusal) {
                 return try await client.identify([session], seconds: 1, isFirst: isFirst)
             } catch {
                 guard error.isOfNode else {

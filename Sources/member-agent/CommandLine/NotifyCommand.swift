@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipRuntime
+import ShardRunner
 
 struct NotifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

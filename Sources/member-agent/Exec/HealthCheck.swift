@@ -3,6 +3,7 @@ import GossipCore
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import ShardRunner
 import Synchronization
 
 #if canImport(Glibc)

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import GossipCore
 import GossipRuntime
+import ShardRunner
 
 /// The sessions of a program's shards, for `member-agent identify`. `exec` passes them in an environment variable.
 struct ProgramSessions: Codable {
@@ -17,9 +18,9 @@ struct ProgramSessions: Codable {
         startedAt.map { Clocks.monotonic() - Instant(nanoseconds: $0) < .seconds(4) } ?? false
     }
 
-    init(_ shards: [HeldShard], _ sidecar: Sidecar) {
+    init(_ grants: [ShardGrant], _ sidecar: Sidecar) {
         sessions = Dictionary(
-            shards.map { ($0.lease.shard, $0.lease.session) }, uniquingKeysWith: { first, _ in first })
+            grants.map { ($0.shard, $0.session) }, uniquingKeysWith: { first, _ in first })
         self.sidecar = sidecar
     }
 

@@ -5,6 +5,7 @@ import Membership
 import NIOCore
 import NIOPosix
 import ServiceLifecycle
+import ShardRunner
 import Sharding
 import ViewerHTTP
 

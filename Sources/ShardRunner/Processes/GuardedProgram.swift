@@ -1,6 +1,6 @@
-import CProcess
-import GossipCore
-import GossipRuntime
+package import CProcess
+package import GossipCore
+package import GossipRuntime
 import SystemPackage
 
 #if canImport(Glibc)
@@ -12,14 +12,12 @@ import SystemPackage
 #endif
 
 /// A program that `exec` runs on a shard, and its guard.
-final class GuardedProgram {
+package final class GuardedProgram {
     private let guardian: pid_t
     /// nil until the guard has started it.
     private var program: pid_t?
     private let socket: Int32
-    private let patience: Instant.Span
     private var end: Instant
-    private var isStopped = false
     private var exitCode: Int32?
     /// Whether the guard was killed. Then it has left its program behind.
     private var isOrphaned = false
@@ -30,7 +28,7 @@ final class GuardedProgram {
     ///   - command: the program and its arguments.
     ///   - patience: how long it has to end after SIGTERM.
     ///   - end: until when it may run. SIGTERM comes `patience` before that.
-    init(
+    package init(
         _ command: [String], _ environment: [String: String], patience: Instant.Span, until end: Instant,
         lifelines: Lifelines?
     ) throws(Failure) {
@@ -41,7 +39,6 @@ final class GuardedProgram {
             let (own, other) = try GuardSocket.makePair()
             defer { GuardSocket.end(other) }
             socket = own
-            self.patience = patience
             self.end = end
             GuardSocket.waitNoMore(own)
             GuardSocket.send(UInt64(max(patience.nanoseconds, 0)), to: own)
@@ -57,27 +54,19 @@ final class GuardedProgram {
     deinit { GuardSocket.end(socket) }
 
     /// Allows the program to run until `new`.
-    func run(until new: Instant) {
-        guard new != end, !isStopped else { return }
+    package func run(until new: Instant) {
         end = new
         GuardSocket.send(end.nanoseconds, to: socket)
     }
 
-    /// Ends the program. It has some seconds to end by itself.
-    func stop() {
-        guard !isStopped else { return }
-        run(until: min(end, Clocks.monotonic() + patience))
-        isStopped = true
-    }
-
-    func send(_ signal: Int32) {
+    package func send(_ signal: Int32) {
         if let program { _ = kill(program, signal) }
     }
 
     /// Looks whether the program has ended. Call it often: it also ends the program if the guard cannot.
     /// - Parameter onChildExit: gets the id and exit code of each other child that has ended.
     /// - Returns: its exit code; nil while it runs.
-    func poll(onChildExit: (pid_t, Int32) -> Void) -> Int32? {
+    package func poll(onChildExit: (pid_t, Int32) -> Void) -> Int32? {
         program = program ?? GuardSocket.receive(from: socket).map { pid_t(truncatingIfNeeded: $0) }
         var (status, process) = (Int32(0), pid_t())
         repeat {

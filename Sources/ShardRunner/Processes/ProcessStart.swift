@@ -1,5 +1,5 @@
 import FoundationEssentials
-import SystemPackage
+package import SystemPackage
 
 #if canImport(Glibc)
     import Glibc
@@ -10,7 +10,7 @@ import SystemPackage
 #endif
 
 /// Starts programs.
-enum ProcessStart {
+package enum ProcessStart {
     static var ownExecutable: String {
         #if os(Linux)
             "/proc/self/exe"
@@ -20,7 +20,7 @@ enum ProcessStart {
     }
 
     /// The directory of this program.
-    static var ownDirectory: String? {
+    package static var ownDirectory: String? {
         #if os(Linux)
             let file = try? FileManager.default.destinationOfSymbolicLink(atPath: ownExecutable)
         #else
@@ -35,7 +35,7 @@ enum ProcessStart {
     ///   - arguments: the first one is the name that the program sees.
     ///   - socket: the program has it as `GuardSocket.number`.
     ///   - passing: a descriptor that the program inherits under its own number.
-    static func spawn(
+    package static func spawn(
         _ file: String, _ arguments: [String], _ environment: [String: String], socket: Int32? = nil,
         passing: Int32? = nil
     ) throws(Errno) -> pid_t {

@@ -1,5 +1,5 @@
 import GossipRuntime
-import SystemPackage
+package import SystemPackage
 
 #if canImport(Glibc)
     import Glibc
@@ -13,19 +13,19 @@ import SystemPackage
 ///
 /// The program may change its user, so every user may write to the socket. Its name is the secret: the directory cannot
 /// be listed, and the socket is renamed after `bind`, because `/proc/net/unix` shows the name that was bound.
-final class NotifySocket {
+package final class NotifySocket {
     /// systemd's limit.
-    static let messageBytesMax = 4_096
+    package static let messageBytesMax = 4_096
     /// A program that floods the socket must not keep `exec` from its other work.
     private static let batchMax = 1_024
 
-    let path: String
+    package let path: String
     private let directory: String
     private var descriptor: Int32 = -1
     private var directoryLock: Int32 = -1
 
     /// Creates the socket in a new directory below `parent`.
-    init(in parent: String) throws(Errno) {
+    package init(in parent: String) throws(Errno) {
         func randomName() -> String { String(UInt64.random(in: 0...UInt64.max), radix: 36) }
         let directory = "\(parent)/rollcall-\(randomName())"
         guard mkdir(directory, 0o700) == 0 else { throw .last }
@@ -52,7 +52,7 @@ final class NotifySocket {
     }
 
     /// Returns the waiting datagrams, without blocking.
-    func receive() -> [String] {
+    package func receive() -> [String] {
         var messages: [String] = []
         var buffer = [UInt8](repeating: 0, count: Self.messageBytesMax + 1)
         for _ in 0..<Self.batchMax {
@@ -68,7 +68,7 @@ final class NotifySocket {
 
     /// Sends one datagram.
     /// - Parameter address: a path, or an abstract name after `@`.
-    static func send(_ message: String, to address: String) throws(Errno) {
+    package static func send(_ message: String, to address: String) throws(Errno) {
         let descriptor = try UnixSocket.make(isStream: false)
         defer { close(descriptor) }
         let bytes = Array(message.utf8)

@@ -1,5 +1,5 @@
 import GossipRuntime
-import SystemPackage
+package import SystemPackage
 
 #if canImport(Glibc)
     import Glibc
@@ -10,7 +10,7 @@ import SystemPackage
 #endif
 
 /// The system calls for Unix sockets. SwiftNIO knows no abstract names.
-enum UnixSocket {
+package enum UnixSocket {
     /// Makes a socket that no program inherits.
     static func make(isStream: Bool) throws(Errno) -> Int32 {
         #if canImport(Glibc)
@@ -25,12 +25,12 @@ enum UnixSocket {
     }
 
     /// Connects a stream socket, without waiting.
-    static func connected(to name: String) throws(Errno) -> Int32 {
+    package static func connected(to name: String) throws(Errno) -> Int32 {
         try stream(name) { connect($0, $1, $2) == 0 }
     }
 
     /// Binds a stream socket to which every user may connect. It replaces only a socket on which nobody listens.
-    static func bound(to name: String) throws(Errno) -> Int32 {
+    package static func bound(to name: String) throws(Errno) -> Int32 {
         var file = stat()
         let isPath = !name.hasPrefix("@")
         if isPath, lstat(name, &file) == 0, file.st_mode & S_IFMT == S_IFSOCK {

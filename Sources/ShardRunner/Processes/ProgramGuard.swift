@@ -16,9 +16,9 @@ import SystemPackage
 ///
 /// `exec` tells it again and again until when the program may run. All processes of a host share the clock
 /// (`Clocks.monotonic`).
-struct ProgramGuard {
+package struct ProgramGuard {
     /// The first argument of the process, which `ps -f` shows. `pkill member-agent` does not end it.
-    static let name = "rollcall-guard"
+    package static let name = "rollcall-guard"
 
     /// Also the number of its process group.
     private let program: pid_t
@@ -34,7 +34,8 @@ struct ProgramGuard {
     /// Runs a program until it ends, or until its time is over.
     /// - Parameter command: the program and its arguments.
     /// - Returns: the exit code.
-    static func run(_ command: [String]) -> Int32 {
+    package static func run(_ command: [String], _ environment: [String: String]) throws(StartError) -> Int32
+    {
         for number in [SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE] { signal(number, SIG_IGN) }
         // It interrupts the wait for messages when the program ends.
         signal(SIGCHLD) { _ in }
@@ -48,9 +49,9 @@ struct ProgramGuard {
             #if os(Linux)
                 let program = try ProcessStart.spawn(
                     ProcessStart.ownExecutable, [ProgramStart.name, "\(getpid())"] + command,
-                    RunSettings.Host.environment)
+                    environment)
             #else
-                let program = try ProcessStart.spawn(command[0], command, RunSettings.Host.environment)
+                let program = try ProcessStart.spawn(command[0], command, environment)
             #endif
             GuardSocket.send(UInt64(program), to: GuardSocket.number)
             var own = ProgramGuard(
@@ -58,8 +59,7 @@ struct ProgramGuard {
                 end: Instant(nanoseconds: end))
             return own.run()
         } catch {
-            StandardError.write(line: "member-agent: Cannot start a process: \(error).")
-            return 126
+            throw StartError(text: "Cannot start a process: \(error).", exitCode: 126)
         }
     }
 

@@ -1,4 +1,5 @@
 import CProcess
+import GossipRuntime
 import SystemPackage
 
 #if canImport(Glibc)
@@ -11,23 +12,29 @@ import SystemPackage
 
 /// The last step before a program, in the program's own process. From here on the kernel kills it if its guard is killed,
 /// unless it changes its user.
-enum ProgramStart {
+package enum ProgramStart {
     /// The first argument of the process until it is the program.
-    static let name = "rollcall-start"
+    package static let name = "rollcall-start"
 
     /// Becomes the program.
     /// - Parameter arguments: the process id of the guard, and the command.
-    /// - Returns: an exit code, if that is not possible.
-    static func run(_ arguments: [String]) -> Int32 {
+    /// - Returns: an exit code if the guard is gone.
+    package static func run(_ arguments: [String]) throws(StartError) -> Int32 {
         cprocess_die_with_parent()
         // The guard may have been killed before.
         guard let guardian = arguments.first, "\(getppid())" == guardian else { return 1 }
         let command = arguments.dropFirst()
         var copies = command.map { strdup($0) } + [nil]
         execvp(command.first ?? "", &copies)
-        let code = errno
-        StandardError.write(
-            line: "member-agent: Cannot start \(command.first ?? ""): \(Errno(rawValue: code)).")
-        return code == ENOENT ? 127 : 126
+        let error = Errno.last
+        throw StartError(
+            text: "Cannot start \(command.first ?? ""): \(error).",
+            exitCode: error == .noSuchFileOrDirectory ? 127 : 126)
     }
+}
+
+/// Why a program did not start, and the exit code by which a shell says so.
+package struct StartError: Error {
+    package var text: String
+    package var exitCode: Int32
 }

@@ -1,9 +1,9 @@
 import GossipCore
 
 /// Derives the state of each shard from one program's notifications and health checks. It does no input or output.
-struct ProgramHealth {
+package struct ProgramHealth {
     /// The `gateway_state` of a beat.
-    enum State: Hashable, Sendable {
+    package enum State: Hashable, Sendable {
         case starting
         case connected
         case disconnected(closeCode: Int?)
@@ -22,7 +22,7 @@ struct ProgramHealth {
         }
     }
 
-    enum CheckResult: Hashable, Sendable {
+    package enum CheckResult: Hashable, Sendable {
         case passed
         case failed(closeCode: Int?)
         case timedOut

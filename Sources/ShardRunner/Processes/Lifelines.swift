@@ -12,7 +12,7 @@ import Synchronization
 /// The lifelines of `exec` (docs/failover.md). They must stay open until the guard and the program have ended too, and a
 /// sidecar that restarts needs a new one, which those cannot inherit any more. So each lifeline also lies unread in the
 /// queue of `anchor`, which they do inherit. The kernel keeps it open for as long as any process has that socket.
-final class Lifelines: Sendable {
+package final class Lifelines: Sendable {
     private struct State {
         /// By the value of the header `Rollcall-Lifeline`.
         var sockets: [String: Int32] = [:]
@@ -24,7 +24,7 @@ final class Lifelines: Sendable {
     private let sender: Int32
     private let state = Mutex(State())
 
-    init?() {
+    package init?() {
         guard let pair = try? GuardSocket.makePair() else { return nil }
         // Shell scripts use the numbers below 10.
         (sender, anchor) = (pair.own, fcntl(pair.other, F_DUPFD_CLOEXEC, 10))
@@ -33,7 +33,7 @@ final class Lifelines: Sendable {
     }
 
     /// Frees the shards. Call it when the program has ended.
-    func cut() {
+    package func cut() {
         state.withLock { state in
             for socket in state.sockets.values { close(socket) }
             state.sockets = [:]
@@ -44,7 +44,7 @@ final class Lifelines: Sendable {
     deinit { for socket in [sender, anchor] { close(socket) } }
 
     /// Accepts a sidecar's offer, unless that is done or the sidecar is on another host.
-    func tie(_ offer: String?) {
+    package func tie(_ offer: String?) {
         guard let offer, let space = offer.firstIndex(of: " ") else { return }
         state.withLock { state in
             // A sidecar never writes, so it has closed a socket that can be read.

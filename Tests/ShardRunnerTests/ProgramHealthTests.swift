@@ -1,7 +1,7 @@
 import GossipCore
 import Testing
 
-@testable import member_agent
+@testable import ShardRunner
 
 @Suite("The state of a program's shards")
 struct ProgramHealthTests {

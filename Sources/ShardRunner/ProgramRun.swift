@@ -1,0 +1,79 @@
+import GossipCore
+
+/// One run of the program: moves its deadline with the leases, passes its state to the beats, and stops it when a shard is
+/// lost or there are more for it.
+struct ProgramRun: Sendable {
+    /// Indexes in `ProgramShards.held`.
+    let shards: [Int]
+    let startedAt: Instant
+    /// nil until the program has started.
+    var health: ProgramHealth?
+    /// For the next run, on more shards.
+    var next: IdentifyPermit?
+    /// Whether it was stopped because of its shards.
+    private(set) var isStopped = false
+    private let patience: Instant.Span
+    private var end: Instant
+    /// Whether `end` is final.
+    private var isEnding = false
+
+    /// Starts the program.
+    init(on shards: [Int], of all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox) {
+        for index in shards { all.held[index].hasProgram = true }
+        self.shards = shards
+        startedAt = now
+        patience = all[shards].first?.patience ?? .zero
+        end = all[shards].end
+        outbox.actions.append(.start(all[shards].map(\.grant), patience: patience, until: end))
+    }
+
+    /// - Parameter mustEnd: whether somebody wants `exec` to end.
+    mutating func advance(_ all: ProgramShards, mustEnd: Bool, at now: Instant, _ outbox: inout RunnerOutbox)
+    {
+        if !isStopped { stopIfDue(all, at: now, &outbox) }
+        guard !isEnding else { return }
+        isEnding = isStopped || mustEnd
+        let new = isEnding ? min(all[shards].end, now + patience) : all[shards].end
+        if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
+    }
+
+    /// Passes the state of the program to its shards.
+    mutating func report(to all: inout ProgramShards, _ outbox: inout RunnerOutbox) {
+        guard let health else { return }
+        // A lost shard keeps the state in which it was lost, whatever the program says while it shuts down.
+        for index in shards where !all.held[index].isLost {
+            let number = all.held[index].grant.shard
+            let state = health.state(of: number)
+            switch (exchange(&all.held[index].health, with: state), state) {
+            case (state, _), (_, nil), (_, .starting), (.hung, .hung): break
+            case (_, .connected): outbox.log(.info, "Shard \(number) is connected")
+            case (_, .disconnected(let code)):
+                outbox.log(
+                    .warning, "Shard \(number) is disconnected\(code.map { " with close code \($0)" } ?? "")")
+            case (_, .hung(let seconds)):
+                outbox.log(
+                    .warning, "Shard \(number) hangs: the program has shown no sign of life for \(seconds) s")
+            }
+        }
+    }
+
+    private mutating func stopIfDue(_ all: ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox) {
+        if all[shards].isLost {
+            isStopped = true
+            return outbox.log(
+                .warning, "Stopping the program: it has lost a shard, or no beat was accepted for too long")
+        }
+        if next.map({ all[$0.shards].isLost }) == true { next = nil }
+        if next == nil, let more = all.settled(at: now), more.count > shards.count {
+            next = IdentifyPermit(
+                for: more, of: all, startsAfter: Int(patience.seconds.rounded(.up)), at: now)
+        }
+        switch next?.poll(at: now, &outbox) {
+        case .valid:
+            isStopped = true
+            outbox.log(.warning, "Restarting the program: there is another shard for it")
+        case .expired: next = nil
+        case .waiting, nil: break
+        }
+    }
+}

@@ -1,0 +1,99 @@
+import GossipCore
+
+/// Gets and keeps the shards for one program. All are asked for at once, so that a resize counts each as a bot that waits.
+struct ProgramShards: Sendable {
+    /// One of the shards that the program can run.
+    private enum Place: Equatable {
+        /// A spare also asks as soon as another place has a shard: those of a dead process become free together.
+        case waiting(until: Instant, isSpare: Bool)
+        case asking(RequestID)
+        /// The index in `held`.
+        case holding(Int)
+    }
+
+    /// Those of a dead process become free some seconds apart.
+    private static let freePatience = Instant.Span.seconds(15)
+    /// During a resize, a node does not know yet whether there will be a shard.
+    private static let resizePatience = Instant.Span.seconds(60)
+    /// How often a running program asks for a further shard. Spares ask more often, and need no restart for it.
+    private static let furtherShardPeriod = Instant.Span.seconds(10)
+    /// How often a spare asks. A dead bot's shard may be dark for this much longer.
+    private static let sparePeriod = Instant.Span.milliseconds(400)
+
+    /// In the order of their grants, with those that are lost. Others refer to them by their index.
+    var held: [HeldShard] = []
+    /// The program has ended, and needs no more shards.
+    var isClosed = false
+    private var places: [Place]
+    private let isShort: Bool
+    /// Whether the program failed on its former shards.
+    private let hasFailed: Bool
+    /// When the last one came.
+    private var lastAt = Instant.zero
+    /// How long to wait for a further one.
+    private var patience = Self.freePatience
+
+    init(_ settings: Runner.Settings, hasFailed: Bool) {
+        places = Array(repeating: .waiting(until: .zero, isSpare: true), count: settings.shardsMax)
+        isShort = settings.wantsShortLease
+        self.hasFailed = hasFailed
+    }
+
+    subscript(indexes: [Int]) -> [HeldShard] { indexes.map { held[$0] } }
+
+    /// Whether all shards are given back, and no request can bring another one.
+    var areGivenBack: Bool {
+        held.allSatisfy(\.isGivenBack) && !places.contains { if case .asking = $0 { true } else { false } }
+    }
+
+    /// The shards to run on; nil while a further one may come soon.
+    ///
+    /// During a resize, a process may get shards of both sizes of the pool. It runs those of one size and holds the rest,
+    /// because the resize goes on only when all new shards are held.
+    func settled(at now: Instant) -> [Int]? {
+        let kept = held.indices.filter { !held[$0].isLost }
+        guard let first = kept.first, kept.count == places.count || now - lastAt >= patience else {
+            return nil
+        }
+        return kept.filter { held[$0].grant.shards == held[first].grant.shards }
+    }
+
+    mutating func expire(at now: Instant) { for index in held.indices { held[index].expire(at: now) } }
+
+    /// Sends what is due.
+    mutating func advance(mayAsk: Bool, at now: Instant, _ outbox: inout RunnerOutbox) {
+        for index in held.indices { held[index].advance(isUnwanted: isClosed, at: now, &outbox) }
+        guard mayAsk, !isClosed else { return }
+        for place in places.indices {
+            switch places[place] {
+            case .waiting(let until, let isSpare) where now >= until || isSpare && !held.isEmpty:
+                places[place] = .asking(
+                    outbox.ask(.connect(place: place, hasFailed: hasFailed && held.isEmpty)))
+            case .holding(let index) where held[index].isGivenBack:
+                places[place] = .waiting(until: now + Self.furtherShardPeriod, isSpare: false)
+            default: break
+            }
+        }
+    }
+
+    mutating func take(_ answer: NodeAnswer, to id: RequestID, at now: Instant, _ outbox: inout RunnerOutbox)
+    {
+        for index in held.indices { held[index].take(answer, to: id, at: now, &outbox) }
+        guard let place = places.firstIndex(of: .asking(id)) else { return }
+        switch answer {
+        case .granted(let grant):
+            places[place] = .holding(held.count)
+            held.append(HeldShard(grant, isShort: isShort))
+            lastAt = now
+            if !isClosed { outbox.endTrouble() }
+        case .refused(let refusal):
+            let isFull = refusal.status == 401
+            patience = isFull ? Self.freePatience : Self.resizePatience
+            if held.isEmpty { outbox.note(refusal) }
+            var pause = isFull && settled(at: now) != nil ? Self.furtherShardPeriod : refusal.retryAfter
+            if isFull, place == 0, held.isEmpty { pause = Self.sparePeriod }
+            places[place] = .waiting(until: now + pause, isSpare: held.isEmpty)
+        case .renewed, .done: preconditionFailure("a connect is granted or refused")
+        }
+    }
+}

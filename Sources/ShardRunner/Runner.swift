@@ -1,0 +1,197 @@
+package import GossipCore
+
+/// `member-agent exec` without input or output (docs/exec.md). It runs a program on the shards that it gets, again and again,
+/// until the program ends in good order or a signal comes.
+package struct Runner: Sendable {
+    package struct Settings: Sendable {
+        /// How many shards the program gets, if so many are free.
+        var shardsMax: Int
+        var wantsShortLease: Bool
+        var watchdog: Instant.Span
+        var hasHealthCheck: Bool
+
+        package init(shardsMax: Int, wantsShortLease: Bool, watchdog: Instant.Span, hasHealthCheck: Bool) {
+            self.shardsMax = shardsMax
+            self.wantsShortLease = wantsShortLease
+            self.watchdog = watchdog
+            self.hasHealthCheck = hasHealthCheck
+        }
+    }
+
+    /// A round goes through these in order. It may skip to `givingBack`, and go back from `running` to take more shards.
+    private enum Phase {
+        case gathering
+        case awaitingTurn(IdentifyPermit)
+        case running(ProgramRun)
+        case givingBack(Outcome)
+        case pausing(until: Instant, hasFailed: Bool)
+        case ended
+    }
+
+    private enum Outcome {
+        case exited(Int32, after: Instant.Span)
+        /// A shard was lost, or a signal came before the program ran.
+        case lost
+        /// A shard was lost while the program was not connected on it.
+        case lostOffline
+    }
+
+    package static let tickPeriod = Instant.Span.milliseconds(50)
+    /// `exec` gives up after this many failures in a row, each within a minute of the start.
+    private static let failuresMax = 10
+    private static let minute = Instant.Span.seconds(60)
+    /// The exit code if there is no such program.
+    private static let notFound: Int32 = 127
+    /// The pause after a shard was lost while it was not connected, so that a spare gets it.
+    private static let spareHeadStart = Instant.Span.seconds(5)
+
+    private let settings: Settings
+    private var phase = Phase.gathering
+    private var shards: ProgramShards
+    private var outbox = RunnerOutbox()
+    /// Of the program; 0 if it never ran.
+    private var exitCode: Int32 = 0
+    private var failures = 0
+    /// If the previous run notified, a run that hangs before its first notification is detected too.
+    private var didNotify = false
+    private var mustEnd = false
+    private var signalsPassedOn: Set<Int32> = []
+
+    package init(_ settings: Settings) {
+        self.settings = settings
+        shards = ProgramShards(settings, hasFailed: false)
+        outbox.actions = [.status("Waiting for a shard")]
+    }
+
+    /// - Parameter now: of the clock that the guard reads, too.
+    /// - Returns: what the driver has to do, in order.
+    package mutating func handle(_ input: Input, at now: Instant) -> [Action] {
+        shards.expire(at: now)
+        take(input, at: now)
+        // A grant or a renewal may have come too late to be of use.
+        shards.expire(at: now)
+        while let next = step(at: now) { phase = next }
+        shards.advance(mayAsk: !mustEnd, at: now, &outbox)
+        return exchange(&outbox.actions, with: [])
+    }
+
+    private mutating func take(_ input: Input, at now: Instant) {
+        if case .end = input { mustEnd = true }
+        if case .answer(let id, let answer) = input { shards.take(answer, to: id, at: now, &outbox) }
+        switch (phase, input) {
+        case (.awaitingTurn(var permit), .answer(let id, let answer)):
+            permit.take(answer, to: id, at: now)
+            phase = .awaitingTurn(permit)
+        case (.running(var run), _):
+            take(input, in: &run, at: now)
+            if case .exited(let code) = input {
+                phase = phase(after: run, code, at: now)
+            } else {
+                phase = .running(run)
+            }
+        default: break
+        }
+    }
+
+    private mutating func take(_ input: Input, in run: inout ProgramRun, at now: Instant) {
+        run.health?.advance(to: now)
+        switch input {
+        case .started(let canNotify):
+            let held = shards[run.shards]
+            run.health = ProgramHealth(
+                shards: held.map(\.grant.shard), watchdog: settings.watchdog,
+                hasCheck: settings.hasHealthCheck,
+                expectsNotifications: canNotify && didNotify, at: now)
+            outbox.log(.info, "Started the program on \(held.names)")
+            outbox.actions.append(.status("Runs \(held.names)"))
+        case .notification(let text): run.health?.onNotification(text)
+        case .checked(let result): run.health?.onCheck(result)
+        case .answer(let id, let answer): run.next?.take(answer, to: id, at: now)
+        case .signal(let number):
+            signalsPassedOn.insert(number)
+            outbox.actions.append(.signal(number))
+        case .tick, .exited, .end: break
+        }
+        run.report(to: &shards, &outbox)
+    }
+
+    /// - Returns: the next phase; nil to stay in this one.
+    private mutating func step(at now: Instant) -> Phase? {
+        switch phase {
+        case .gathering:
+            guard let settled = shards.settled(at: now) else {
+                return shards.held.isLost || mustEnd ? giveBack(.lost) : nil
+            }
+            outbox.log(
+                .info, "Got \(shards[settled].names). The program starts when it may identify with Discord.")
+            return .awaitingTurn(IdentifyPermit(for: settled, of: shards, at: now))
+        case .awaitingTurn(var permit):
+            if shards[permit.shards].isLost || mustEnd { return giveBack(.lost) }
+            switch permit.poll(at: now, &outbox) {
+            case .valid: return .running(ProgramRun(on: permit.shards, of: &shards, at: now, &outbox))
+            case .expired: return .awaitingTurn(IdentifyPermit(for: permit.shards, of: shards, at: now))
+            case .waiting: phase = .awaitingTurn(permit)
+            }
+        case .running(var run):
+            run.advance(shards, mustEnd: mustEnd, at: now, &outbox)
+            phase = .running(run)
+        case .givingBack(let outcome) where shards.areGivenBack:
+            outbox.actions.append(.cutLifelines)
+            return phase(after: outcome, at: now)
+        case .pausing where mustEnd: return exit()
+        case .pausing(let until, let hasFailed) where until <= now:
+            shards = ProgramShards(settings, hasFailed: hasFailed)
+            return .gathering
+        case .givingBack, .pausing, .ended: break
+        }
+        return nil
+    }
+
+    private mutating func phase(after run: ProgramRun, _ code: Int32, at now: Instant) -> Phase {
+        outbox.actions.append(.status("Waiting for a shard"))
+        didNotify = run.health?.hasNotified ?? didNotify
+        let held = shards[run.shards]
+        if held.contains(where: { $0.isLost && $0.isOffline }) { return giveBack(.lostOffline) }
+        if held.isLost { return giveBack(.lost) }
+        guard run.isStopped, let permit = run.next, !mustEnd else {
+            return giveBack(.exited(code, after: now - run.startedAt))
+        }
+        for index in run.shards { shards.held[index].health = nil }
+        return .awaitingTurn(permit)
+    }
+
+    private mutating func giveBack(_ outcome: Outcome) -> Phase {
+        shards.isClosed = true
+        return .givingBack(outcome)
+    }
+
+    private mutating func phase(after outcome: Outcome, at now: Instant) -> Phase {
+        exitCode = 0
+        switch outcome {
+        case .lost: return .pausing(until: now + .seconds(1), hasFailed: false)
+        case .lostOffline: return .pausing(until: now + Self.spareHeadStart, hasFailed: true)
+        case .exited(let code, let span):
+            exitCode = code
+            // A program that a signal for `exec` has ended, as when its terminal is closed, has not failed.
+            if code == 0 || code == Self.notFound || mustEnd || signalsPassedOn.contains(code - 128) {
+                return exit()
+            }
+            failures = span > Self.minute ? 1 : failures + 1
+            guard failures < Self.failuresMax else {
+                outbox.log(
+                    .error,
+                    "The program failed \(failures) times in a row, each time within a minute of its start. Repair it, then start it again."
+                )
+                return exit()
+            }
+            let seconds = min(1 << failures, 60)
+            outbox.log(.warning, "The program ended with \(code). It starts again in \(seconds) s.")
+            return .pausing(until: now + .seconds(seconds), hasFailed: span <= Self.minute)
+        }
+    }
+
+    private mutating func exit() -> Phase {
+        outbox.actions.append(.exit(exitCode))
+        return .ended
+    }
+}

@@ -1,0 +1,102 @@
+package import GossipCore
+
+// What passes between a `Runner` and its driver.
+
+/// A shard that the program may run.
+package struct ShardGrant: Hashable, Sendable {
+    package var session: String
+    package var shard: Int
+    package var shards: Int
+    /// Until when the program may run it, unless a beat extends this.
+    package var end: Instant
+    /// How long the program may run it after each accepted beat.
+    package var span: Instant.Span
+
+    package init(session: String, shard: Int, shards: Int, end: Instant, span: Instant.Span) {
+        self.session = session
+        self.shard = shard
+        self.shards = shards
+        self.end = end
+        self.span = span
+    }
+}
+
+/// Why a request to the node failed.
+package struct ShardRefusal: Error, Hashable {
+    /// nil if there was no answer.
+    package var status: Int?
+    package var text: String
+    /// When to ask again.
+    package var retryAfter: Instant.Span
+    /// Whether this host is to get no shards, from any node.
+    package var isHostDrained: Bool
+
+    package init(
+        status: Int?, text: String, retryAfter: Instant.Span = .seconds(1), isHostDrained: Bool = false
+    ) {
+        self.status = status
+        self.text = text
+        self.retryAfter = retryAfter
+        self.isHostDrained = isHostDrained
+    }
+
+    /// Whether another node may do better.
+    package var isOfNode: Bool { (status == nil || status == 503) && !isHostDrained }
+}
+
+/// A request of docs/bots.md. The driver answers each one exactly once, if only with a timeout.
+package enum NodeRequest: Hashable, Sendable {
+    /// `place` says which one of its shards the program asks for, from 0.
+    case connect(place: Int, hasFailed: Bool)
+    case beat(session: String, ProgramHealth.State?, within: Instant.Span)
+    /// `seconds` is how long the program needs to identify for all of these sessions.
+    case identify(sessions: [String], seconds: Int)
+    case disconnect(session: String)
+}
+
+package enum NodeAnswer: Hashable, Sendable {
+    case granted(ShardGrant)
+    /// `until` counts from the sending of the beat, because the answer may be read much later than it was given.
+    case renewed(until: Instant, isAskedToLeave: Bool)
+    /// To `identify` and `disconnect`.
+    case done
+    case refused(ShardRefusal)
+}
+
+extension Runner {
+    package enum Input: Sendable {
+        /// Due every `tickPeriod`. The runner takes a longer gap for a pause of its process.
+        case tick
+        case answer(RequestID, NodeAnswer)
+        /// Follows `Action.start` at once. `canNotify` says whether the program has a `NOTIFY_SOCKET`.
+        case started(canNotify: Bool)
+        case notification(String)
+        case checked(ProgramHealth.CheckResult)
+        /// The program and all its processes have ended, or it could not be started.
+        case exited(Int32)
+        /// Somebody wants the program and `exec` to end.
+        case end
+        /// A signal for the program.
+        case signal(Int32)
+    }
+
+    package enum Action: Hashable, Sendable {
+        case ask(RequestID, NodeRequest)
+        /// Start the program. Its guard sends SIGTERM `patience` before `until`, and SIGKILL then.
+        case start([ShardGrant], patience: Instant.Span, until: Instant)
+        /// Move the end of the running program.
+        case allow(until: Instant)
+        case signal(Int32)
+        /// No program runs, and all shards were given back.
+        case cutLifelines
+        case log(Severity, String)
+        /// For the service manager.
+        case status(String)
+        /// The last action: `exec` ends with this code.
+        case exit(Int32)
+    }
+
+    package enum Severity: Sendable {
+        case info, notice, warning, error
+    }
+}
