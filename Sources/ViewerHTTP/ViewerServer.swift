@@ -1,6 +1,6 @@
-import HummingbirdCore
-package import Logging
 package import NIOCore
+import NIOExtras
+import NIOPosix
 import ServiceLifecycle
 
 /// The HTTP server of a node, as a service. After a graceful shutdown it ends within two seconds, even if clients are
@@ -9,7 +9,6 @@ package struct ViewerServer: Service {
     private let configuration: ViewerConfiguration
     let responder: Responder
     private let eventLoopGroup: any EventLoopGroup
-    private let logger: Logger
     private let onListening: @Sendable (SocketAddress) async -> Void
 
     /// - Parameters:
@@ -18,17 +17,13 @@ package struct ViewerServer: Service {
     ///   - onListening: gets the bound address when the server accepts connections.
     package init(
         configuration: ViewerConfiguration, service: any NodeService,
-        eventLoopGroup: any EventLoopGroup, logger: Logger,
+        eventLoopGroup: any EventLoopGroup,
         onListening: @escaping @Sendable (SocketAddress) async -> Void = { _ in }
     ) {
         OpenFiles.raise()
         self.configuration = configuration
         self.responder = Responder(configuration: configuration, service: service)
         self.eventLoopGroup = eventLoopGroup
-        // The server logs its address at level info; the caller already does so in `onListening`.
-        var quieter = logger
-        quieter.logLevel = max(logger.logLevel, .notice)
-        self.logger = quieter
         self.onListening = onListening
     }
 
@@ -40,7 +35,6 @@ package struct ViewerServer: Service {
     /// Runs the server until a graceful shutdown.
     /// - Throws: an `IOError` if the address cannot be bound.
     package func run() async throws {
-        let onListening = onListening
         let (chronicle, service) = (responder.chronicle, responder.service)
         let watch = eventLoopGroup.next().scheduleRepeatedTask(
             initialDelay: .zero, delay: Chronicle.period
@@ -55,15 +49,25 @@ package struct ViewerServer: Service {
             service.takeRefusals(refusals.recent(at: Clocks.nanoseconds()))
         }
         defer { report.cancel() }
-        let server = ViewerChannel(responder: responder).server(
-            configuration: ServerConfiguration(
-                address: .hostname(configuration.host, port: configuration.port),
-                availableConnectionsDelegate: .maximum(OpenFiles.connectionsMax, logger: logger)),
-            onServerRunning: { channel in
-                if let address = channel.localAddress { await onListening(address) }
-            },
-            eventLoopGroup: eventLoopGroup,
-            logger: logger)
-        try await server.run()
+        let connections = ServerQuiescingHelper(group: eventLoopGroup)
+        let channel = try await ServerBootstrap(group: eventLoopGroup)
+            .serverChannelOption(.backlog, value: ViewerLimits.backlog)
+            .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .serverChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    try channel.pipeline.syncOperations.addHandlers(
+                        AcceptLimit(OpenFiles.connectionsMax),
+                        connections.makeServerChannelHandler(channel: channel))
+                }
+            }
+            .childChannelOption(.allowRemoteHalfClosure, value: true)
+            .childChannelInitializer(ViewerChannel(responder: responder).setup)
+            .bind(host: configuration.host, port: configuration.port).get()
+        if let address = channel.localAddress { await onListening(address) }
+        // Cancellation ends the server in the same way.
+        try? await gracefulShutdown()
+        let closed = channel.eventLoop.makePromise(of: Void.self)
+        connections.initiateShutdown(promise: closed)
+        try await closed.futureResult.get()
     }
 }

@@ -1,5 +1,4 @@
 import GossipCore
-import Logging
 import Membership
 import NIOCore
 import NIOEmbedded
@@ -18,11 +17,10 @@ struct IdentifyPatienceTests {
         node.beforeShard { for await _ in turn.stream { return } }
         let responder = Responder(
             configuration: ViewerConfiguration(host: "", port: 0, version: ""), service: node)
-        let quiet = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let channel = NIOAsyncTestingChannel()
         let loop = channel.testingEventLoop
         _ = try await loop.executeInContext {
-            ViewerChannel(responder: responder).setup(channel: channel, logger: quiet)
+            ViewerChannel(responder: responder).setup(channel)
         }.get()
         try await channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).get()
         try await channel.writeInbound(ByteBuffer(string: "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n"))

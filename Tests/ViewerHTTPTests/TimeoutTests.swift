@@ -1,4 +1,3 @@
-import Logging
 import NIOCore
 import NIOEmbedded
 import Testing
@@ -15,8 +14,7 @@ struct TimeoutTests {
         var configuration = ViewerConfiguration(host: "127.0.0.1", port: 0, version: "1")
         configuration.readLimit = 0
         let responder = Responder(configuration: configuration, service: FakeNode())
-        let quiet = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
-        _ = try ViewerChannel(responder: responder).setup(channel: channel, logger: quiet).wait()
+        _ = try ViewerChannel(responder: responder).setup(channel).wait()
         try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
     }
 

@@ -11,6 +11,8 @@ enum ViewerLimits {
     static let headerFieldsMax = 100
     /// Open connections, if the system allows as many files: enough for 5,000 clusters at one node, and readers.
     static let connectionsMax = 8_192
+    /// Connections that the system keeps until they are accepted.
+    static let backlog: Int32 = 256
     /// Open files that are reserved for the rest of the node: its store, its socket, its logs.
     static let filesReserved = 128
     /// The length of the header `Rollcall-Instance`. The name of a pod has at most 63 bytes.

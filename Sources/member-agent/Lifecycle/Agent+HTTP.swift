@@ -17,15 +17,11 @@ extension Agent {
         lifelines: LifelineServer? = nil, log: Logger
     ) -> ViewerServer {
         let service = AgentNodeService(gossip: gossip, beginLeave: beginLeave, argusImport: argusImport)
-        // The HTTP library logs the same as the line below, at level info.
-        var quiet = log
-        quiet.logLevel = max(log.logLevel, .notice)
         let name = certificate == nil ? "HTTP" : "HTTPS"
         var configuration = viewerConfiguration(settings)
         (configuration.lifelines, configuration.operations) = (lifelines, operations)
         return ViewerServer(
-            configuration: configuration, service: service, eventLoopGroup: loops.http,
-            logger: quiet
+            configuration: configuration, service: service, eventLoopGroup: loops.http
         ) { address in
             log.notice(
                 "\(name) is up", metadata: ["address": "\(address.ipAddress ?? ""):\(address.port ?? 0)"])

@@ -34,7 +34,7 @@ struct TestServer: Sendable {
         let (ports, told) = AsyncStream.makeStream(of: Int.self)
         let server = ViewerServer(
             configuration: configuration, service: node,
-            eventLoopGroup: MultiThreadedEventLoopGroup.singleton, logger: quiet
+            eventLoopGroup: MultiThreadedEventLoopGroup.singleton
         ) { address in
             told.yield(address.port ?? 0)
             told.finish()
