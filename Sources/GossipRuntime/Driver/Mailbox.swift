@@ -1,4 +1,3 @@
-import Sharding
 import Synchronization
 
 /// The queue of letters from other threads to the gossip loop. One wake-up handles all waiting letters, so a burst of
