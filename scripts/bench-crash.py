@@ -1,123 +1,138 @@
 #!/usr/bin/env python3
-"""Measures how soon all nodes know of a crash, beside serf.
+"""Measures Rollcall beside serf: a mass start, crashes, returns and idle cost.
 
-    .venv/bin/python scripts/bench-crash.py [--agent PATH] [--nodes N] [--crashes N]
+    .venv/bin/python scripts/bench-crash.py [--agent PATH] [--nodes N] [--rounds N]
 
 Method
-- So many nodes of Rollcall and of serf run on this machine at the same time, each with its own address. Both encrypt, and
-  use their profile `lan`.
-- A random node is killed (SIGKILL), in turn one of Rollcall and one of serf. It stays dead.
-- A node knows of the crash when it logs that the killed node is dead. All logs are read every 20 ms.
-- The table has the times until half of the nodes and until all nodes know: the median of all crashes, and the worst.
+- A round runs a new mesh of each program, one after the other, so that neither takes processor time from the other. Both
+  encrypt, and use their profile `lan`. The table has the medians of all rounds.
+- start: all processes are started at once. The time ends when every node's interface has listed all nodes as alive. The
+  processor time is that of all processes until then.
+- idle: processor time and IP bytes on the loopback interface in 10 s, after the mesh has settled.
+- crash: a random node is killed (SIGKILL), until all others list it as dead. Three seconds later it is started again, until
+  all list it as alive. This happens twice in a round.
+- A node is asked once all logs tell of the change. All times include asking each node once, about 0.1 s for 100.
+- registration: the mesh of Rollcall grows by half. Eight bots register, a second apart, at random nodes. The row has the IP
+  bytes beyond the idle ones, for each node and registration.
 """
 
 from __future__ import annotations
 
 import argparse
-import base64
-import os
 import random
-import re
-import secrets
+import shutil
 import statistics
-import subprocess
 import sys
 import time
-from contextlib import contextmanager
-from dataclasses import dataclass
+from collections import defaultdict
+from contextlib import closing
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from bench_meshes import Mesh, Rollcall, Serf, wait_until
+
 ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "Tests" / "Conformance"))
-
-from bench_sidecars import DIE_WITH_PARENT, sidecars  # noqa: E402
-from waiting import eventually  # noqa: E402
-
-KNOWN_SECONDS_MAX = 60.0
-
-
-@dataclass
-class Peer:
-    """A node of either program. Its log says when it knows of a crash."""
-
-    name: str
-    process: subprocess.Popen[bytes]
-    log: Path
-    says_dead: str
-    """What the log says of a dead node, without its name."""
+IDLE_SECONDS = 10
+REGISTRATIONS = 8
+ROWS = {
+    "start": "all start at once, until all list all, s",
+    "start cost": "processor time for that, s",
+    "crash": "a crash, until all list it, s",
+    "return": "back after a crash, until all list it, s",
+    "idle cost": "idle: processor time of a node, ms/s",
+    "idle bytes": "idle: bytes to a node, per second",
+    "registration": "bytes to each of {grown} nodes for one registration",
+}
+Figures = dict[str, list[float]]
 
 
-@contextmanager
-def serf(count: int):
-    """Starts so many agents of serf, and waits until the first one lists them all."""
-    key = base64.b64encode(secrets.token_bytes(16)).decode()
-    peers: list[Peer] = []
-    with TemporaryDirectory(prefix="rollcall-serf-") as directory:
-        try:
-            for i in range(count):
-                host, log = f"127.78.0.{i + 1}", Path(directory) / f"{i}.log"
-                command = ["serf", "agent", f"-node=node-{i}", f"-bind={host}:7946", f"-rpc-addr={host}:7373",
-                           f"-encrypt={key}", "-profile=lan", *(["-retry-join=127.78.0.1:7946"] if i else [])]
-                with log.open("wb") as output:
-                    process = subprocess.Popen([*DIE_WITH_PARENT, *command], stdout=output, stderr=output)
-                peers.append(Peer(f"node-{i}", process, log, "EventMemberFailed:"))
-
-            def are_all_listed() -> bool:
-                listed = subprocess.run(["serf", "members", "-rpc-addr=127.78.0.1:7373", "-status=alive"],
-                                        capture_output=True, text=True, timeout=10)
-                return len(listed.stdout.splitlines()) == count
-            eventually("serf lists all agents", are_all_listed, within=60, every=1)
-            yield peers
-        finally:
-            for peer in peers:
-                peer.process.kill()
-                peer.process.wait()
+def received_bytes() -> int:
+    names, values = [line.split() for line in Path("/proc/net/netstat").read_text().splitlines() if line.startswith("IpExt")]
+    return int(values[names.index("InOctets")])
 
 
-def crash(peers: list[Peer]) -> list[float]:
-    """Kills a node, and removes it from the list. Returns after how many seconds each of the others knew."""
-    victim = peers.pop(random.randrange(1, len(peers)))
-    pattern = re.compile(rf"{victim.says_dead}.*\b{victim.name}\b".encode())
-    read_from = {peer.name: peer.log.stat().st_size for peer in peers}
-    victim.process.kill()
-    killed, known = time.monotonic(), []
-    while read_from and time.monotonic() - killed < KNOWN_SECONDS_MAX:
-        for peer in peers:
-            if peer.name not in read_from:
-                continue
-            with peer.log.open("rb") as log:
-                log.seek(read_from[peer.name])
-                if pattern.search(log.read()):
-                    known.append(time.monotonic() - killed)
-                    del read_from[peer.name]
-        time.sleep(0.02)
-    victim.process.wait()
-    assert not read_from, (
-        f"after {KNOWN_SECONDS_MAX:.0f} s no '{victim.says_dead}' of {victim.name} in the logs of {sorted(read_from)}")
-    return known
+def settle(mesh: Mesh) -> None:
+    """Waits until a mesh of Rollcall has all its voters, and then until the last news has spread."""
+    if isinstance(mesh, Rollcall):
+        wanted = next(size for size in (5, 3, 1) if size <= len(mesh.nodes))
+        wait_until(lambda: mesh.count_voters() == wanted)
+    time.sleep(8)
+
+
+def idle(mesh: Mesh) -> tuple[float, float]:
+    """The processor seconds and the bytes of a node in a second."""
+    cost, received = mesh.processor_seconds(), received_bytes()
+    time.sleep(IDLE_SECONDS)
+    share = IDLE_SECONDS * len(mesh.nodes)
+    return (mesh.processor_seconds() - cost) / share, (received_bytes() - received) / share
+
+
+def crash_and_return(mesh: Mesh, figures: Figures) -> None:
+    victim = random.choice(mesh.nodes[1:])
+    for row, act in (("crash", victim.kill), ("return", lambda: mesh.start(victim))):
+        since, begin = mesh.log_ends(), time.monotonic()
+        act()
+        mesh.wait_until_known(victim, since, is_alive=row == "return")
+        figures[row].append(time.monotonic() - begin)
+        time.sleep(3)
+
+
+def registration_bytes(mesh: Rollcall) -> float:
+    mesh.add(len(mesh.nodes) // 2)
+    mesh.wait_until_all_list_all()
+    settle(mesh)
+    _, idle_bytes = idle(mesh)
+    received, begin = received_bytes(), time.monotonic()
+    for i in range(REGISTRATIONS):
+        mesh.ask(random.choice(mesh.nodes), "POST", "/fleet/register", {"identity": f"bot-cluster-{i}", "fleet": "asia"})
+        time.sleep(1)
+    time.sleep(4)
+    each = (received_bytes() - received) / len(mesh.nodes)
+    return (each - idle_bytes * (time.monotonic() - begin)) / REGISTRATIONS
+
+
+def measure(mesh: Mesh, count: int, figures: Figures) -> None:
+    begin = time.monotonic()
+    mesh.add(count)
+    mesh.wait_until_all_list_all()
+    figures["start"].append(time.monotonic() - begin)
+    figures["start cost"].append(mesh.processor_seconds())
+    settle(mesh)
+    cost, received = idle(mesh)
+    figures["idle cost"].append(cost * 1e3)
+    figures["idle bytes"].append(received)
+    for _ in range(2):
+        crash_and_return(mesh, figures)
+    if isinstance(mesh, Rollcall):
+        figures["registration"].append(registration_bytes(mesh))
+
+
+def text(figure: float) -> str:
+    return f"{figure:,.0f}" if figure >= 100 else f"{figure:.2f}"
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--agent", type=Path, default=ROOT / ".build" / "release" / "member-agent")
     parser.add_argument("--nodes", type=int, default=100)
-    parser.add_argument("--crashes", type=int, default=10, help="of each program")
+    parser.add_argument("--rounds", type=int, default=5)
     arguments = parser.parse_args()
-    os.environ["ROLLCALL_AGENT"] = str(arguments.agent.resolve())
-    with sidecars(arguments.nodes) as nodes, serf(arguments.nodes) as serfs:
-        meshes = {"Rollcall": [Peer(node.name, node.process, node.log, "member dead") for node in nodes], "serf": serfs}
-        time.sleep(20)  # until both are quiet
-        times: dict[str, list[list[float]]] = {name: [] for name in meshes}
-        for _ in range(arguments.crashes):
-            for name, peers in meshes.items():
-                times[name].append(crash(peers))
-                time.sleep(3)
-    print(f"| {arguments.nodes} nodes, {arguments.crashes} crashes | half know, s: median, worst | all know, s: median, worst |")
-    print("| --- | ---: | ---: |")
-    for name, crashes in times.items():
-        halves, alls = [statistics.median(known) for known in crashes], [max(known) for known in crashes]
-        print(f"| {name} | {statistics.median(halves):.1f}, {max(halves):.1f} | {statistics.median(alls):.1f}, {max(alls):.1f} |")
+    programs: list[tuple[type[Mesh], str]] = [
+        (Serf, shutil.which("serf") or sys.exit("serf is not installed")), (Rollcall, str(arguments.agent.resolve()))]
+    figures: dict[type[Mesh], Figures] = {kind: defaultdict(list) for kind, _ in programs}
+    for _ in range(arguments.rounds):
+        for kind, program in programs:
+            with TemporaryDirectory(prefix="rollcall-bench-") as directory, closing(kind(program, Path(directory))) as mesh:
+                measure(mesh, arguments.nodes, figures[kind])
+            print(kind.__name__, {row: text(values[-1]) for row, values in figures[kind].items()}, file=sys.stderr)
+        programs.reverse()
+    print(f"| {arguments.nodes} nodes, median of {arguments.rounds} rounds | serf | Rollcall | ratio |")
+    print("| --- | ---: | ---: | ---: |")
+    for row, title in ROWS.items():
+        own = statistics.median(figures[Rollcall][row])
+        other = statistics.median(figures[Serf][row]) if figures[Serf][row] else None
+        cells = ("", text(own), "") if other is None else (text(other), text(own), f"{own / other:.2f}")
+        print(f"| {title.format(grown=arguments.nodes * 3 // 2)} | {' | '.join(cells)} |")
 
 
 if __name__ == "__main__":
