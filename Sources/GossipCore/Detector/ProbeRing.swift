@@ -33,6 +33,12 @@ struct ProbeRing: Hashable, Sendable {
         return members[(place(of: own) + distance) % members.count]
     }
 
+    /// The first member after `own` that is fit. O(n) if none is.
+    func successor(of own: NodeID, where isFit: (NodeID) -> Bool) -> NodeID? {
+        let start = place(of: own)
+        return members[start...].first(where: isFit) ?? members[..<start].first(where: isFit)
+    }
+
     /// Whether `own` is one of the first `count` members after another one.
     func isNear(_ own: NodeID, after member: NodeID, count: Int) -> Bool {
         let between = place(of: own) - place(of: member) - 1

@@ -11,6 +11,9 @@ enum Update: Hashable, Sendable {
         case urgent
         /// Other news about members.
         case member
+        /// This node's own entries, and those about voters.
         case entry
+        /// Other entries. Each node passes them to one random peer, besides its successor on the ring.
+        case relayed
     }
 }

@@ -104,15 +104,15 @@ struct UpdateQueue<Key: Hashable & Sendable>: Sendable {
         if !taken.isEmpty { taken[taken.count - 1].isSent = false }
     }
 
-    /// Ends a datagram: counts what was sent, and drops what was sent `limit` times.
-    /// - Parameter lesserLimit: the limit for all but the most urgent keys.
-    mutating func settle(limit: Int, lesserLimit: Int? = nil) {
+    /// Ends a datagram: counts what was sent, and drops what was sent often enough.
+    /// - Parameter limit: how often a key of an urgency is sent.
+    mutating func settle(limit: (_ urgency: Int) -> Int) {
         cursor = (0, 0)
         for (slot, isSent) in taken where isSent && slots[Int(slot)].isTaken {
             let slot = Int(slot)
             let (urgency, sent) = (Int(slots[slot].urgency), Int(slots[slot].sent) + 1)
             slots[slot].isTaken = false
-            if sent >= (urgency == 0 ? limit : lesserLimit ?? limit) {
+            if sent >= limit(urgency) {
                 release(slot)
             } else {
                 link(slot, urgency: urgency, sent: sent)

@@ -25,6 +25,7 @@ extension Node {
     mutating func enqueue(_ update: Update, _ urgency: Update.Urgency) {
         guard table.livingCount > 0 else { return }
         updates.enqueue(update, urgency: urgency.rawValue)
+        if case .entry(let key) = update { handOn.enqueue(key, urgency: 0) }
         guard schedule[.gossip] == nil else { return }
         schedule[.gossip] = gossipedAt.map { max(now, $0 + configuration.timing.gossipPeriod) } ?? now
     }
@@ -36,20 +37,53 @@ extension Node {
         enqueue(.member(record.id), record.state == .alive ? .member : .urgent)
     }
 
+    /// Whether maps may differ only because news is spreading.
+    var isNewsUnderWay: Bool {
+        hasNews || gossipedAt.map { now - $0 < configuration.timing.gossipPeriod * 4 } ?? false
+    }
+
     mutating func gossip(into outbox: inout Outbox) {
         gossipedAt = now
-        for peer in gossipPeers() {
-            guard !updates.isEmpty, let position = table.find(peer) else { break }
+        let peers = gossipPeers()
+        // The two take turns, so that they share the quota.
+        for turn in 0..<configuration.timing.gossipFanout {
+            handOnEntries(into: &outbox)
+            guard turn < peers.count, !updates.isEmpty, let position = table.find(peers[turn]) else {
+                continue
+            }
             var datagram = datagramWithLineage(to: table[position].record.gossip, in: &outbox)
             addSuspicion(of: position, in: &datagram, &outbox)
-            guard addUpdates(to: &datagram, in: &outbox) else { break }
-            finishGossip(datagram, in: &outbox)
+            if addUpdates(to: &datagram, in: &outbox) { finishGossip(datagram, in: &outbox) }
         }
-        guard !updates.isEmpty, table.livingCount > 0 else { return }
+        guard hasNews, table.livingCount > 0 else { return }
         let next = now + configuration.timing.gossipPeriod
         schedule[.gossip] =
             updates.hasWaiting(upTo: Update.Urgency.urgent.rawValue)
             ? next : max(next, link.gossip.ready(for: Self.packetBytesMax))
+    }
+
+    /// Sends a datagram of entries to the next member on the ring (RingCast; Voulgaris and van Steen 2007). Random peers make
+    /// an entry spread fast, and the ring makes it reach everybody. So a node gets two copies, not a dozen.
+    private mutating func handOnEntries(into outbox: inout Outbox) {
+        guard !handOn.isEmpty, link.gossip.allows(Self.packetBytesMax) else { return }
+        let successor = ring.successor(of: own.id) { [table, foreigners = electorate.foreigners] id in
+            table.find(id).map { table[$0].shownState == .alive } == true && !foreigners.contains(id)
+        }
+        guard let position = successor.flatMap({ table.find($0) }) else {
+            return handOn = UpdateQueue(urgencies: 1, capacity: Limits.updatesMax)
+        }
+        var datagram = datagramWithLineage(to: table[position].record.gossip, in: &outbox)
+        var isAdded = false
+        while let key = handOn.take(upTo: 0) {
+            guard let entry = replica.publishedEntry(keyHash: key.keyHash) else { continue }
+            guard datagram.append(.entry(entry), in: &outbox) else {
+                handOn.putBack()
+                break
+            }
+            isAdded = true
+        }
+        handOn.settle { _ in 1 }
+        if isAdded { finishGossip(datagram, in: &outbox) }
     }
 
     /// Fills the spare room of a ping or an ack with news (SWIM 4.1).
@@ -67,7 +101,7 @@ extension Node {
     private mutating func addUpdates(
         to datagram: inout DatagramBuilder, in outbox: inout Outbox
     ) -> Bool {
-        let urgency: Update.Urgency = link.gossip.allows(Self.packetBytesMax) ? .entry : .urgent
+        let urgency: Update.Urgency = link.gossip.allows(Self.packetBytesMax) ? .relayed : .urgent
         var isAdded = false
         var misses = 0
         while datagram.room > Self.roomWorthFilling, let update = updates.take(upTo: urgency.rawValue) {
@@ -85,8 +119,14 @@ extension Node {
             }
         }
         let limit = sendLimit
-        let hasBacklog = updates.count > Self.backlog
-        updates.settle(limit: limit, lesserLimit: hasBacklog ? min(limit, Self.backlogSendLimit) : limit)
+        let lesserLimit = updates.count > Self.backlog ? min(limit, Self.backlogSendLimit) : limit
+        updates.settle { urgency in
+            switch Update.Urgency(rawValue: urgency) {
+            case .urgent: limit
+            case .member, .entry: lesserLimit
+            case .relayed, nil: 1
+            }
+        }
         return isAdded
     }
 

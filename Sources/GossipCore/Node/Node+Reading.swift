@@ -50,8 +50,11 @@ extension Node {
         meshTime.wrongClocks(own: own.id, wall, at: now)
     }
 
-    /// Whether news waits to be gossiped; for the simulator.
-    package var hasNews: Bool { !updates.isEmpty }
+    /// Whether news waits to be gossiped.
+    package var hasNews: Bool { !updates.isEmpty || !handOn.isEmpty }
+
+    /// When a peer last had the same map as this node.
+    package var matchedAt: Instant? { catchUp.matchedAt }
 
     private var ownMember: Member {
         Member(

@@ -9,7 +9,9 @@ extension Node {
         guard takeShare(for: entry), replica.merge(entry, at: wall) else { return }
         outbox.events.append(.entry(entry))
         if belongsOnDisk(entry) { outbox.persist.append(PersistRequest(change: .entry(entry), token: nil)) }
-        if !isReconciliation || catchUp.isSynchronised { enqueue(.entry(entry.key), .entry) }
+        if !isReconciliation || catchUp.isSynchronised {
+            enqueue(.entry(entry.key), Electorate.reads(entry.key.space) ? .entry : .relayed)
+        }
         learn(from: entry, into: &outbox)
     }
 
@@ -62,14 +64,14 @@ extension Node {
         _ ack: Ack, with peer: NodeID, at address: Address, into outbox: inout Outbox
     ) {
         if ack.fingerprint == replica.fingerprint {
-            catchUp.foundNoDifference()
+            catchUp.foundNoDifference(at: now)
             electorate.noteSameMap(peer)
         } else if electorate.foreigners.contains(peer) {
             if !catchUp.isSynchronised, electorate.foreigners.areAllOthers(in: table) {
                 catchUp.foundOnlyForeigners()
             }
         } else if catchUp.mayReconcile(
-            every: configuration.timing.reconcilePeriod, hasNews: !updates.isEmpty, at: now)
+            every: configuration.timing.reconcilePeriod, hasNews: isNewsUnderWay, at: now)
         {
             catchUp.reconcile(at: now)
             // The ack also brought a clock, by which tombstones may have expired.
@@ -79,7 +81,7 @@ extension Node {
             }
             askForProofs(at: address, into: &outbox)
             deliver(Reconciler.opening(replica.index), to: address, into: &outbox)
-            catchUp.foundDifference(hasNews: !updates.isEmpty)
+            catchUp.foundDifference(hasNews: isNewsUnderWay)
             startCatchingUp()
         }
     }

@@ -35,6 +35,8 @@ package struct Node: Sendable {
     // Datagrams.
     var updates = UpdateQueue<Update>(
         urgencies: Update.Urgency.allCases.count, capacity: Limits.updatesMax)
+    /// Entries for the next member on the ring.
+    var handOn = UpdateQueue<EntryKey>(urgencies: 1, capacity: Limits.updatesMax)
     var gossipedAt: Instant?
     var link: Link
     var paths: Paths

@@ -7,6 +7,7 @@ struct CatchUp: Sendable {
     private(set) var wasSynchronised = false
     /// Whether the last peer had another map, while no news was under way that would explain it.
     private var isBehind = false
+    private(set) var matchedAt: Instant?
     private var reconciledAt: Instant?
     /// Dials since this node began to catch up.
     private var dials = 0
@@ -35,7 +36,8 @@ struct CatchUp: Sendable {
     mutating func foundOnlyForeigners() { isSynchronised = true }
 
     /// A peer has the same map.
-    mutating func foundNoDifference() {
+    mutating func foundNoDifference(at now: Instant) {
+        matchedAt = now
         isSynchronised = true
         wasSynchronised = true
         isBehind = false

@@ -7,7 +7,7 @@ struct UpdateQueueTests {
     private func takeAll(_ queue: inout UpdateQueue<Int>, upTo urgency: Int = 9, limit: Int = 3) -> [Int] {
         var taken: [Int] = []
         while let key = queue.take(upTo: urgency) { taken.append(key) }
-        queue.settle(limit: limit)
+        queue.settle { _ in limit }
         return taken
     }
 
@@ -63,7 +63,7 @@ struct UpdateQueueTests {
         let tooBig = queue.take(upTo: 0)
         queue.putBack()
         let fitting = queue.take(upTo: 0)
-        queue.settle(limit: 3)
+        queue.settle { _ in 3 }
         let rest = takeAll(&queue)
         #expect(tooBig == 1)
         #expect(fitting == 2)

@@ -15,14 +15,14 @@ struct GossipTests {
             payload: Array(repeating: 1, count: bytes))
     }
 
-    @Test("An update is sent lambda * ceil(log10(n + 1)) times (SWIM 4.1)")
+    @Test("Its writer sends an entry lambda * ceil(log10(n + 1)) times (SWIM 4.1), and once along the ring")
     func bound() {
         for (peers, digits) in [(3, 1), (8, 1), (9, 2), (20, 2)] {
             var solo = Solo(peers: peers)
             solo.command(.put(key, payload: [1], token: nil))
             solo.run(for: .seconds(1))
             let sends = solo.sent.filter { !$0.entries.isEmpty }.count
-            #expect(sends == Timing.lan.retransmitFactor * digits)
+            #expect(sends == Timing.lan.retransmitFactor * digits + 1)
         }
     }
 
@@ -35,7 +35,10 @@ struct GossipTests {
         solo.command(.put(key, payload: [1], token: nil))
         solo.run(for: .milliseconds(1))
         let first = solo.sent.filter { !$0.entries.isEmpty }
-        #expect(Set(first.map(\.to)).count == Timing.lan.gossipFanout)
+        // The first datagram goes to the next member on the ring.
+        let successor = (1...9).min { RawPeer.id($0) < RawPeer.id($1) }
+        #expect(first.first?.to == successor)
+        #expect(Set(first.dropFirst().map(\.to)).count == Timing.lan.gossipFanout)
         #expect(first.allSatisfy { $0.at == begin })
         solo.hear([solo.ping(from: 1)], from: 1)
         #expect(solo.sent.last?.ack != nil)
