@@ -67,12 +67,47 @@ struct MeshTests {
         await first.leave()
     }
 
+    @Test("A member that leaves right after many writes hands them over first")
+    func handOver() async throws {
+        let staying = try await join("staying")
+        for round in 1...2 {
+            let leaving = try await join("leaving", staying)
+            await wait(at: leaving, until: staying, is: .alive)
+            try await withThrowingDiscardingTaskGroup { group in
+                for number in 0..<300 {
+                    group.addTask { try await leaving.set([1], for: "\(round)/\(number)") }
+                }
+            }
+            #expect(await leaving.leave())
+            #expect(staying.values.count == round * 300)
+        }
+        try await staying.set([], for: "alone")
+        #expect(await !staying.leave())
+    }
+
+    @Test("A member on a copy of a running member's state directory stops, and says why")
+    func copy() async throws {
+        try await withDirectory { directory in
+            let other = try await join("other")
+            try await join("original", in: directory + "/a").stop()
+            try FileManager.default.copyItem(atPath: directory + "/a", toPath: directory + "/b")
+            let original = try await join("original", other, in: directory + "/a")
+            await wait(at: other, until: original, is: .alive)
+            let copy = try await join("copy", other, in: directory + "/b")
+            for await _ in copy.events {}
+            #expect(copy.failure?.description.contains("is a copy") == true && original.failure == nil)
+            let error = await #expect(throws: MeshError.self) { try await copy.set([], for: "key") }
+            #expect(error?.description == copy.failure?.description)
+            for mesh in [original, other] { await mesh.stop() }
+        }
+    }
+
     @Test("After the end, writes fail, loops end, and ending again does nothing")
     func afterTheEnd() async throws {
         let mesh = try await join("alone")
         let reader = Task { await mesh.events.reduce(0) { count, _ in count + 1 } }
         await withTaskGroup { group in
-            group.addTask { await mesh.leave() }
+            group.addTask { _ = await mesh.leave() }
             group.addTask { await mesh.stop() }
         }
         await mesh.leave()
@@ -126,6 +161,7 @@ struct MeshTests {
         "Wrong arguments are named",
         arguments: [
             ("", "127.0.0.1:0", "127.0.0.1:1", "name must have"),
+            ("a\n", "127.0.0.1:0", "127.0.0.1:1", "control character"),
             ("a", "127.0.0.1", "127.0.0.1:1", "bind: \"127.0.0.1\" is not host:port"),
             ("a", "127.0.0.1:0", "localhost", "seeds: \"localhost\" is not host:port"),
             ("a", "127.0.0.1:0", "localhost:0", "needs the port"),
@@ -145,7 +181,11 @@ struct MeshTests {
                 try await Mesh.join(
                     name: "second", key: key, bind: "\(mesh.address)", stateDirectory: directory)
             }
-            #expect(error?.description == "Cannot bind \(mesh.address): Address already in use.")
+            #expect(
+                error?.description
+                    == "Cannot bind \(mesh.address): Address already in use. Set bind to a free port of this host."
+            )
+            #expect(error?.errorDescription == error?.description)
             try await join("second", in: directory).stop()
         }
         await #expect(throws: MeshError.self) {

@@ -1,3 +1,4 @@
+public import FoundationEssentials
 public import GossipCore
 public import Logging
 import NIOCore
@@ -11,6 +12,9 @@ public final class Mesh: Sendable {
     public static let keyBytesMax = 256
     /// Bytes in a value of the map. An entry travels in one datagram, with its signature.
     public static let valueBytesMax = 700
+
+    /// Keys in the map, with removed ones. Beyond it, peers would limit the share of each host.
+    static let keysMax = Limits.entriesMax / 2
 
     /// This member's id, the hash of its signing key.
     public let id: NodeID
@@ -53,7 +57,8 @@ public final class Mesh: Sendable {
         do {
             channel = try await GossipPort.bind(wanted, on: threads.loop.next()).get()
         } catch {
-            throw MeshError("Cannot bind \(wanted): \(GossipPort.reason(error)).")
+            throw MeshError(
+                "Cannot bind \(wanted): \(GossipPort.reason(error)). Set bind to a free port of this host.")
         }
         let bound = wanted.withPort(UInt16(clamping: channel.localAddress?.port ?? 0))
         let choice = AddressChoice(bound, advertise: plan.advertise)
@@ -78,6 +83,7 @@ public final class Mesh: Sendable {
                 try await node.waitForEnd()
             } catch {
                 log.error("\(error)")
+                board.failure = MeshError("\(error)")
                 if case Failure.copy(let original) = error { try? directory?.markAsCopy(of: original) }
             }
             await node.stop()
@@ -99,6 +105,9 @@ public final class Mesh: Sendable {
     /// Whether this member has compared its map with another's and lacks nothing, or knows of nobody to ask.
     public var isSynchronised: Bool { board.isSynchronised }
 
+    /// Why this member stopped by itself, as it does if its state directory is a copy of a running member's.
+    public var failure: MeshError? { board.failure }
+
     /// The present members and values, and then each change. Every loop over it starts anew, and ends with this member.
     public var events: Events { Events(board: board) }
 
@@ -117,10 +126,14 @@ public final class Mesh: Sendable {
         try await write(SharedValue(key: key, value: nil))
     }
 
-    /// Says goodbye, which takes at most 2.5 s, and stops. The others list this member as `left`.
-    public func leave() async {
+    /// Waits up to 10 s until another member has this one's writes, then says goodbye for up to 2 s, and stops. The others
+    /// list this member as `left`.
+    /// - Returns: false if it is not known that another member has all of these writes.
+    @discardableResult
+    public func leave() async -> Bool {
         mailbox.post(.leave)
         await life.value
+        return board.areWritesShared
     }
 
     /// Stops without a goodbye, as a crash would. The others list this member as `dead`.
@@ -135,13 +148,15 @@ public final class Mesh: Sendable {
             let letter = MeshMachine.Letter.write(shared, reply)
             if !mailbox.post(letter) { letter.cancel() }
         }
-        try result.get()
+        if case .failure(let error) = result { throw failure ?? error }
     }
 }
 
 /// Why a call of `Mesh` failed. Its text says what to do.
-public struct MeshError: Error, Sendable, CustomStringConvertible {
+public struct MeshError: LocalizedError, CustomStringConvertible {
     public let description: String
+
+    public var errorDescription: String? { description }
 
     init(_ description: String) { self.description = description }
 }

@@ -38,6 +38,8 @@ final class MeshBoard: Sendable {
         var values: [[UInt8]: [UInt8]] = [:]
         var ownAddress: Address
         var isSynchronised: Bool
+        var areWritesShared = true
+        var failure: MeshError?
         var readers: [Int: Reader] = [:]
         var readerCount = 0
         var isClosed = false
@@ -77,6 +79,16 @@ final class MeshBoard: Sendable {
         set { state.withLock { $0.isSynchronised = newValue } }
     }
 
+    var areWritesShared: Bool {
+        get { state.withLock { $0.areWritesShared } }
+        set { state.withLock { $0.areWritesShared = newValue } }
+    }
+
+    var failure: MeshError? {
+        get { state.withLock { $0.failure } }
+        set { state.withLock { $0.failure = newValue } }
+    }
+
     // MARK: Changes
 
     func take(_ record: MemberRecord) {
@@ -109,6 +121,7 @@ final class MeshBoard: Sendable {
     func close() {
         state.withLock { state in
             state.isClosed = true
+            if state.members[own]?.state == .alive { state.members[own]?.state = .dead }
             for reader in state.readers.values { reader.bell.finish() }
         }
     }

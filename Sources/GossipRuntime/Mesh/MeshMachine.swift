@@ -20,6 +20,9 @@ final class MeshMachine: StateMachine {
     private static let stopped = MeshError("This member has stopped.")
     private static let reviewPeriod = Instant.Span.seconds(10)
 
+    /// How long a member that leaves waits for another one to have its writes.
+    private static let handOverSpan = Instant.Span.seconds(10)
+
     private var node: Node
     private let board: MeshBoard
     private let log: Logger
@@ -27,6 +30,10 @@ final class MeshMachine: StateMachine {
     private let resolveSeeds: () -> Void
     private var writes: [PersistToken: Reply] = [:]
     private var writeCount: UInt64 = 0
+    /// When peers could first hear of the last write.
+    private var wroteAt: Instant?
+    /// When to say goodbye at the latest; nil unless this member waits to leave.
+    private var leavesAt: Instant?
     private var reviewAt: Instant
     private var throttle = LogThrottle()
     private var ending: Result<Void, Failure>?
@@ -44,13 +51,14 @@ final class MeshMachine: StateMachine {
         reviewAt = clock().now + Self.reviewPeriod
     }
 
-    var nextDeadline: Instant? { Instant.earlier(node.nextDeadline, reviewAt) }
+    var nextDeadline: Instant? { Instant.earlier(node.nextDeadline, Instant.earlier(reviewAt, leavesAt)) }
 
     func handle(_ input: Input, into outbox: inout Outbox) {
         let moment = clock()
         node.handle(input, at: moment.now, wall: moment.wall, into: &outbox)
         if !outbox.events.isEmpty { for event in outbox.takeEvents() { take(event) } }
         if case .wake = input, reviewAt <= moment.now { review(at: moment.now, into: &outbox) }
+        leaveIfDue(at: moment.now, into: &outbox)
     }
 
     func read(_ letter: Letter, into outbox: inout Outbox) {
@@ -66,8 +74,8 @@ final class MeshMachine: StateMachine {
                 "cannot write to the state directory; writes wait for it", metadata: ["reason": "\(reason)"])
         case .diskError(nil): log.notice("writing to the state directory works again")
         case .leave:
-            handle(.command(.leave), into: &outbox)
-            board.take(node.own)
+            leavesAt = leavesAt ?? clock().now + Self.handOverSpan
+            leaveIfDue(at: clock().now, into: &outbox)
         case .stop: ending = .success(())
         }
     }
@@ -77,20 +85,37 @@ final class MeshMachine: StateMachine {
     func finish() { board.isSynchronised = node.isSynchronised }
 
     func cancelRequests() {
+        board.areWritesShared = board.areWritesShared && areWritesShared
         for reply in exchange(&writes, with: [:]).values { reply.resume(returning: .failure(Self.stopped)) }
     }
 
     private func write(_ shared: SharedValue, _ reply: Reply, into outbox: inout Outbox) {
         // The others might not hear of it any more.
-        guard node.own.state == .alive else { return reply.resume(returning: .failure(Self.stopped)) }
+        guard node.own.state == .alive, leavesAt == nil else {
+            return reply.resume(returning: .failure(Self.stopped))
+        }
+        guard node.usage.entries < Mesh.keysMax || node.entry(shared.entryKey) != nil else {
+            return reply.resume(
+                returning: .failure(MeshError("The map is full: it has \(Mesh.keysMax) keys.")))
+        }
         writeCount += 1
         let token = PersistToken(writeCount)
-        handle(.command(.put(shared.entryKey, payload: shared.payload, token: token)), into: &outbox)
-        guard node.entry(shared.entryKey) != nil else {
-            return reply.resume(
-                returning: .failure(MeshError("The map is full: it has \(Limits.entriesMax) keys.")))
-        }
         writes[token] = reply
+        handle(.command(.put(shared.entryKey, payload: shared.payload, token: token)), into: &outbox)
+    }
+
+    /// Whether a peer has had the same map since the last write.
+    private var areWritesShared: Bool {
+        writes.isEmpty && wroteAt.map { wroteAt in node.matchedAt.map { $0 > wroteAt } ?? false } ?? true
+    }
+
+    private func leaveIfDue(at now: Instant, into outbox: inout Outbox) {
+        guard let due = leavesAt, due <= now || areWritesShared || node.isAlone && writes.isEmpty else {
+            return
+        }
+        leavesAt = nil
+        handle(.command(.leave), into: &outbox)
+        board.take(node.own)
     }
 
     private func take(_ event: Event) {
@@ -98,7 +123,9 @@ final class MeshMachine: StateMachine {
         case .member(let record, _): board.take(record)
         case .memberDropped(let id): board.drop(id)
         case .entry(let entry): if let shared = SharedValue(entry) { board.take(shared) }
-        case .persisted(let token): writes.removeValue(forKey: token)?.resume(returning: .success(()))
+        case .persisted(let token):
+            wroteAt = clock().now
+            writes.removeValue(forKey: token)?.resume(returning: .success(()))
         case .resolveSeeds: resolveSeeds()
         case .cloned(let address, isLater: true): ending = .failure(.copy(of: "\(address)"))
         case .left: ending = .success(())

@@ -29,6 +29,9 @@ struct MeshPlan: Sendable {
         guard (1...Limits.nameBytesMax).contains(name.utf8.count) else {
             throw MeshError("name must have 1 to \(Limits.nameBytesMax) bytes, but has \(name.utf8.count).")
         }
+        guard !name.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }) else {
+            throw MeshError("name has a control character, such as a line break. Remove it.")
+        }
         guard stateDirectory != "" else { throw MeshError("stateDirectory is empty. Pass a path, or nil.") }
         (self.name, self.key, self.stateDirectory, self.timing) = (name, key, stateDirectory, timing)
         self.bind = try Self.endpoint(bind, of: "bind")

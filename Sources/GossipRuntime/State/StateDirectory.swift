@@ -37,7 +37,7 @@ package final class StateDirectory: Sendable {
             throw .failed(
                 """
                 Other users of this host can write to the state directory \(path), or it is not yours. Set \(setting) \
-                to one of your own, such as \(path)/rollcall, or run this command as its owner (sudo -u).
+                to one of your own, such as \(path)/rollcall, or run the program as its owner (sudo -u).
                 """)
         }
         let taken: FileDescriptor?
