@@ -56,10 +56,7 @@ struct MemberAgent: ParsableCommand {
             end(error.exitCode)
         }
         do {
-            if let failure = UnknownCommand.failure(Array(CommandLine.arguments.dropFirst())) {
-                throw failure
-            }
-            var command = try parseAsRoot()
+            var command = try command(Array(CommandLine.arguments.dropFirst()))
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else {
@@ -69,6 +66,15 @@ struct MemberAgent: ParsableCommand {
             end(report(error))
         }
         ProcessLog.finish()
+    }
+
+    private static func command(_ arguments: [String]) throws -> any ParsableCommand {
+        // The parser reflects on the flags of `run` again for each level. Help and errors need all levels.
+        if arguments.first == "run", let run = try? RunCommand.parse(Array(arguments.dropFirst())) {
+            return run
+        }
+        if let failure = UnknownCommand.failure(arguments) { throw failure }
+        return try parseAsRoot(arguments)
     }
 
     /// Ends the process with an exit code.

@@ -5,7 +5,7 @@ import Synchronization
 
 /// Writes persist requests to the store, in order, on its own thread. Requests that arrive during a commit share the
 /// next one (group commit), so many pay for one fsync. Requests that nobody waits for, such as news from other nodes,
-/// are committed at most four times a second.
+/// are committed at most once a second.
 ///
 /// If a commit fails, for example because the disk is full, its requests stay in the queue and are retried. The node
 /// keeps running, but promises nothing that is not on the disk.
@@ -32,7 +32,7 @@ package final class StoreWriter: Sendable {
 
     static let retryDelay = TimeAmount.seconds(1)
     /// How long requests that nobody waits for are gathered.
-    static let gatheringDelay = TimeAmount.milliseconds(250)
+    static let gatheringDelay = TimeAmount.seconds(1)
     /// While the disk fails or hangs, a queue longer than this is compacted (`compacted`). So the limits of the tables bound the
     /// queue. The next compaction comes when it has doubled.
     static let compactionThreshold = 4_096
@@ -57,7 +57,10 @@ package final class StoreWriter: Sendable {
 
     package func submit(_ requests: [PersistRequest]) {
         guard !requests.isEmpty else { return }
-        let isAwaited = requests.contains { $0.token != nil }
+        // A restart must not use an incarnation again.
+        let isAwaited = requests.contains {
+            if case .incarnation = $0.change { true } else { $0.token != nil }
+        }
         let (mustStart, mustTime) = queue.withLock { queue in
             queue.requests.append(contentsOf: requests)
             queue.isDue = queue.isDue || isAwaited

@@ -29,7 +29,7 @@ extension Agent {
         let loops = AgentLoops()
         let agent = try await start(settings, on: loops, log: log)
         let ending = Ending()
-        let releases = loops.gossip.next().scheduleRepeatedTask(initialDelay: .seconds(2), delay: .minutes(1))
+        let releases = loops.gossip.next().scheduleRepeatedTask(initialDelay: .seconds(5), delay: .minutes(1))
         { _ in
             loops.disk.submit { _ in UnusedCode.release() }
         }
@@ -92,7 +92,8 @@ extension Agent {
         var quiet = log
         quiet.logLevel = max(log.logLevel, .warning)
         var configuration = ServiceGroupConfiguration(
-            services: services.map { ServiceGroupConfiguration.ServiceConfiguration(service: $0) },
+            // Without a name it would describe each service by reflection, which takes longer than the rest of the start.
+            services: services.enumerated().map { .init(service: $1, serviceName: "service \($0)") },
             gracefulShutdownSignals: [.sigterm, .sigint], logger: quiet)
         configuration.maximumGracefulShutdownDuration = shutdownMax
         let group = ServiceGroup(configuration: configuration)

@@ -25,14 +25,18 @@ enum UnusedCode {
     static func mappings(in maps: String) -> [Range<UInt>] {
         var found: [Range<UInt>] = []
         var mapping: Range<UInt>?
-        for line in maps.split(separator: "\n") {
-            let fields = line.split(separator: " ", maxSplits: 5, omittingEmptySubsequences: true)
-            switch fields[0] {
-            case "Anonymous:", "Swap:": if fields[1] != "0" { mapping = nil }
-            // The last line about a mapping.
-            case "VmFlags:": if let mapping { found.append(mapping) }
-            case let name where name.hasSuffix(":"): break
-            default: mapping = range(of: fields)
+        // By bytes, because there are thousands of lines.
+        for line in Array(maps.utf8).split(separator: UInt8(ascii: "\n")) {
+            if line.starts(with: "Anonymous:".utf8) || line.starts(with: "Swap:".utf8) {
+                if line.contains(where: { (UInt8(ascii: "1")...UInt8(ascii: "9")).contains($0) }) {
+                    mapping = nil
+                }
+            } else if line.starts(with: "VmFlags:".utf8) {
+                // The last line about a mapping.
+                if let mapping { found.append(mapping) }
+            } else if !(UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(line[line.startIndex]) {
+                let fields = line.split(separator: UInt8(ascii: " "), maxSplits: 5)
+                mapping = range(of: fields.map { Substring(decoding: $0, as: UTF8.self) })
             }
         }
         return found

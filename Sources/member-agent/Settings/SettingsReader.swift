@@ -17,6 +17,8 @@ struct SettingsReader {
     let envFile: EnvFile
     private let fileLines: [Setting: Int]
     private let reader: ConfigReader
+    /// The settings that some provider has. Asking five providers for each of the others would slow down the start.
+    private let present: Set<Setting>
     private let recorder = SourceRecorder()
 
     /// - Parameters:
@@ -33,8 +35,10 @@ struct SettingsReader {
         self.envFile = envFile
         namedBotTokens = envFile.assignments.mapValues(\.text).merging(environment) { $1.isEmpty ? $0 : $1 }
             .filter { $0.key.hasPrefix("BOT_TOKEN_") }.mapValues(TypedText.value).filter { !$0.value.isEmpty }
-        let variables = EnvironmentVariablesProvider(
-            environmentVariables: Variables.ofSettings(in: environment))
+        let set = Variables.ofSettings(in: environment)
+        let variables = EnvironmentVariablesProvider(environmentVariables: set)
+        present = Set(Setting.allCases.filter { $0.variables.contains { set[$0] != nil } })
+            .union(flags.keys).union(envFile.values.keys).union(fileValues.keys)
         reader = ConfigReader(
             providers: [
                 InMemoryProvider(name: "flags", values: Self.inMemory(flags)),
@@ -46,7 +50,9 @@ struct SettingsReader {
     }
 
     subscript(setting: Setting) -> Value? {
-        guard let text = reader.string(forKey: ConfigKey([setting.rawValue]), isSecret: true) else {
+        guard present.contains(setting),
+            let text = reader.string(forKey: ConfigKey([setting.rawValue]), isSecret: true)
+        else {
             return nil
         }
         return Value(text: text, source: recorder.last)
