@@ -42,12 +42,16 @@ package protocol NodeService: Sendable {
     func takeRefusals(_ refusals: [Findings.Refusal])
     /// The newest picture, without waiting for the gossip loop.
     var picture: FleetPicture { get }
+    /// Calls `wake` once, on any thread, when there may be a newer picture. It replaces an earlier `wake`.
+    func onNextPicture(_ wake: @escaping @Sendable () -> Void)
     /// Read on an event loop, so it must not block.
     var vitals: NodeVitals { get }
 }
 
 extension NodeService {
     package var vitals: NodeVitals { NodeVitals() }
+
+    package func onNextPicture(_ wake: @escaping @Sendable () -> Void) { wake() }
 
     package func waitForImport() async -> Bool { true }
 }

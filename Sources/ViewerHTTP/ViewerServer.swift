@@ -36,12 +36,8 @@ package struct ViewerServer: Service {
     /// - Throws: an `IOError` if the address cannot be bound.
     package func run() async throws {
         let (chronicle, service) = (responder.chronicle, responder.service)
-        let watch = eventLoopGroup.next().scheduleRepeatedTask(
-            initialDelay: .zero, delay: Chronicle.period
-        ) { _ in
-            chronicle.observe(service.picture)
-        }
-        defer { watch.cancel() }
+        let watch = PictureWatch(chronicle, service, on: eventLoopGroup.next())
+        defer { watch.stop() }
         let refusals = responder.refusals
         let report = eventLoopGroup.next().scheduleRepeatedTask(
             initialDelay: Refusals.period, delay: Refusals.period

@@ -105,11 +105,11 @@ final class Driver<Machine: StateMachine>: DatagramReceiver {
         machine.cancelRequests()
     }
 
-    /// Sets the timer for the next deadline. If the deadline moved to a later time, the old timer stays: it fires early,
-    /// finds nothing due and sets a new one. That is cheaper than replacing it each time.
+    /// Sets the timer for the next deadline. If the deadline moved only a little later, the old timer stays: it fires early,
+    /// finds nothing due and sets a new one. On a busy node that is cheaper than replacing it each time.
     private func setAlarm() {
         guard let deadline = machine.nextDeadline else { return }
-        if let alarm, alarm.at <= deadline { return }
+        if let alarm, alarm.at <= deadline, deadline - alarm.at < .milliseconds(100) { return }
         alarm?.task.cancel()
         let delay = max(.zero, deadline - Clocks.monotonic())
         let task = loop.assumeIsolated().scheduleTask(in: .nanoseconds(delay.nanoseconds)) { self.ring() }

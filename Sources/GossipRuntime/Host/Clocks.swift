@@ -22,6 +22,13 @@ package enum Clocks {
         return Instant(nanoseconds: UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec))
     }
 
+    /// The processor time that this thread has used. Unlike other clocks, it stands while a busy host runs other threads.
+    package static func threadTime() -> Instant {
+        var time = timespec()
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        return Instant(nanoseconds: UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec))
+    }
+
     /// The time of day, only for people and for stamps of entries.
     package static func wall() -> WallTime {
         var time = timespec()

@@ -78,6 +78,8 @@ struct AgentNodeService: NodeService {
 
     var picture: FleetPicture { gossip.pictures.current }
 
+    func onNextPicture(_ wake: @escaping @Sendable () -> Void) { gossip.pictures.onNext(wake) }
+
     var vitals: NodeVitals { gossip.pulse.vitals }
 
     /// While the voters change, even those that stay do not vote for a moment. This waits for that to pass.

@@ -10,7 +10,7 @@ final class Pulse: Sendable {
     private struct State {
         var beatAt = NIODeadline.now()
         var diskDelay: DiskDelay?
-        var task: RepeatedTask?
+        var isStopped = false
     }
 
     private static let period = TimeAmount.seconds(1)
@@ -22,12 +22,25 @@ final class Pulse: Sendable {
     init(on loop: any EventLoop, store: StoreWriter, mailbox: Mailbox<Letter>) {
         self.store = store
         self.mailbox = mailbox
-        let task = loop.scheduleRepeatedTask(initialDelay: Self.period, delay: Self.period) { _ in self.beat()
-        }
-        state.withLock { $0.task = task }
+        schedule(on: loop)
     }
 
-    func stop() { state.withLock { $0.task.take() }?.cancel() }
+    /// The next whole second. Other work that is due once a second runs then too, because waking the thread costs more than
+    /// the work.
+    static var nextBeat: NIODeadline {
+        let period = UInt64(period.nanoseconds)
+        return .uptimeNanoseconds((NIODeadline.now().uptimeNanoseconds / period + 1) * period)
+    }
+
+    func stop() { state.withLock { $0.isStopped = true } }
+
+    private func schedule(on loop: any EventLoop) {
+        loop.scheduleTask(deadline: Self.nextBeat) {
+            guard !self.state.withLock({ $0.isStopped }) else { return }
+            self.beat()
+            self.schedule(on: loop)
+        }
+    }
 
     var vitals: NodeVitals {
         let due = state.withLock { $0.beatAt } + Self.period

@@ -29,18 +29,16 @@ final class RosterMachine: StateMachine {
     /// Answers that wait for the next picture, so that a client that then reads the view sees its own change.
     private var answersAwaitingPicture: [() -> Void] = []
     private var reminder: Scheduled<Void>?
-    private var pictureTask: (at: Instant, task: Scheduled<Void>)?
+    private var pictureTask: (at: Instant, isIdle: Bool, task: Scheduled<Void>)?
     private var pictureAt = Instant.zero
     private var pictureCost = Instant.Span.zero
     private var reporter: ChangeReporter
     private let services: Services
 
-    /// Building pictures of news may take at most a two-hundredth of the loop's time, with one picture a second at least.
+    /// Building pictures of news may take at most a four-hundredth of the loop's time, with one picture a second at least.
     static let picturePeriodMin = Instant.Span.milliseconds(5)
     static let picturePeriodMax = Instant.Span.seconds(1)
-    static let pictureCostFactor = 200
-    /// Without news, little changes that anybody sees at once.
-    static let picturePeriodWithoutNews = Instant.Span.seconds(1)
+    static let pictureCostFactor = 400
     /// How long an answer waits for its picture at most.
     static let answerDelayMax = Instant.Span.milliseconds(200)
 
@@ -229,19 +227,18 @@ extension RosterMachine {
     private func schedulePicture() {
         let share = min(pictureCost, Self.picturePeriodMax) * Self.pictureCostFactor
         var pause = min(max(share, Self.picturePeriodMin), Self.picturePeriodMax)
-        if !answersAwaitingPicture.isEmpty {
-            pause = min(pause, Self.answerDelayMax)
-        } else if !Self.hasNews(&roster) {
-            pause = max(pause, Self.picturePeriodWithoutNews)
-        }
+        let isIdle = answersAwaitingPicture.isEmpty && !Self.hasNews(&roster)
+        if isIdle { pause = Self.picturePeriodMax }
+        if !answersAwaitingPicture.isEmpty { pause = min(pause, Self.answerDelayMax) }
         let at = pictureAt + pause
-        if let pictureTask, pictureTask.at <= at { return }
+        if let pictureTask, isIdle || !pictureTask.isIdle && pictureTask.at <= at { return }
         pictureTask?.task.cancel()
         let delay = max(.zero, at - Clocks.monotonic())
-        let task = loop.assumeIsolated().scheduleTask(in: .nanoseconds(delay.nanoseconds)) {
-            self.buildPicture()
-        }
-        pictureTask = (at, task)
+        // Without news, little changes that anybody sees at once.
+        let deadline = isIdle ? Pulse.nextBeat : .now() + .nanoseconds(delay.nanoseconds)
+        pictureTask = (
+            at, isIdle, loop.assumeIsolated().scheduleTask(deadline: deadline) { self.buildPicture() }
+        )
     }
 
     /// Read in place, like the deadline.
@@ -250,10 +247,11 @@ extension RosterMachine {
 
     private func buildPicture() {
         pictureTask = nil
-        let start = Clocks.monotonic()
-        services.pictures.current = roster.picture(at: start, wall: Clocks.wall())
+        let (start, hadNews) = (Clocks.threadTime(), Self.hasNews(&roster))
+        services.pictures.current = roster.picture(at: Clocks.monotonic(), wall: Clocks.wall())
         pictureAt = Clocks.monotonic()
-        pictureCost = pictureAt - start
+        // The first news after a quiet time is shown at once.
+        pictureCost = hadNews ? Clocks.threadTime() - start : .zero
         sendAnswersAwaitingPicture()
     }
 
