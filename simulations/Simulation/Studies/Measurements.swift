@@ -9,6 +9,9 @@ package struct Measurements {
         package var text: String
     }
 
+    /// For 50 real processes of serf 0.8: the loss in percent, and the healthy members called dead in a node-hour.
+    private static let serfDeaths: [(x: Double, y: Double)] = [(10, 0.5), (30, 7.2)]
+
     private var scale: [ScaleStudy] = []
     private var crashes: [CrashStudy] = []
     private var loss: [LossStudy] = []
@@ -98,7 +101,7 @@ package struct Measurements {
     /// The page and its plots, with their names in `docs/measurements`.
     package var files: [File] {
         let tables =
-            [Goals.heading] + goals.rows + ["", "## Sizes", "", ScaleStudy.heading] + scale.map(\.row)
+            ["## Sizes", "", ScaleStudy.heading] + scale.map(\.row)
             + ["", "## Crashes", "", CrashStudy.heading] + crashes.map(\.row)
             + ["", "## Partitions", "", PartitionStudy.heading] + partitions.map(\.row)
             + ["", "## Loss", "", LossStudy.heading] + loss.map(\.row)
@@ -120,8 +123,6 @@ package struct Measurements {
         one seed and 3 of each at 1,000; one of each beyond. 10 node-days at each loss. A suspicion or a death counts once
         for each host that holds it. "Crashes" has more of them: 300, and 30 among 1,000 hosts. Profile `wan` has delays
         of 40 ms plus an exponential with mean 30 ms. A wrong clock is off by up to a minute.
-
-        ## Goals
 
 
         """
@@ -159,13 +160,7 @@ package struct Measurements {
             series: [
                 line("called dead") { $0.deathsANodeHour },
                 line("suspected by an observer") { $0.suspicionsANodeHour },
-                Plot.Series(name: "called dead, serf", points: Goals.serfDeaths),
+                Plot.Series(name: "called dead, serf", points: Self.serfDeaths),
             ], axis: .linear("% loss"))
-    }
-
-    private var goals: Goals {
-        Goals(
-            hundred: scale.first { $0.hosts == 100 }, crashes: crashes.first, sizes: scale,
-            partitions: partitions, loss: loss)
     }
 }
