@@ -133,7 +133,7 @@ class Rollcall(Mesh):
             key.write_text(self.key)
         return [self.program, "run", "--name", node.name, "--gossip", f"{node.host}:9189", "--http", f"{node.host}:9190",
                 "--state-dir", str(self.directory / node.name), "--group-key-file", str(key),
-                "--join", f"{self.nodes[0].host}:9189"]
+                "--join", f"{self.nodes[0].host}:9189", "--read-limit", "0"]
 
     def count_alive(self, node: Node) -> int:
         return self.ask(node, "GET", "/v1/members").count(b'"state":"alive"')
