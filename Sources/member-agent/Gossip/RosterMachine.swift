@@ -39,6 +39,8 @@ final class RosterMachine: StateMachine {
     static let picturePeriodMin = Instant.Span.milliseconds(5)
     static let picturePeriodMax = Instant.Span.seconds(1)
     static let pictureCostFactor = 400
+    /// While clients wait for them, they may take a hundredth.
+    static let answerCostFactor = 100
     /// How long an answer waits for its picture at most.
     static let answerDelayMax = Instant.Span.milliseconds(200)
 
@@ -225,7 +227,8 @@ extension RosterMachine {
     private static func nextDeadline(of roster: inout Roster) -> Instant? { roster.nextDeadline }
 
     private func schedulePicture() {
-        let share = min(pictureCost, Self.picturePeriodMax) * Self.pictureCostFactor
+        let factor = answersAwaitingPicture.isEmpty ? Self.pictureCostFactor : Self.answerCostFactor
+        let share = min(pictureCost, Self.picturePeriodMax) * factor
         var pause = min(max(share, Self.picturePeriodMin), Self.picturePeriodMax)
         let isIdle = answersAwaitingPicture.isEmpty && !Self.hasNews(&roster)
         if isIdle { pause = Self.picturePeriodMax }
