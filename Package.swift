@@ -71,7 +71,6 @@ let package = Package(
             dependencies: [
                 "GossipCore",
                 .product(name: "DequeModule", package: "swift-collections"),
-                .product(name: "HeapModule", package: "swift-collections"),
                 .product(name: "OrderedCollections", package: "swift-collections"),
             ],
             exclude: ["README.md"],
@@ -90,7 +89,6 @@ let package = Package(
                 "GossipCore", "Sharding",
                 .product(name: "DequeModule", package: "swift-collections"),
                 .product(name: "HeapModule", package: "swift-collections"),
-                .product(name: "OrderedCollections", package: "swift-collections"),
             ],
             exclude: ["README.md"],
             swiftSettings: strict),
@@ -189,6 +187,7 @@ let package = Package(
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),
+                .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
             ],
@@ -196,8 +195,9 @@ let package = Package(
         .testTarget(
             name: "AgentTests",
             dependencies: [
-                "member-agent", "GossipCore", "GossipRuntime", "Membership", "Sharding",
+                "member-agent", "GossipCore", "GossipRuntime", "Membership", "Sharding", "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
+                .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),

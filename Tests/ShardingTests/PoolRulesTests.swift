@@ -2,7 +2,6 @@ import GossipCore
 import Testing
 
 @testable import Sharding
-@testable import Membership
 
 @Suite("Budgets, limits and registers of a pool")
 struct PoolRulesTests {
@@ -82,17 +81,6 @@ struct PoolRulesTests {
                 growth.next(record, limit: limit, leases, at: .zero + PoolGrowth.patience)
                     == (limit == 400 ? 400 : nil))
         }
-    }
-
-    @Test("A node that is gone supplies neither --grow-to nor --max-concurrency")
-    func deadNode() {
-        let id = ApplicationID(name: "music")
-        var notice = NodeNotice(bootTag: 1, version: nil, keys: [])
-        notice.applications = [.init(id: id, shards: 2, buckets: 16, growsTo: 64)]
-        var notices = NodeNotices()
-        notices.take(notice, of: node, stamp: Stamp(ticks: 1, writer: node))
-        #expect(notices.wish(for: id) { _ in true }.growsTo == 64)
-        #expect(notices.wish(for: id) { _ in false } == PoolWish(shards: 2))
     }
 
     @Test("Shards identify round by round, in whatever order they ask")

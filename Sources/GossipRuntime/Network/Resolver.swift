@@ -1,4 +1,3 @@
-import CNIOLinux
 package import GossipCore
 
 #if canImport(Glibc)

@@ -100,6 +100,18 @@ struct NodeNoticeTests {
         #expect(wish(application).shards == 20)
         #expect(wish(ApplicationID(name: "other")).shards == nil)
     }
+
+    @Test("A node that is gone supplies neither --grow-to nor --max-concurrency")
+    func deadNode() {
+        let node = NodeID(high: 1, low: 1)
+        let id = ApplicationID(name: "music")
+        var notice = NodeNotice(bootTag: 1, version: nil, keys: [])
+        notice.applications = [.init(id: id, shards: 2, buckets: 16, growsTo: 64)]
+        var notices = NodeNotices()
+        notices.take(notice, of: node, stamp: Stamp(ticks: 1, writer: node))
+        #expect(notices.wish(for: id) { _ in true }.growsTo == 64)
+        #expect(notices.wish(for: id) { _ in false } == PoolWish(shards: 2))
+    }
 }
 
 @Suite("Which node sends the notifications")
