@@ -29,9 +29,11 @@ from contextlib import closing
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from bench_meshes import Mesh, Rollcall, Serf, wait_until
-
 ROOT = Path(__file__).resolve().parents[1]
+sys.path.insert(0, str(ROOT / "Tests" / "Conformance"))
+
+from bench_meshes import Mesh, Rollcall, Serf, wait_until  # noqa: E402
+
 IDLE_SECONDS = 10
 REGISTRATIONS = 8
 ROWS = {

@@ -17,9 +17,10 @@ from functools import partial
 from pathlib import Path
 
 import msgpack
+from bench_sidecars import DIE_WITH_PARENT
+from waiting import eventually
 
-DEADLINE_SECONDS = 60.0
-LOOK_SECONDS = 0.01
+wait_until = partial(eventually, "the nodes agree", within=20, every=0.01)
 
 
 @dataclass
@@ -68,7 +69,8 @@ class Mesh(ABC):
 
     def start(self, node: Node) -> None:
         with node.log.open("ab") as log:
-            node.process = subprocess.Popen(self.command(node), stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={})
+            command = [*DIE_WITH_PARENT, *self.command(node)]
+            node.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={})
 
     def close(self) -> None:
         for node in self.nodes:
@@ -107,14 +109,6 @@ class Mesh(ABC):
             return self.count_alive(node)
         except ConnectionError:
             return 0
-
-
-def wait_until(is_done: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + DEADLINE_SECONDS
-    while not is_done():
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"the nodes did not agree within {DEADLINE_SECONDS:.0f} s")
-        time.sleep(LOOK_SECONDS)
 
 
 def wait_for_each(nodes: list[Node], is_done: Callable[[Node], bool]) -> None:
