@@ -45,7 +45,7 @@ extension Node {
     mutating func gossip(into outbox: inout Outbox) {
         gossipedAt = now
         let peers = gossipPeers()
-        // The two take turns, so that they share the quota.
+        // The ring and the random peers take turns, so that they share the quota.
         for turn in 0..<configuration.timing.gossipFanout {
             handOnEntries(into: &outbox)
             guard turn < peers.count, !updates.isEmpty, let position = table.find(peers[turn]) else {
@@ -63,7 +63,7 @@ extension Node {
     }
 
     /// Sends a datagram of entries to the next member on the ring (RingCast; Voulgaris and van Steen 2007). Random peers make
-    /// an entry spread fast, and the ring makes it reach everybody. So a node gets two copies, not a dozen.
+    /// an entry spread fast, and the ring makes it reach everybody. So a node gets about two copies.
     private mutating func handOnEntries(into outbox: inout Outbox) {
         guard !handOn.isEmpty, link.gossip.allows(Self.packetBytesMax) else { return }
         let successor = ring.successor(of: own.id) { [table, foreigners = electorate.foreigners] id in

@@ -13,19 +13,18 @@ package enum Clocks {
     /// A monotonic clock that also runs while the host sleeps. A lease must not last longer because of that.
     package static func monotonic() -> Instant {
         #if os(Linux)
-            let clock = CLOCK_BOOTTIME
+            read(CLOCK_BOOTTIME)
         #else
-            let clock = CLOCK_MONOTONIC
+            read(CLOCK_MONOTONIC)
         #endif
-        var time = timespec()
-        clock_gettime(clock, &time)
-        return Instant(nanoseconds: UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec))
     }
 
-    /// The processor time that this thread has used. Unlike other clocks, it stands while a busy host runs other threads.
-    package static func threadTime() -> Instant {
+    /// The processor time that this thread has used. Unlike other clocks, it stops while a busy host runs other threads.
+    package static func threadTime() -> Instant { read(CLOCK_THREAD_CPUTIME_ID) }
+
+    private static func read(_ clock: clockid_t) -> Instant {
         var time = timespec()
-        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        clock_gettime(clock, &time)
         return Instant(nanoseconds: UInt64(time.tv_sec) * 1_000_000_000 + UInt64(time.tv_nsec))
     }
 
