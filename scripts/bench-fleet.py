@@ -2,7 +2,7 @@
 """Measures nodes in a mesh in which each bot has its own sidecar. Their traffic must not grow with the number of nodes.
 
     .venv/bin/python scripts/bench-fleet.py [--agent PATH] [--sidecars N,N,...] [--seconds S] [--settle S]
-                                            [--others N] [--json FILE]
+                                            [--others N] [--favour-voters] [--json FILE]
 
 Method
 - Real agents run on this machine with the profile `lan`. Each has its own address (127.77.x.y) and the usual ports.
@@ -18,6 +18,8 @@ Method
   the measurement, because that causes traffic. Processor time and memory are those of all nodes.
 - `--others N`: N processes of `member-agent view --watch --json` read a node that is not a voter. This node has its own
   column.
+- `--favour-voters`: the voters get a higher priority, which needs root. On a saturated machine they otherwise get the same
+  share of a core as any node, although they have several times the work. On hosts of their own they would not compete.
 
 Exits with 1 if a limit is missed:
 - All bots have a shard within 15 s.
@@ -48,7 +50,7 @@ sys.path.insert(0, str(ROOT / "Tests" / "Conformance"))
 
 from bench_bots import Beat, Bot, snapshots  # noqa: E402
 from bench_sidecars import (  # noqa: E402
-    TOKEN, NodeSample, find_non_voter, find_coordinator, sample_nodes, readers_of, sidecars)
+    TOKEN, NodeSample, favour_voters, find_non_voter, find_coordinator, sample_nodes, readers_of, sidecars)
 from measuring import quantile, wait_until  # noqa: E402
 from planes import AgentPlane  # noqa: E402
 
@@ -217,6 +219,7 @@ def main() -> int:
     parser.add_argument("--seconds", type=float, default=60, metavar="S")
     parser.add_argument("--settle", type=float, default=30, metavar="S")
     parser.add_argument("--others", type=int, default=0, metavar="N")
+    parser.add_argument("--favour-voters", action="store_true")
     parser.add_argument("--json", type=Path)
     arguments = parser.parse_args()
     os.environ["ROLLCALL_AGENT"] = str(arguments.agent.resolve())
@@ -227,6 +230,8 @@ def main() -> int:
     print(f"| {' | '.join(COLUMNS)} |\n|{' ---: |' * len(COLUMNS)}", flush=True)
     for count in map(int, arguments.sidecars.split(",")):
         with sidecars(count) as nodes:
+            if arguments.favour_voters:
+                favour_voters(nodes)
             watched = find_non_voter(nodes) if arguments.others else None
             with readers_of(watched, arguments.others), high_priority():
                 result = asyncio.run(measure(nodes, watched, arguments))

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import json
+import os
 import secrets
 import subprocess
 import tempfile
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -116,6 +117,15 @@ def find_non_voter(nodes: list[AgentPlane]) -> AgentPlane:
     """A node that is not a voter, if there is one."""
     samples = asyncio.run(sample_nodes(nodes))
     return next((node for node, sample in zip(nodes, samples) if not sample.status["is_voter"]), nodes[-1])
+
+
+def favour_voters(nodes: list[AgentPlane]) -> None:
+    """Raises the priority of the voters. Linux keeps one for each thread."""
+    for node, sample in zip(nodes, asyncio.run(sample_nodes(nodes))):
+        if sample.status["is_voter"]:
+            for thread in os.listdir(f"/proc/{node.process.pid}/task"):
+                with suppress(ProcessLookupError):
+                    os.setpriority(os.PRIO_PROCESS, int(thread), -10)
 
 
 @contextmanager
