@@ -1,14 +1,17 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// One flag set for every target: a change of flags rebuilds the world.
-let strict: [SwiftSetting] = [
+/// The flags of every target: a change of flags rebuilds the world.
+let common: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
     .treatAllWarnings(as: .error),
     .enableUpcomingFeature("ExistentialAny"),
-    .enableUpcomingFeature("MemberImportVisibility"),
     .enableUpcomingFeature("InternalImportsByDefault"),
 ]
+
+/// Not for GossipRuntime. Swift assigns libc's socket structures to Glibc or to NIO's C module, whichever it loads first,
+/// and that differs between builds.
+let strict = common + [.enableUpcomingFeature("MemberImportVisibility")]
 
 /// Optimizing the tests themselves takes longer than running them.
 let testing = strict + [.unsafeFlags(["-Onone"])]
@@ -65,7 +68,7 @@ let package = Package(
                 .product(name: "SystemPackage", package: "swift-system"),
             ],
             exclude: ["README.md"],
-            swiftSettings: strict),
+            swiftSettings: common),
         .target(
             name: "Sharding",
             dependencies: [
