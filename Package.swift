@@ -9,8 +9,8 @@ let common: [SwiftSetting] = [
     .enableUpcomingFeature("InternalImportsByDefault"),
 ]
 
-/// Not for GossipRuntime. Swift assigns libc's socket structures to Glibc or to NIO's C module, whichever it loads first,
-/// and that differs between builds.
+/// GossipRuntime does without this check. Swift assigns libc's socket structures to Glibc or to NIO's C module, and the
+/// choice differs between debug and release builds.
 let strict = common + [.enableUpcomingFeature("MemberImportVisibility")]
 
 /// Optimizing the tests themselves takes longer than running them.

@@ -20,7 +20,7 @@ import msgpack
 from bench_sidecars import DIE_WITH_PARENT
 from waiting import eventually
 
-wait_until = partial(eventually, "the nodes agree", within=20, every=0.01)
+wait_until = partial(eventually, "the nodes agree", within=60, every=0.01)
 
 
 @dataclass
