@@ -89,7 +89,7 @@ job "bot" {
       }
 
       config {
-        image        = "rollcall:0.4.0" # in your registry
+        image        = "rollcall:0.5.0" # in your registry
         network_mode = "host"
       }
 
