@@ -34,7 +34,7 @@ def of_json(path: str, value: Any) -> Iterator[str]:
                 for row in field:
                     for index, cell in enumerate(row):
                         yield from of_json(f"{path}.rows[][{index}={value['columns'][index]}]", cell)
-            elif key == "events":
+            elif key == "events" and not path.startswith("GET /v1/history"):
                 # Documents list only the latest events, in no fixed order. The stream covers the fields of each kind.
                 yield from of_json(f"{path}.events", [{"kind": event["kind"], "at": event["at"]} for event in field])
             elif key in PHRASES and isinstance(field, list):
@@ -85,12 +85,14 @@ def of_command_line() -> Iterator[str]:
 
 
 def of_python_package(checkout: Path) -> list[str]:
-    """The names of the package in this checkout. Another process imports it, because today's is installed here."""
-    folder = checkout / "clients" / "python"
-    if not folder.exists():
-        return []
-    return subprocess.check_output([sys.executable, HERE / "python_names.py"], text=True, timeout=120,
-                                   env=clean_environment({"PYTHONPATH": str(folder)})).splitlines()
+    """The names of the packages in this checkout. Another process imports them, because today's are installed here."""
+    lines = []
+    for name, package in (("python", "rollcall_discord"), ("adapters", "rollcall_adapters")):
+        if (folder := checkout / "clients" / name).exists():
+            printed = subprocess.check_output([sys.executable, HERE / "python_names.py", package], text=True, timeout=120,
+                                              env=clean_environment({"PYTHONPATH": str(folder)}))
+            lines += [f"{name} {line}" for line in printed.splitlines()]
+    return lines
 
 
 def missing(recorded: set[str], offered: set[str]) -> list[str]:

@@ -1,14 +1,16 @@
-"""Prints the public names of `rollcall_discord` with their parameters, and the variables that it reads."""
+"""Prints the public names of the package in its argument with their parameters, and the variables that it reads."""
 
 from __future__ import annotations
 
+import importlib
 import inspect
 import re
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import rollcall_discord
+PACKAGE = importlib.import_module(sys.argv[1])
 
 
 def of_function(name: str, function: Any) -> Iterator[str]:
@@ -30,7 +32,7 @@ def of_function(name: str, function: Any) -> Iterator[str]:
 def of_class(name: str, kind: type) -> Iterator[str]:
     for base in kind.__mro__:
         package = base.__module__.split(".")[0]
-        if package != "rollcall_discord":
+        if package != PACKAGE.__name__:
             if package in ("builtins", "discord"):
                 yield f"{name} derives from {package}.{base.__name__}"
             continue
@@ -45,18 +47,18 @@ def of_class(name: str, kind: type) -> Iterator[str]:
 
 
 def of_package() -> Iterator[str]:
-    for name in rollcall_discord.__all__:
-        value = getattr(rollcall_discord, name)
+    for name in PACKAGE.__all__:
+        value = getattr(PACKAGE, name)
         yield name
         if inspect.isclass(value):
             yield from of_class(name, value)
         elif callable(value):
             yield from of_function(name, value)
-    for source in Path(rollcall_discord.__file__).parent.rglob("*.py"):
+    for source in Path(PACKAGE.__file__).parent.rglob("*.py"):
         for variable in re.findall(r'environ(?:\.get\(|\[)"(\w+)"', source.read_text()):
             yield f"variable {variable}"
 
 
 if __name__ == "__main__":
     for line in of_package():
-        print("python", line)
+        print(line)

@@ -27,7 +27,8 @@ GUILDS = 1234
 READS = ["/api/fleet/view", "/api/fleet/cluster?fleet=asia&number=1", "/api/fleet/targets", "/api/config", "/status",
          "/v1/status", "/v1/members", "/v1/fleets", "/v1/overview", "/v1/fleet?name=asia", "/v1/cluster?identity=healthy",
          "/v1/cluster?identity=silent", "/v1/cluster?identity=pending", "/v1/shards", "/v1/scale", "/metrics", "/healthz",
-         "/readyz", "/"]
+         "/readyz", "/readyz/joined", "/v1/action", "/"]
+HISTORY_READS = ["/v1/history", "/v1/availability"]
 
 
 def number(node: AgentPlane, identity: str, fleet: str = "asia") -> int:
@@ -40,7 +41,10 @@ def number(node: AgentPlane, identity: str, fleet: str = "asia") -> int:
 
 
 class Showcase:
-    """`main` sees all kinds of trouble, `founder` waits for other nodes, and `rival` has met another mesh."""
+    """`main` sees all kinds of trouble, `founder` waits for other nodes, and `rival` has met another mesh.
+
+    `operated` has bots that report their connection, and an operator's actions behind it.
+    """
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -49,6 +53,7 @@ class Showcase:
         self.webhook, self.discord_webhook = self._own(Receiver()), self._own(Receiver())
         self.heartbeats = self._own(Heartbeats(seconds=0.5))
         self.events: list[tuple[str, Any]] = []
+        self.operated: AgentPlane | None = None
         self.lines = set(interface.of_command_line())
         """The interface as far as it is seen only once: the help, and answers to requests that change something."""
 
@@ -56,6 +61,8 @@ class Showcase:
         self._stage_troubles()
         self.founder = self._mesh(bootstrap_expect=3, max_shards=2).add("founder")
         self._call(self.founder, "POST /fleet/register", 200, json={"identity": "pending", "fleet": "asia"})
+        if "command restart" in self.lines:
+            self._stage_actions()
         self._stage_quarrel()
         self._stage_operations()
         if "command run flag --tls-key-file VALUE" in self.lines:
@@ -68,7 +75,9 @@ class Showcase:
         """The interface that the nodes show now."""
         lines = set(self.lines)
         for node in (self.main, self.founder, self.rival, self.resizing):
-            lines.update(self._read(node))
+            lines.update(self._read(node, READS))
+        if self.operated:
+            lines.update(self._read(self.operated, READS + HISTORY_READS))
         for line in self.lines:
             if line.endswith(" flag --json"):
                 command = line.split()[1]
@@ -88,8 +97,8 @@ class Showcase:
         self.cleanup.close()
 
     @staticmethod
-    def _read(node: AgentPlane) -> Iterator[str]:
-        for target in READS:
+    def _read(node: AgentPlane, targets: list[str]) -> Iterator[str]:
+        for target in targets:
             if (answer := node.get(target, headers=shards.HEADERS if target == "/status" else {})).ok:
                 yield from interface.of_answer(f"GET {target.split('?')[0]}", answer)
         yield from interface.of_metrics(node.get("/metrics").text)
@@ -121,6 +130,35 @@ class Showcase:
         eventually("the node is dead", lambda: main.members()["lost"] == "dead", within=20)
         # With never more than two living nodes, main stays the only voter.
         mesh.add("peer", region="europe")
+
+    def _stage_actions(self) -> None:
+        """Shard 0 is connected after a restart, Discord refuses shard 1, and the cluster `former` is retired."""
+        node = self.operated = self._mesh(max_shards=2, max_concurrency=2, failover="fast", ttl_factor=3).add("operated")
+        host = node.host_token
+        eventually("the mesh has its level", lambda: not node.status()["upgrade"]["waiting"], within=30)
+
+        def run(cluster: str, **report: Any) -> dict[str, Any]:
+            number(node, cluster)
+            headers = shards.HEADERS | {"Rollcall-Cluster": cluster, "Rollcall-Lease": "short", "Rollcall-Identify": "1"}
+            report["session_id"] = self._call(node, "GET /connect", 200, headers=headers).json()["session_id"]
+            self._call(node, "POST /beat", 204, headers=shards.HEADERS, json=report)
+            self.heartbeats.add(lambda: node.post("/beat", report, headers=shards.HEADERS).ok and node.beat(cluster))
+            return report
+
+        former = run("former", gateway_state="connected")
+        run("refused", gateway_state="disconnected", close_code=4004)
+        eventually("the history has the grant", lambda: node.native("/v1/history?shard=0")["events"])
+        self._call(node, "POST /v1/shards/default/restart", 202, params={"shard": 0}, token=host)
+        eventually("the bot is asked to leave", lambda: "Rollcall-Leave" in shards.beat(node, former["session_id"]).headers)
+        self._call(node, "POST /beat", 204, headers=shards.HEADERS, json=former)
+        self._call(node, "GET /v1/action", 200)
+        self._call(node, "POST /v1/action/cancel", 200, token=host)
+        shards.disconnect(node, former["session_id"])
+        eventually("the history has the outage", lambda: any(
+            event.get("state") == "ongoing" for event in node.native("/v1/history?shard=0")["events"]))
+        run("healthy", gateway_state="connected", guild_count=GUILDS, latency=0.08)
+        self._call(node, "POST /v1/evacuate", 202, token=host)
+        self._call(node, "POST /v1/undrain", 204, token=host)
 
     def _stage_quarrel(self) -> None:
         mesh = self._mesh(max_shards=1)
