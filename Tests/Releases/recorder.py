@@ -66,7 +66,9 @@ def main() -> None:
             print(write_interface(Path(directory), given.release, given.checkout.resolve()))
         else:
             with closing(Mesh(Path(directory), {"ttl_factor": 600})) as mesh:
-                print(stored.write(mesh, given.release, has_shards="command shards" in interface.of_command_line()))
+                offered = set(interface.of_command_line())
+                print(stored.write(mesh, given.release, has_shards="command shards" in offered,
+                                   has_history="command events" in offered))
 
 
 if __name__ == "__main__":
