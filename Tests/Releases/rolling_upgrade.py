@@ -25,36 +25,35 @@ def rollout(tmp_path, record_property):
 
 
 def level(node: Node, key: str = "feature_level") -> int:
-    """A release that reports no levels has level 1."""
-    return node.status().get(key, 1)
+    return node.status()[key]
 
 
 def replace(rollout: Rollout, nodes: list[Node], release: Release) -> None:
     for node in nodes:
         rollout.replace(node, release)
-        eventually("the new nodes show the mixed versions", lambda: shows_mix(rollout), within=20, every=0.5)
+        eventually("the nodes show the mixed versions", lambda: shows_mix(rollout), within=20, every=0.5)
 
 
 def shows_mix(rollout: Rollout) -> bool:
-    """Checks that the newer nodes know each node's level, keep the lower one, and name the nodes that they wait for."""
+    """Checks that all nodes know each node's level and keep the lower one, and that the newer ones name the others."""
     levels = {node.name: level(node) for node in rollout.nodes}
     lowest = min(levels.values())
     behind = {name for name in levels if levels[name] == lowest}
-    for node in (node for node in rollout.nodes if node.name not in behind):
+    if behind == levels.keys():
+        return True
+    commits = {node.name: node.status()["commit"] for node in rollout.nodes}
+    for node in rollout.nodes:
         members, upgrade = node.native("/v1/members"), node.native("/v1/overview")["upgrade"]
         assert {member["name"]: member["feature_level"] for member in members} == levels, members
-        assert {member["commit"] for member in members if member["name"] not in behind} == {node.status()["commit"]}
+        assert {member["name"]: member["commit"] for member in members} == commits, members
         assert upgrade["mesh_level"] == level(node, "mesh_level") == lowest
-        assert {name for feature in upgrade["waiting"] for name in feature["nodes"]} == behind
+        if node.name not in behind:
+            assert {name for feature in upgrade["waiting"] for name in feature["nodes"]} == behind
     return True
 
 
 def wait_raised(rollout: Rollout) -> None:
-    def is_raised(node: Node) -> bool:
-        return level(node, "mesh_level") == level(node) and not node.native("/v1/overview").get("upgrade", {}).get("waiting")
-    eventually("the mesh raises its level", lambda: all(map(is_raised, rollout.nodes)),
-               within=ROLLBACK_WINDOW_SECONDS + 20, every=0.5)
-    rollout.note("mesh level", level(rollout.nodes[0], "mesh_level"))
+    rollout.note("mesh level", rollout.wait_raised())
 
 
 def coordinator_last(rollout: Rollout) -> list[Node]:
@@ -92,10 +91,14 @@ def test_a_node_is_rolled_back_halfway(rollout):
 
 
 def test_the_bots_keep_the_old_package_and_the_old_exec(rollout):
+    """The three bots with the package have short leases."""
+    rollout.failover = "fast"
     rollout.start(nodes=OLD, clients=OLD)
+    eventually("the leases are short", lambda: rollout.short_leases() == 3)
     with rollout.under_load():
         replace(rollout, rollout.nodes, NEW)
         wait_raised(rollout)
+        eventually("the leases stay short", lambda: rollout.short_leases() == 3)
 
 
 def test_an_old_node_returns_after_the_level_was_raised(rollout):

@@ -32,7 +32,7 @@ AFTERMATH_SECONDS = 75
 class Release:
     agent: Path
     package: Path
-    """The folder that contains `rollcall_discord`."""
+    """The folder that contains `rollcall_discord`. `adapters` is beside it."""
 
 
 class Node(AgentPlane):
@@ -59,6 +59,7 @@ class Rollout:
         self.heartbeats = Heartbeats(seconds=15)
         self.mesh = Mesh(directory / "fleet")
         self.nodes = self.mesh.nodes
+        self.failover: str | None = None
         self.bots: list[BotProcess] = []
         self.numbers: dict[str, tuple[str, int]] = {}
 
@@ -67,6 +68,7 @@ class Rollout:
             self.add_node(nodes)
         self.mesh.launch()
         self.mesh.wait_voters(HOSTS)
+        self.wait_raised()
         # `exec` allows a bot 3 s from its start to its identify, so the bots do not start all at once.
         for index, node in enumerate(self.nodes):
             self._start_bot(node, clients, uses_exec=index % 2 == 1)
@@ -79,6 +81,8 @@ class Rollout:
         name = f"node-{len(self.nodes)}"
         settings = {"token": TOKEN, "read_limit": 0, "bootstrap_expect": HOSTS, "shard_secret": shards.SECRET,
                     "max_shards": HOSTS, "max_concurrency": HOSTS, "webhook_url": self.webhook.url}
+        if self.failover:
+            settings["failover"] = self.failover
         node = Node(name, self.mesh.directory / name, settings, key_file=self.mesh.key_file,
                     join=[seed.gossip for seed in self.nodes[:1]])
         node.release = release
@@ -104,25 +108,34 @@ class Rollout:
             return next(node for node in self.nodes if node.name == name)
         return eventually("all name the same coordinator", agreed, within=20, every=0.2)
 
+    def wait_raised(self) -> int:
+        """Waits until the mesh has the feature level of its nodes, and returns it."""
+        def raised() -> int:
+            statuses = [node.status() for node in self.nodes]
+            [level] = {status[key] for status in statuses for key in ("feature_level", "mesh_level")}
+            assert not any(status["upgrade"]["waiting"] for status in statuses)
+            return level
+        return eventually("the mesh raises its level", raised, within=ROLLBACK_WINDOW_SECONDS + 20, every=0.5)
+
+    def short_leases(self) -> int:
+        [pool] = self.nodes[0].native("/v1/shards")["applications"]
+        column = pool["columns"].index("lease_seconds_left")
+        return sum(0 < row[column] <= 10 for row in pool["rows"])
+
     def wait_served(self) -> None:
-        """Waits until a further beat of each bot is accepted, and all nodes say that every shard has its bot."""
+        """Waits until a further beat of each bot is accepted, and all nodes say that every shard is connected."""
         def last_beats() -> dict[int, str]:
             board = shards.board(self.nodes[0])
             return {shard: board[shard]["last_beat"] for shard in range(HOSTS)}
         before = eventually("all shards are held", last_beats, within=30, every=0.5)
         eventually("all leases are renewed", lambda: not before.items() & last_beats().items(), within=30, every=0.5)
-
-        def is_served(node: Node) -> bool:
-            overview = node.native("/v1/overview")
-            states = overview["pools"][0].get("states", {})
-            if states.get("held"):  # An older bot, node or coordinator passes no connection state on.
-                return overview["bots"] == "unknown" and states["held"] + states["connected"] == HOSTS
-            return overview["bots"] == "up"
-        eventually("all nodes say that the bots run", lambda: all(map(is_served, self.nodes)), within=30, every=0.5)
+        self.mesh.same_everywhere("the bots are up", lambda node: node.native("/v1/overview")["bots"], "up", within=30)
 
     @contextmanager
     def under_load(self, expected_alarm: str | None = None) -> Iterator[None]:
         """Sends messages during the block and its aftermath, and checks that the bots noticed nothing."""
+        eventually("the history has all grants", lambda: len(self._history(self.nodes[0], "shard")) >= HOSTS)
+        grants, outages = (self._history(self.nodes[0], kind) for kind in ("shard", "outage"))
         begin, told = time.monotonic(), len(self.webhook.items("notices"))
 
         def alarms() -> list[dict[str, Any]]:
@@ -141,6 +154,8 @@ class Rollout:
         assert not any(damage.values()), f"{damage} {alarms()}"
         assert handled(self.directory).total() > 0.8 * EVENTS_A_SECOND * (time.monotonic() - begin), "the load was too low"
         self.mesh.same_everywhere("the numbers are kept", lambda node: node.numbers(), self.numbers)
+        self.mesh.everywhere("the history is kept", lambda node: grants <= self._history(node, "shard"))
+        self.note("outages in the history", len(self._history(self.nodes[0], "outage") - outages))
         self._check_alarms_work(alarms)
 
     def logs(self) -> str:
@@ -172,6 +187,10 @@ class Rollout:
         self.nodes[0].kill()
         eventually("a dead host raises an alarm", alarms, within=40)
 
+    @staticmethod
+    def _history(node: Node, kind: str) -> set[str]:
+        return {event["id"] for event in node.native("/v1/history")["events"] if event["kind"] == kind}
+
     def _open_alarms(self) -> list[dict[str, Any]]:
         latest = {(notice["kind"], notice["subject"]): notice for notice in self.webhook.items("notices")}
         return [notice for notice in latest.values() if not notice["is_over"]]
@@ -186,7 +205,8 @@ class Rollout:
     def _start_bot(self, node: Node, release: Release, *, uses_exec: bool) -> None:
         name = f"bot-{len(self.bots)}"
         environment = {"ROLLCALL_URL": node.url, "ROLLCALL_HTTP": f"{node.host}:{node.port}", "SECRET_KEY": shards.SECRET,
-                       "PYTHONPATH": str(release.package), "HANDLED": str(self.directory / f"handled-{name}")}
+                       "PYTHONPATH": f"{release.package}:{release.package.with_name('adapters')}",
+                       "HANDLED": str(self.directory / f"handled-{name}")}
         program = ROOT / "Tests" / ("Releases/counting_exec_bot.py" if uses_exec else "Discord/counting_bot.py")
         prefix = [str(release.agent), "exec", "--"] if uses_exec else []
         bot = BotProcess(name, self.directory, self.fake.url, environment, program=program, prefix=prefix)
