@@ -96,11 +96,19 @@ let package = Package(
             exclude: ["README.md"],
             swiftSettings: strict),
         .target(
+            name: "Operations",
+            dependencies: [
+                "GossipCore", "Membership", "Sharding",
+                .product(name: "DequeModule", package: "swift-collections"),
+            ],
+            exclude: ["README.md"],
+            swiftSettings: strict),
+        .target(
             name: "CViewerAssets", exclude: ["page"]),
         .target(
             name: "ViewerHTTP",
             dependencies: [
-                "CViewerAssets", "CZlib", "GossipCore", "Membership", "Sharding",
+                "CViewerAssets", "CZlib", "GossipCore", "Membership", "Operations", "Sharding",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOExtras", package: "swift-nio-extras"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
@@ -116,7 +124,8 @@ let package = Package(
             name: "member-agent",
             dependencies: [
                 "BuildInfo",
-                "CSodium", "GossipCore", "GossipRuntime", "Membership", "Sharding", "ShardRunner",
+                "CSodium", "GossipCore", "GossipRuntime", "Membership", "Operations", "Sharding",
+                "ShardRunner",
                 "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
@@ -136,7 +145,7 @@ let package = Package(
         .target(
             name: "Simulation",
             dependencies: [
-                "GossipCore", "Membership", "Sharding",
+                "GossipCore", "Membership", "Operations", "Sharding",
                 .product(name: "HeapModule", package: "swift-collections"),
             ],
             path: "simulations/Simulation",
@@ -160,7 +169,7 @@ let package = Package(
         .target(
             name: "Fuzzing",
             dependencies: [
-                "GossipCore", "Membership", "Sharding", "ViewerHTTP",
+                "GossipCore", "Membership", "Operations", "Sharding", "ViewerHTTP",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
@@ -180,13 +189,14 @@ let package = Package(
             name: "ShardRunnerTests", dependencies: ["GossipCore", "ShardRunner"], swiftSettings: testing),
         .testTarget(name: "ShardingTests", dependencies: ["GossipCore", "Sharding"], swiftSettings: testing),
         .testTarget(
-            name: "MembershipTests", dependencies: ["Membership", "GossipCore", "Sharding", "Simulation"],
+            name: "MembershipTests",
+            dependencies: ["Membership", "Operations", "GossipCore", "Sharding", "Simulation"],
             resources: [.copy("Fixtures")],
             swiftSettings: testing),
         .testTarget(
             name: "ViewerHTTPTests",
             dependencies: [
-                "CZlib", "GossipCore", "Membership", "Sharding", "ViewerHTTP",
+                "CZlib", "GossipCore", "Membership", "Operations", "Sharding", "ViewerHTTP",
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),
@@ -198,7 +208,8 @@ let package = Package(
         .testTarget(
             name: "AgentTests",
             dependencies: [
-                "member-agent", "GossipCore", "GossipRuntime", "Membership", "Sharding", "ViewerHTTP",
+                "member-agent", "GossipCore", "GossipRuntime", "Membership", "Operations", "Sharding",
+                "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "Logging", package: "swift-log"),
@@ -215,7 +226,7 @@ let package = Package(
             swiftSettings: testing),
         .testTarget(
             name: "SimulationTests",
-            dependencies: ["Simulation", "simulate", "GossipCore", "Membership", "Sharding"],
+            dependencies: ["Simulation", "simulate", "GossipCore", "Membership", "Operations", "Sharding"],
             swiftSettings: testing),
     ]
 )

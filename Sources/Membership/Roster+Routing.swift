@@ -398,7 +398,7 @@ extension Roster {
                 let address = node.member(sender)?.record.gossip
             else { return }
             dispatch(message, from: sender, at: address, now: now)
-        } else if HistoryMessage.owns(message) {
+        } else if message.first.map(Change.historyKinds.contains) == true {
             effects.append(.tell(.history(from: sender, message)))
         } else if let message = FollowMessage(decoding: message) {
             dispatch(message, from: sender, at: moment)

@@ -21,7 +21,6 @@ package struct Roster: Sendable {
     var plannedStop: PlannedStop?
     var retention: Retention
     var painter: FleetPainter
-    private var judge = Judge()
 
     /// Empty between two inputs.
     var effects = Effects()
@@ -30,7 +29,6 @@ package struct Roster: Sendable {
     var startedAt: Moment?
     /// As the last picture said.
     var shownFreshness: FleetPicture.Freshness?
-    private var shownJudgement = Judgement()
     /// What the process around this roster told.
     var findings = Findings()
     /// Where a copy of this node was noticed last.
@@ -122,12 +120,7 @@ package struct Roster: Sendable {
             picture.pools[place].source = poolBoard.source(of: application, shards, at: now)
             picture.pools[place].restart = noticeBoard.restart(of: application, at: node)
         }
-        picture.judgement = judge.judge(picture, settings, findings(at: now))
-        if picture.judgement != shownJudgement {
-            shownJudgement = picture.judgement
-            painter.raiseVersion()
-            picture.version = painter.version
-        }
+        (picture.now, picture.settings, picture.findings) = (now, settings, findings(at: now))
         return picture
     }
 
@@ -147,7 +140,11 @@ package struct Roster: Sendable {
         findings.pools = poolBoard.knowledge(shards, at: now)
         findings.isVoteNeeded = node.dispensability == .needed && plannedStop == nil && !node.isAlone
         findings.voterNames = node.voting.voters.reduce(into: [:]) { $0[$1] = node.name(of: $1) }
-        findings.nearLimits = NearLimit.all(node, clusters)
+        let (usage, numbers) = (node.usage, clusters.numbers)
+        findings.usage = Findings.Usage(
+            clusters: clusters.shownCount, registrations: clusters.count, members: usage.members,
+            entries: usage.entries, registers: usage.registers,
+            highestNumber: Int(numbers.fleets.compactMap { numbers.highest(of: $0)?.value }.max() ?? 0))
         findings.hasSeeds = node.configuration.hasSeeds
         return findings
     }

@@ -26,4 +26,7 @@ package enum Change: Sendable {
     case shard(ApplicationID, shard: Int, ShardChange)
     /// A message for this node's `Historian`.
     case history(from: NodeID, [UInt8])
+
+    /// The first bytes of those messages.
+    static let historyKinds: ClosedRange<UInt8> = 144...159
 }

@@ -1,4 +1,5 @@
 package import Membership
+package import Operations
 package import Sharding
 
 /// The node as the HTTP module sees it. The agent implements it; tests use a fake.
@@ -40,8 +41,8 @@ package protocol NodeService: Sendable {
     func gatherMetrics(for subject: HistorySubject?) async
     /// Tells the node which clients sent no valid token in the last minutes. Called on an event loop, so it must not block.
     func takeRefusals(_ refusals: [Findings.Refusal])
-    /// The newest picture, without waiting for the gossip loop.
-    var picture: FleetPicture { get }
+    /// The newest picture and its judgement, without waiting for the gossip loop.
+    var assessment: Assessment { get }
     /// Calls `wake` once, on any thread, when there may be a newer picture. It replaces an earlier `wake`.
     func onNextPicture(_ wake: @escaping @Sendable () -> Void)
     /// Read on an event loop, so it must not block.
@@ -49,6 +50,8 @@ package protocol NodeService: Sendable {
 }
 
 extension NodeService {
+    package var picture: FleetPicture { assessment.picture }
+
     package var vitals: NodeVitals { NodeVitals() }
 
     package func onNextPicture(_ wake: @escaping @Sendable () -> Void) { wake() }

@@ -1,5 +1,5 @@
 package import GossipCore
-package import Membership
+package import Operations
 
 /// The parts of a node beside its roster that operators use: the history, and restarts and evacuations.
 package protocol OperationsService: Sendable {

@@ -3,6 +3,7 @@ import Membership
 import NIOCore
 import NIOPosix
 import Testing
+import ViewerHTTP
 
 @testable import member_agent
 @testable import GossipRuntime

@@ -2,6 +2,7 @@ import GossipRuntime
 import Membership
 import NIOCore
 import Testing
+import ViewerHTTP
 
 @testable import member_agent
 

@@ -5,6 +5,7 @@ import NIOHTTP1
 import NIOPosix
 import Testing
 
+@testable import Operations
 @testable import member_agent
 @testable import GossipRuntime
 

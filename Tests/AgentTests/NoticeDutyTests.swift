@@ -2,6 +2,7 @@ import Membership
 import Testing
 
 @testable import GossipCore
+@testable import Operations
 @testable import member_agent
 
 @Suite("Which node reports a change")

@@ -1,6 +1,7 @@
 import GossipCore
 import Testing
 
+@testable import Operations
 @testable import member_agent
 
 @Suite("The queue of a webhook")

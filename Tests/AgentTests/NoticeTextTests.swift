@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import Testing
 
+@testable import Operations
 @testable import member_agent
 
 @Suite("The text for a webhook")

@@ -3,6 +3,7 @@ import Membership
 import Sharding
 import Testing
 
+@testable import Operations
 @testable import member_agent
 
 @Suite("Finding what a webhook is told")
@@ -19,17 +20,18 @@ struct ProblemWatchTests {
             remedy: "")
     }
 
-    private func picture(_ problems: [Problem], isSynchronised: Bool = true) -> FleetPicture {
-        var picture = FleetPicture(
+    private func picture(_ problems: [Problem], isSynchronised: Bool = true) -> Assessment {
+        let picture = FleetPicture(
             version: 1, generatedAt: WallTime(milliseconds: Self.start), global: Metrics(), fleets: [],
             members: [],
             status: FleetPicture.Status(
                 own: Sample.member(1), startedAt: WallTime(milliseconds: Self.start),
                 isSynchronised: isSynchronised, hasMajority: true, entries: 0, fingerprint: 0,
                 traffic: Traffic()))
-        picture.judgement.problems = problems
-        picture.judgement.bots = problems.contains { $0.severity == .down } ? .down : .up
-        return picture
+        var assessment = Assessment(picture)
+        assessment.judgement.problems = problems
+        assessment.judgement.bots = problems.contains { $0.severity == .down } ? .down : .up
+        return assessment
     }
 
     /// What is told of problems that change at these seconds, with a look each second.
@@ -156,11 +158,11 @@ struct ProblemWatchTests {
         var watch = ProblemWatch()
         var notices: [Notice] = []
         for second in 0...130 {
-            var picture = picture(
+            var seen = picture(
                 [problem("dead", second < 100 ? .down : .warning, since: 20)], isSynchronised: false)
-            picture.generatedAt = WallTime(milliseconds: Self.start + UInt64(second) * 1_000)
-            picture.judgement.bots = second < 100 ? .down : .up
-            notices += watch.look(at: picture, now: .zero + .seconds(second), wall: picture.generatedAt)
+            seen.picture.generatedAt = WallTime(milliseconds: Self.start + UInt64(second) * 1_000)
+            seen.judgement.bots = second < 100 ? .down : .up
+            notices += watch.look(at: seen, now: .zero + .seconds(second), wall: seen.picture.generatedAt)
         }
         #expect(
             notices.map { $0.problem.consequences.map(\.plain) } == [[], ["The outage was over after 80 s"]])

@@ -1,6 +1,7 @@
 import Membership
 
 @testable import GossipCore
+@testable import Operations
 @testable import member_agent
 
 /// Sample values for tests of the store.

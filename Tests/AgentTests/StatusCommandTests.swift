@@ -1,6 +1,7 @@
 import Membership
 import Testing
 
+@testable import Operations
 @testable import member_agent
 
 @Suite("The status command")

@@ -3,6 +3,7 @@ import GossipCore
 import Membership
 import Testing
 
+@testable import Operations
 @testable import member_agent
 @testable import GossipRuntime
 

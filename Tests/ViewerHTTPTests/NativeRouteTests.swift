@@ -1,5 +1,7 @@
 import GossipCore
 import Membership
+import Operations
+import Synchronization
 import Testing
 
 @testable import ViewerHTTP
@@ -93,8 +95,8 @@ struct NativeRouteTests {
     @Test("Each problem but a notice is a series, and one that all nodes see says so")
     func problems() async throws {
         let node = FakeNode()
-        node.show { picture in
-            picture.judgement.problems = [
+        node.judgement.withLock { judgement in
+            judgement.problems = [
                 Problem(.nodeDead, "node-c", .down, "dead", why: "", remedy: ""),
                 Problem(.nodeDead, "node-c", .warning, "another one of this name", why: "", remedy: ""),
                 Problem(.disk, "node-a", .warning, "full", why: "", remedy: ""),

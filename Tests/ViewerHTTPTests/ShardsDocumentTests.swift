@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Operations
 import Sharding
 import Testing
 
@@ -73,10 +74,10 @@ struct ShardsDocumentTests {
     @Test("Without a majority, the last known holders count as silent")
     func withoutMajority() {
         var picture = Self.node().picture
-        let chronicle = Chronicle(picture)
+        let chronicle = Chronicle(Assessment(picture))
         picture.status.hasMajority = false
         picture.version += 1
-        chronicle.observe(picture)
+        chronicle.observe(Assessment(picture))
         let states = chronicle.observation.picture.pools[0].states.filter { $0.count > 0 }
         #expect(states.map(\.state) == [.free, .silent] && states.map(\.count) == [2, 2])
     }

@@ -2,6 +2,7 @@ import Membership
 import NIOCore
 import NIOEmbedded
 import NIOHTTP1
+import Operations
 import Testing
 
 @testable import ViewerHTTP
@@ -31,7 +32,7 @@ struct SlowReaderTests {
         for _ in 0..<count {
             picture.version += 1
             picture.status.hasMajority.toggle()
-            responder.chronicle.observe(picture)
+            responder.chronicle.observe(Assessment(picture))
         }
     }
 

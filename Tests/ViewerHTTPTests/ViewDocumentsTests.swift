@@ -1,5 +1,7 @@
 import GossipCore
 import Membership
+import Operations
+import Synchronization
 import Testing
 
 @testable import ViewerHTTP
@@ -20,9 +22,9 @@ struct ViewDocumentsTests {
 
     @Test("The overview has the judgement, with names and commands marked")
     func judgement() async throws {
-        var picture = FleetPicture.sample()
-        picture.judgement = .sample
-        try await TestServer.run(FakeNode(picture)) { server in
+        let node = FakeNode()
+        node.judgement.withLock { $0 = .sample }
+        try await TestServer.run(node) { server in
             let text = try await server.get("/v1/overview").text
             #expect(text.contains(#""headline":["All 4 clusters are up"],"problem_count":1,"#))
             #expect(

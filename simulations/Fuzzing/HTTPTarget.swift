@@ -3,6 +3,7 @@ import Membership
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import Operations
 import Sharding
 import Synchronization
 import ViewerHTTP
@@ -216,5 +217,5 @@ private final class MeshService: NodeService {
 
     func leave() async { mesh.withLock { $0.handle(.leave, at: 0) } }
 
-    var picture: FleetPicture { mesh.withLock { $0.picture(0) } }
+    var assessment: Assessment { mesh.withLock { $0.assessment(0) } }
 }

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Operations
 import Sharding
 
 /// A few real nodes in virtual time, whose network and disks never fail. It is a value: every input of the fuzzer gets a
@@ -204,7 +205,10 @@ extension Mesh {
     }
 
     /// What the HTTP side of a node would show.
-    mutating func picture(_ index: Int) -> FleetPicture { members[index].roster.picture(at: now, wall: wall) }
+    mutating func assessment(_ index: Int) -> Assessment {
+        var judge = Judge()
+        return judge.assess(members[index].roster.picture(at: now, wall: wall))
+    }
 
     /// Lets a new node ping this one, unless its process ended.
     mutating func checkAnswer(of index: Int) {

@@ -19,7 +19,7 @@ enum StoreTarget {
         }
         mesh.restart(0, with: restored)
         mesh.run(for: .milliseconds(500))
-        _ = mesh.picture(0)
+        _ = mesh.assessment(0)
         mesh.checkAnswer(of: 0)
     }
 

@@ -13,3 +13,13 @@ package struct WallTime: Hashable, Comparable, Sendable {
         left.milliseconds < right.milliseconds
     }
 }
+
+extension WallTime {
+    /// Milliseconds since a former time; 0 for a later one.
+    package func age(of former: WallTime) -> UInt64 { milliseconds - min(milliseconds, former.milliseconds) }
+
+    /// This time less so many milliseconds, and 1970 at the earliest.
+    package func earlier(by span: UInt64) -> WallTime {
+        WallTime(milliseconds: milliseconds - min(milliseconds, span))
+    }
+}

@@ -91,8 +91,3 @@ extension Clusters {
         return age - min(age, Self.dayMilliseconds)
     }
 }
-
-extension WallTime {
-    /// Milliseconds since a former time; 0 for a later one.
-    func age(of former: WallTime) -> UInt64 { milliseconds - min(milliseconds, former.milliseconds) }
-}

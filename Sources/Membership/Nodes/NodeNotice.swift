@@ -39,9 +39,9 @@ package struct NodeNotice: Hashable, Sendable {
     /// Whether the node can send notifications.
     package var notifies = false
     /// nil unless the node can read Prometheus.
-    var prometheus: PrometheusStatus?
+    package var prometheus: PrometheusStatus?
     package var isDrained = false
-    var restart: RestartOrder?
+    package var restart: RestartOrder?
     /// What the node promises to the bots that hold shards.
     package var terms = ShardTerms()
     /// The applications whose shards the node gives out.

@@ -22,12 +22,12 @@ package struct NodeNotices: Sendable, Sequence {
     }
 
     /// The level that a node announced last, in any run.
-    func level(of node: NodeID) -> FeatureLevel? { find(node).map { notices[$0].notice.level } }
+    package func level(of node: NodeID) -> FeatureLevel? { find(node).map { notices[$0].notice.level } }
 
-    func stamp(of node: NodeID) -> Stamp? { find(node).map { notices[$0].stamp } }
+    package func stamp(of node: NodeID) -> Stamp? { find(node).map { notices[$0].stamp } }
 
     /// Reads one value from each member's present notice; nil if there is none.
-    func values<Value>(of members: [MemberRecord], _ value: (NodeNotice) -> Value?) -> [Value?] {
+    package func values<Value>(of members: [MemberRecord], _ value: (NodeNotice) -> Value?) -> [Value?] {
         // Reads the notices in place, because copying them is expensive.
         members.map { member in
             find(member.id).flatMap { place in

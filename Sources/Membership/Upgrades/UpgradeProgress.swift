@@ -1,4 +1,4 @@
-import GossipCore
+package import GossipCore
 
 /// The feature levels of the nodes that count for an upgrade: those that run, and all voters.
 package struct UpgradeProgress: Sendable {
@@ -22,7 +22,7 @@ package struct UpgradeProgress: Sendable {
     var areAllKnown: Bool { nodes.allSatisfy { $0.level != nil } }
 
     /// Running nodes below the level of the mesh.
-    var outdated: [MemberRecord] {
+    package var outdated: [MemberRecord] {
         nodes.filter { !$0.record.state.isGone && $0.level ?? meshLevel < meshLevel }.map(\.record)
     }
 

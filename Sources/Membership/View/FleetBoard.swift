@@ -76,7 +76,7 @@ struct FleetBoard: Sendable {
 
 extension Array {
     /// The first element of a sorted array that does not precede.
-    func position(_ precedes: (Element) -> Bool) -> Int {
+    package func position(_ precedes: (Element) -> Bool) -> Int {
         var low = 0
         var high = count
         while low < high {

@@ -19,12 +19,6 @@ struct FleetPainter: Sendable {
     /// Something that no fleet shows changed: a member, or a pool.
     mutating func touch() { board.touch() }
 
-    /// The same, for the picture that was just painted.
-    mutating func raiseVersion() {
-        board.touch()
-        board.settle()
-    }
-
     /// Something that the view shows of a cluster changed.
     mutating func change(_ index: Int, _ record: ClusterRecord) {
         if record.entry.isForgotten { return board.remove(index) }

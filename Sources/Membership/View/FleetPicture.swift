@@ -23,12 +23,14 @@ package struct FleetPicture: Sendable {
     package var isComplete: Bool
     /// The notices of the members about themselves.
     package var nodeNotices: NodeNotices
-    /// What is wrong, as this node sees it.
-    package var judgement = Judgement()
+    /// `generatedAt` by the monotonic clock.
+    package var now = Instant.zero
+    package var settings = Settings()
+    package var findings = Findings()
     /// The feature level that the mesh has reached.
     package var meshLevel = FeatureLevel.current
     /// The time by most clocks of the mesh, to the minute.
-    var commonTime: WallTime?
+    package var commonTime: WallTime?
 
     package init(
         version: UInt64, generatedAt: WallTime, global: Metrics?, trend: Trend = Trend(), fleets: [Fleet],

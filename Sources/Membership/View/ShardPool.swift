@@ -18,12 +18,12 @@ package struct ShardPool: Sendable {
     /// `--max-shards` of this node. The pool keeps its size until `member-agent resize` changes it.
     package var configuredShards: Int?
     /// `--grow-to` of this node.
-    var growsTo: Int?
-    var health = PoolHealth.unknown
-    var source = Source.followed
+    package var growsTo: Int?
+    package var health = PoolHealth.unknown
+    package var source = Source.followed
     package var restart: Restart?
     /// Only the coordinator knows it.
-    var lastRelease: ShardRelease?
+    package var lastRelease: ShardRelease?
     /// Since when no bot has held a shard; nil while one does, and if none ever did.
     package var idleSince: WallTime?
     /// Ordered by shard; each shard at most once. A shard below `size` that is not here is free.
@@ -41,7 +41,7 @@ package struct ShardPool: Sendable {
     }
 
     /// How a node knows a pool.
-    enum Source: Sendable {
+    package enum Source: Sendable {
         /// It is the coordinator.
         case own
         case followed
@@ -86,15 +86,15 @@ package struct ShardPool: Sendable {
         /// Whether the shard answers its guilds. `state` is about the lease.
         package var shardState: ShardState
         /// Since when its bot has reported no connection.
-        var darkSince: WallTime?
+        package var darkSince: WallTime?
         /// The number of shards that its session has, and when its bot last connected. Only the coordinator knows them.
-        var count = 0
-        var connectedAt: WallTime?
-        var isRunning: Bool {
+        package var count = 0
+        package var connectedAt: WallTime?
+        package var isRunning: Bool {
             (shardState == .connected || shardState == .held) && report.switching?.isStandby != true
         }
         package var closeCode: CloseCode? { report.gateway?.closeCode }
-        var isHung: Bool { if case .hung = report.gateway { true } else { false } }
+        package var isHung: Bool { if case .hung = report.gateway { true } else { false } }
 
         package init(
             shard: Int, state: State, home: NodeID, homeName: String? = nil, cluster: Cluster? = nil,

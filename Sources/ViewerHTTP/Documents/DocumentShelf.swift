@@ -1,5 +1,6 @@
 import Membership
 import NIOCore
+import Operations
 import Synchronization
 
 /// Caches a document, and renders it again when a reader asks and the picture has changed.
@@ -44,7 +45,8 @@ final class DocumentShelf: Sendable {
     }
 
     func current(on loop: any EventLoop) -> Fetched {
-        let picture = service.picture
+        let assessment = service.assessment
+        let picture = assessment.picture
         let (fetched, mustRender) = state.withLock { state -> (Fetched, Bool) in
             if let document = state.document,
                 document.version == picture.version || Clocks.nanoseconds() < state.servesUntil
@@ -64,25 +66,25 @@ final class DocumentShelf: Sendable {
             }
             return (.coming(promise.futureResult), false)
         }
-        if mustRender { Task { self.render(picture) } }
+        if mustRender { Task { self.render(assessment) } }
         return fetched
     }
 
-    private func render(_ first: FleetPicture) {
-        var picture = first
+    private func render(_ first: Assessment) {
+        var assessment = first
         while true {
             let start = Clocks.nanoseconds()
-            let document = document(of: picture)
+            let document = document(of: assessment)
             let end = Clocks.nanoseconds()
             let cost = end - start
-            picture = service.picture
+            assessment = service.assessment
             let (served, isDone) = state.withLock { state in
                 state.document = document
                 state.servesUntil = cost < Self.alwaysFresh ? 0 : end + min(cost * 10, Self.ageMax)
                 let served = state.waiting
                 state.waiting = state.waitingForNext
                 state.waitingForNext = []
-                state.rendering = state.waiting.isEmpty ? nil : picture.version
+                state.rendering = state.waiting.isEmpty ? nil : assessment.picture.version
                 return (served, state.waiting.isEmpty)
             }
             for promise in served { promise.succeed(document) }
@@ -90,8 +92,9 @@ final class DocumentShelf: Sendable {
         }
     }
 
-    private func document(of picture: FleetPicture) -> Document {
-        let plain = kind.render(picture, chronicle).bytes
+    private func document(of assessment: Assessment) -> Document {
+        let picture = assessment.picture
+        let plain = kind.render(assessment, chronicle).bytes
         // `run` differs between the plain and the compressed document, which must not share a tag.
         let etag = "\"" + String(run, radix: 36) + "-" + String(picture.version, radix: 36) + "\""
         if coding == .gzip, let small = Gzip.compress(plain) {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Operations
 import Sharding
 
 /// The parameters of `/v1/history` and `/v1/availability`.

@@ -1,4 +1,5 @@
 import Membership
+import Operations
 
 /// What a node says is wrong.
 extension JSONWriter {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Operations
 
 /// `GET /metrics`: the metrics of this node in Prometheus's text format, version 0.0.4.
 enum NodeMetrics {
@@ -7,10 +8,11 @@ enum NodeMetrics {
     static let mesh = ("scope", "mesh")
 
     static func render(
-        _ picture: FleetPicture, _ counters: RequestCounters, _ refusals: Refusals, _ vitals: NodeVitals,
+        _ assessment: Assessment, _ counters: RequestCounters, _ refusals: Refusals, _ vitals: NodeVitals,
         version: String
     ) -> [UInt8] {
         var text = PrometheusText()
+        let picture = assessment.picture
         let status = picture.status
         text.family("rollcall_build_info", .gauge, "The version of this node.")
         text.sample("rollcall_build_info", [("version", version)], 1)
@@ -18,7 +20,7 @@ enum NodeMetrics {
         for state in MemberState.shown {
             text.sample("rollcall_members", [("state", state.label), mesh], picture.count(of: state))
         }
-        problems(picture.judgement.problems, &text)
+        problems(assessment.judgement.problems, &text)
         clusters(picture.fleets, &text)
         text.family(
             "rollcall_has_majority", .gauge, "Whether this node can reach a majority of the voters.")

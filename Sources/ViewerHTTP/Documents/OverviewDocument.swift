@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Operations
 
 /// `GET /v1/overview`: a summary of the mesh with what is wrong, the fleets and the latest events. Its size does not grow
 /// with the number of clusters.
@@ -18,7 +19,7 @@ enum OverviewDocument {
         document.object { json in
             node(picture, chronicle, configuration, &json)
             json.field("ingest_token_needed", isIngestTokenNeeded)
-            json.judgement(picture.judgement)
+            json.judgement(observation.judgement)
             json.freshness(picture.freshness)
             json.upgrade(picture)
             Deprecated.overviewFields(observation, &json)

@@ -1,4 +1,5 @@
 import Membership
+import Operations
 
 /// Writes Prometheus's text format, version 0.0.4.
 struct PrometheusText {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Operations
 import Sharding
 
 /// `GET /v1/shards`: the shard pools of all applications, with a row for each shard; with `since` only the changed rows.
@@ -27,7 +28,7 @@ enum ShardsDocument {
                         json.key("term")
                         if let term = pool.term { json.number(term) } else { json.null() }
                         json.key("problems")
-                        json.problems(picture.judgement.problems(of: pool))
+                        json.problems(observation.judgement.problems(of: pool))
                         states(pool, ages, since: known, &json)
                         rows(pool, ages, picture.generatedAt, since: known, &json)
                     }

@@ -1,6 +1,7 @@
 import GossipCore
 import Membership
 import NIOCore
+import Operations
 import Synchronization
 
 /// Records the events of this node. Four times a second it compares the newest picture with the one before, and stores the
@@ -13,6 +14,7 @@ final class Chronicle: Sendable {
     /// A picture, with the times at which its parts changed.
     struct Observation: Sendable {
         var picture: FleetPicture
+        var judgement: Judgement
         /// Aligned with the picture's fleets.
         var rows: [RowAges]
         /// Aligned with the picture's pools.
@@ -34,27 +36,29 @@ final class Chronicle: Sendable {
     let startedAt: WallTime
     private let state: Mutex<State>
 
-    init(_ picture: FleetPicture) {
+    init(_ assessment: Assessment) {
+        let picture = assessment.picture
         startedAt = picture.generatedAt
         state = Mutex(
             State(
                 observation: Observation(
-                    picture: picture,
+                    picture: picture, judgement: assessment.judgement,
                     rows: picture.fleets.map { RowAges(all: $0.clusters.count, changedIn: picture.version) },
                     pools: picture.pools.map {
                         PoolAges($0, at: picture.generatedAt, version: picture.version)
                     }, majoritySince: picture.generatedAt)))
-        observe(picture)
+        observe(assessment)
     }
 
     var observation: Observation { state.withLock { $0.observation } }
 
     /// Records the changes since the last picture. Older pictures are ignored.
-    func observe(_ picture: FleetPicture) {
+    func observe(_ assessment: Assessment) {
         state.withLock { state in
             let old = state.observation.picture
+            var picture = assessment.picture
             guard picture.version >= old.version else { return }
-            var picture = picture
+            state.observation.judgement = assessment.judgement
             // Without a majority this node only sees promises end, and not whether the bots go on elsewhere.
             if !picture.status.hasMajority, old.pools.count == picture.pools.count {
                 picture.pools = old.pools

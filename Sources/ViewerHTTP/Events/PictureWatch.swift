@@ -24,7 +24,7 @@ final class PictureWatch: Sendable {
             let next = NIODeadline.now() + Chronicle.period
             // In this order, so that no picture falls between the two.
             self.service.onNextPicture { self.look(at: next) }
-            self.chronicle.observe(self.service.picture)
+            self.chronicle.observe(self.service.assessment)
         }
     }
 }

@@ -13,7 +13,7 @@ extension Responder {
         let gathered = loop.makeFutureWithTask { [service, chronicle] in
             await service.gatherMetrics(for: subject)
             // The documents of the page are made from the chronicle's picture.
-            chronicle.observe(service.picture)
+            chronicle.observe(service.assessment)
         }
         return .later(gathered.flatMap { answer().reply(on: loop) })
     }

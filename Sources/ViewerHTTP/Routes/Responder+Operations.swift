@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import NIOCore
 import NIOHTTP1
+import Operations
 
 /// The routes of the history (docs/history.md), and of restarts and evacuations (docs/actions.md).
 extension Responder {

@@ -93,7 +93,7 @@ extension Responder {
 
     func metrics() -> Reply {
         let text = NodeMetrics.render(
-            service.picture, counters, refusals, service.vitals, version: configuration.version)
+            service.assessment, counters, refusals, service.vitals, version: configuration.version)
         return Reply(
             status: .ok,
             headers: [("Content-Type", "text/plain; version=0.0.4; charset=utf-8")] + SecurityHeaders.live,

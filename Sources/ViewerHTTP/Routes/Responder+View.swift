@@ -11,7 +11,7 @@ extension Responder {
         looking(at: .all, call, loop) {
             rendered(call, loop) { [chronicle, configuration, gate, service] in
                 // So `doctor` sees a change that was answered just before.
-                chronicle.observe(service.picture)
+                chronicle.observe(service.assessment)
                 return OverviewDocument.render(
                     chronicle, configuration, isIngestTokenNeeded: gate.isIngestGated)
             }

@@ -1,6 +1,7 @@
 import Membership
 import NIOCore
 import NIOHTTP1
+import Operations
 
 /// Checks and answers all requests. All connections share it.
 struct Responder: Sendable {
@@ -33,7 +34,7 @@ struct Responder: Sendable {
         shardGate = ShardGate(configuration, secrets)
         registerLimiter = RateLimiter(perMinute: configuration.registerLimit)
         heartbeatLimiter = RateLimiter(perMinute: configuration.beatLimit)
-        chronicle = Chronicle(service.picture)
+        chronicle = Chronicle(service.assessment)
         documents = Documents(service: service, chronicle: chronicle)
         page = PageAssets()
     }

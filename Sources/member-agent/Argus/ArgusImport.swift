@@ -2,6 +2,7 @@ import GossipRuntime
 import Logging
 import Membership
 import Synchronization
+import ViewerHTTP
 
 /// Imports the numbers in `ARGUS_FLEET_STATE` once. The voters give out numbers in order, so registrations at this node
 /// wait until it is done. After an interruption, the next start continues.

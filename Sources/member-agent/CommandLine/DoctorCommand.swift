@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import Membership
+import Operations
 
 struct DoctorCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -2,6 +2,7 @@ import ArgumentParser
 import GossipRuntime
 import Membership
 import NIOCore
+import Operations
 
 struct DrainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

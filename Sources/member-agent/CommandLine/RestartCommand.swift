@@ -1,6 +1,7 @@
 import ArgumentParser
 import GossipRuntime
 import Membership
+import Operations
 import Sharding
 
 struct RestartCommand: AsyncParsableCommand {

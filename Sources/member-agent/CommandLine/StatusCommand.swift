@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipRuntime
+import Operations
 
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

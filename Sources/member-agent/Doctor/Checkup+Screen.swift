@@ -1,4 +1,5 @@
 import Membership
+import Operations
 
 // The output of `doctor`: whether the bots run, the problems with what to do, and notes.
 extension Checkup {

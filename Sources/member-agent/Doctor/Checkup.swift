@@ -1,6 +1,7 @@
 import FoundationEssentials
 import GossipRuntime
 import Membership
+import Operations
 
 /// The results of `doctor`. The node itself says what is wrong (`Judgement`); only the clock of this host is
 /// compared here.

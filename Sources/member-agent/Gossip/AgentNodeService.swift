@@ -1,6 +1,7 @@
 import GossipCore
 import GossipRuntime
 import Membership
+import Operations
 import Sharding
 import ViewerHTTP
 
@@ -76,7 +77,7 @@ struct AgentNodeService: NodeService {
 
     func takeRefusals(_ refusals: [Findings.Refusal]) { gossip.mailbox.post(.refusals(refusals)) }
 
-    var picture: FleetPicture { gossip.pictures.current }
+    var assessment: Assessment { gossip.pictures.assessment }
 
     func onNextPicture(_ wake: @escaping @Sendable () -> Void) { gossip.pictures.onNext(wake) }
 

@@ -4,6 +4,7 @@ import Logging
 import Membership
 import NIOCore
 import NIOPosix
+import Operations
 
 /// The gossip of a running node: its roster on an event loop, and what other threads share with it.
 final class GossipLoop: Sendable {
@@ -49,7 +50,8 @@ final class GossipLoop: Sendable {
         var roster = Roster(
             settings: plan.settings, configuration: plan.configuration, restored: plan.restored,
             now: Clocks.monotonic())
-        let pictures = PictureBox(roster.picture(at: Clocks.monotonic(), wall: Clocks.wall()))
+        var judge = Judge()
+        let pictures = PictureBox(judge.assess(roster.picture(at: Clocks.monotonic(), wall: Clocks.wall())))
         let addresses = AddressWatch(
             AddressChoice(plan.bound, advertise: plan.advertise), advertised: plan.configuration.gossip,
             seeds: plan.seeds, founder: plan.founder,
@@ -77,8 +79,9 @@ final class GossipLoop: Sendable {
         node = try await RunningNode(
             channel: channel, bound: plan.bound, mailbox: mailbox, disk: store, log: log
         ) {
-            [roster, founder = plan.founder] in
-            RosterMachine(roster: roster, loop: loop, services: services, founder: founder, log: log)
+            [roster, judge, founder = plan.founder] in
+            RosterMachine(
+                roster: roster, judge: judge, loop: loop, services: services, founder: founder, log: log)
         }
         (self.mailbox, self.pictures, self.known, historyMessages) = (
             mailbox, pictures, known, history.stream

@@ -1,17 +1,20 @@
 import Membership
+import Operations
 import Synchronization
 
 /// Holds the newest picture. Readers on any thread get it without waiting for the gossip loop.
 final class PictureBox: Sendable {
-    private let picture: Mutex<FleetPicture>
+    private let newest: Mutex<Assessment>
     private let wake = Mutex<(@Sendable () -> Void)?>(nil)
 
-    init(_ picture: FleetPicture) { self.picture = Mutex(picture) }
+    init(_ first: Assessment) { newest = Mutex(first) }
 
-    var current: FleetPicture {
-        get { picture.withLock { $0 } }
+    var current: FleetPicture { assessment.picture }
+
+    var assessment: Assessment {
+        get { newest.withLock { $0 } }
         set {
-            picture.withLock { $0 = newValue }
+            newest.withLock { $0 = newValue }
             wake.withLock { $0.take() }?()
         }
     }

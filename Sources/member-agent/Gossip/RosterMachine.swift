@@ -3,6 +3,7 @@ import GossipRuntime
 import Logging
 import Membership
 import NIOCore
+import Operations
 import Sharding
 
 /// The roster as the runtime drives it: turns letters into its inputs, delivers its answers, and publishes its pictures.
@@ -24,6 +25,7 @@ final class RosterMachine: StateMachine {
     private let loop: any EventLoop
     private let log: Logger
     private var roster: Roster
+    private var judge: Judge
     private var outbox = RosterOutbox()
     private var requests = OpenRequests()
     /// Answers that wait for the next picture, so that a client that then reads the view sees its own change.
@@ -45,8 +47,11 @@ final class RosterMachine: StateMachine {
     static let answerDelayMax = Instant.Span.milliseconds(200)
 
     /// - Parameter founder: the host that founds the voters if there are none; nil if `--bootstrap-expect` says who does.
-    init(roster: Roster, loop: any EventLoop, services: Services, founder: Endpoint?, log: Logger) {
+    init(
+        roster: Roster, judge: Judge, loop: any EventLoop, services: Services, founder: Endpoint?, log: Logger
+    ) {
         self.roster = roster
+        self.judge = judge
         self.loop = loop
         self.services = services
         self.log = log
@@ -251,7 +256,8 @@ extension RosterMachine {
     private func buildPicture() {
         pictureTask = nil
         let (start, hadNews) = (Clocks.threadTime(), Self.hasNews(&roster))
-        services.pictures.current = roster.picture(at: Clocks.monotonic(), wall: Clocks.wall())
+        services.pictures.assessment = judge.assess(
+            roster.picture(at: Clocks.monotonic(), wall: Clocks.wall()))
         pictureAt = Clocks.monotonic()
         // The first news after a quiet time is shown at once.
         pictureCost = hadNews ? Clocks.threadTime() - start : .zero

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import GossipCore
 import Membership
+import Operations
 
 /// A batch of notices as a message for a Discord webhook, of at most 2,000 characters. Only the operator's own text can
 /// mention users or roles.

@@ -4,6 +4,7 @@ import Logging
 import Membership
 import NIOCore
 import NIOHTTP1
+import Operations
 import Synchronization
 
 /// Sends changes to one webhook, in the background.

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import GossipCore
 import Membership
+import Operations
 
 /// A batch of notices as JSON, for programs (docs/webhooks.md).
 struct NoticeDocument: Encodable {
@@ -10,7 +11,15 @@ struct NoticeDocument: Encodable {
     var dropped: Int
     /// Oldest first.
     var notices: [Item]
-    var changes: [DeprecatedChanges.Item]
+    var changes: [Change]
+
+    struct Change: Encodable {
+        var at: String?
+        var kind, change: String
+        var identity, fleet, reason, application, home: String?
+        var number: UInt32?
+        var shard: Int?
+    }
 
     struct Item: Encodable {
         var at: String
@@ -28,14 +37,22 @@ struct NoticeDocument: Encodable {
 
     init(_ batch: NoticeQueue.Batch, node: String, id: NodeID) {
         func shown(_ phrase: Phrase) -> String { VisibleText.escape(phrase.plain) }
+        func text(_ time: WallTime) -> String {
+            Date(timeIntervalSince1970: Double(time.milliseconds) / 1_000).formatted(.iso8601)
+        }
         self.node = node
         nodeId = id.description
         dropped = batch.dropped
-        changes = batch.changes
+        changes = batch.changes.map {
+            Change(
+                at: $0.at.map(text), kind: $0.kind, change: $0.change, identity: $0.identity, fleet: $0.fleet,
+                reason: $0.reason, application: $0.application, home: $0.home, number: $0.number,
+                shard: $0.shard)
+        }
         notices = batch.notices.map { notice in
             let problem = notice.problem
             return Item(
-                at: Date(timeIntervalSince1970: Double(notice.at.milliseconds) / 1_000).formatted(.iso8601),
+                at: text(notice.at),
                 headline: shown(notice.headline), isOver: notice.secondsLasted != nil,
                 kind: problem.kind.rawValue, subject: VisibleText.escape(problem.subject),
                 severity: problem.severity.rawValue,

@@ -4,6 +4,7 @@ import Logging
 import Membership
 import NIOCore
 import NIOPosix
+import Operations
 import ServiceLifecycle
 
 /// Tells the webhooks what is wrong. One node tells what all know, the notifier. Each node tells what only it knows.
@@ -17,8 +18,6 @@ struct NoticeService: Service {
     let disk: NIOThreadPool
     let log: Logger
 
-    /// The time between two looks.
-    static let period = Instant.Span.milliseconds(500)
     /// The time for the last messages. The whole shutdown, with the goodbye and the disk, must take less than 5 s.
     static let finishMax = TimeAmount.seconds(1)
 
@@ -41,7 +40,7 @@ struct NoticeService: Service {
                 let isLast = Task.isCancelled
                 look(&state)
                 if isLast { return state.open }
-                try? await Task.sleep(nanoseconds: UInt64(Self.period.nanoseconds))
+                try? await Task.sleep(nanoseconds: UInt64(ProblemWatch.period.nanoseconds))
             }
         }
         await withTaskGroup(of: Void.self) { group in
@@ -79,9 +78,10 @@ struct NoticeService: Service {
     }
 
     private func look(_ state: inout State) {
-        let picture = gossip.pictures.current
+        let assessment = gossip.pictures.assessment
+        let picture = assessment.picture
         let now = Clocks.monotonic()
-        let news = state.watch.look(at: picture, now: now, wall: Clocks.wall())
+        let news = state.watch.look(at: assessment, now: now, wall: Clocks.wall())
         let told = state.duty.look(
             news.filter { !$0.problem.kind.isLocal }, isNotifier: picture.status.isNotifier,
             members: picture.members.lazy.map(\.record), at: now)

@@ -2,6 +2,7 @@ import GossipCore
 import GossipRuntime
 import Logging
 import Membership
+import Operations
 import Sharding
 import ViewerHTTP
 

@@ -2,6 +2,7 @@ import Dispatch
 import GossipRuntime
 import Logging
 import Membership
+import Operations
 
 /// Uses the `HistoryStore` on a thread of its own, so that it delays no vote. If the disk fails, the history stays in memory.
 actor HistoryDisk {

@@ -2,6 +2,7 @@ import GossipCore
 import GossipRuntime
 import Logging
 import Membership
+import Operations
 import ServiceLifecycle
 
 /// Drives the node's `Historian`: gives it pictures and messages, and saves its logbook.

@@ -2,6 +2,7 @@ import FoundationEssentials
 import GossipCore
 import GossipRuntime
 import Membership
+import Operations
 
 /// The file `history.sqlite`. It is apart from the node's state, because it may be lost: other nodes have copies. So commits
 /// do not wait for the disk, and a damaged file is set aside.

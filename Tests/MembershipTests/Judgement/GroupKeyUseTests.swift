@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Membership
+@testable import Operations
 
 @Suite("The group keys of a mesh, and the steps of a rotation")
 struct GroupKeyUseTests {

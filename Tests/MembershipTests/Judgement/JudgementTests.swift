@@ -3,6 +3,7 @@ import Sharding
 import Testing
 
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("What a node says is wrong")
@@ -23,7 +24,7 @@ struct JudgementTests {
 
     private func judgement(_ world: inout World, _ host: Int = 0) -> Judgement {
         world.look(host)
-        return world.picture(host)?.judgement ?? Judgement()
+        return world.assessment(host)?.judgement ?? Judgement()
     }
 
     private func told(_ world: inout World, _ host: Int = 0) -> [String] {

@@ -2,6 +2,7 @@ import Testing
 
 @testable import GossipCore
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("Nodes go, in good order or all at once")
@@ -14,7 +15,7 @@ struct ShrinkingTests {
     }
 
     private func problems(_ world: World, _ host: Int) -> [Problem] {
-        world.picture(host)?.judgement.problems.filter { $0.severity > .notice } ?? []
+        world.assessment(host)?.judgement.problems.filter { $0.severity > .notice } ?? []
     }
 
     @Test("Five nodes leave down to one, which still gives numbers", arguments: [5, 2_000])

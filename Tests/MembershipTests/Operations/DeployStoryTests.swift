@@ -3,6 +3,7 @@ import Sharding
 import Testing
 
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("Deploys raise no alarm")
@@ -22,7 +23,7 @@ struct DeployStoryTests {
         world.run(for: .seconds(60))
         #expect(world.cluster(2, "old")?.isRetired == true && world.cluster(2, "old")?.number != nil)
         #expect(
-            world.picture(2)?.judgement.problems.map(\.remedy.plain).map {
+            world.assessment(2)?.judgement.problems.map(\.remedy.plain).map {
                 $0.hasSuffix("forget-cluster crashed")
             } == [true])
         world.register(0, "old")

@@ -2,6 +2,7 @@ import GossipCore
 import Testing
 
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("The history tells what happened")

@@ -3,6 +3,7 @@ import Sharding
 import Testing
 
 @testable import Membership
+@testable import Operations
 
 @Suite("The logbook is bounded, and copied whole")
 struct LogbookTests {

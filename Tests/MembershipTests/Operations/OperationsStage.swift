@@ -3,6 +3,7 @@ import Sharding
 import Testing
 
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 /// Whole nodes at the default timings, each with a `Historian`, and a pool of two shards with bots that report.

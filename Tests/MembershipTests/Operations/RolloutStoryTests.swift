@@ -2,6 +2,7 @@ import GossipCore
 import Testing
 
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("Restarts and evacuations take one shard at a time")
@@ -88,7 +89,7 @@ struct RolloutStoryTests {
         stage.crash(1)
         stage.run(seconds: 20)
         #expect(
-            stage.mesh.picture(0)?.judgement.problems.map(\.what.plain) == [
+            stage.mesh.assessment(0)?.judgement.problems.map(\.what.plain) == [
                 "Node host-1 was drained and switched off"
             ])
     }

@@ -2,6 +2,7 @@ import Testing
 
 @testable import GossipCore
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("State grows with what is alive")
@@ -173,7 +174,7 @@ struct LifetimeTests {
                 ))
         }
         world.start(0)
-        let told = world.picture(0)?.judgement.problems.filter { $0.kind == .limit }.map(\.what.plain)
+        let told = world.assessment(0)?.judgement.problems.filter { $0.kind == .limit }.map(\.what.plain)
         #expect(told == (clusters < 20_000 ? [] : ["The mesh uses 80 % of its 25000 clusters"]))
     }
 

@@ -2,12 +2,13 @@ import GossipCore
 import Testing
 
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("Wrong addresses and narrow paths")
 struct NetworkStoryTests {
     private func problems(_ world: World, _ host: Int) -> [Problem] {
-        (world.picture(host)?.judgement.problems ?? []).filter {
+        (world.assessment(host)?.judgement.problems ?? []).filter {
             [.unreachable, .pathMTU, .outOfSync].contains($0.kind)
         }
     }

@@ -2,6 +2,7 @@ import GossipCore
 import Testing
 
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("Values from Prometheus")
@@ -62,7 +63,8 @@ struct PrometheusStoryTests {
             for host in order[turn...] {
                 let picture = try #require(world.picture(host.index))
                 #expect(picture.prometheusReader?.node.id == order[turn].id)
-                #expect(picture.judgement.problems.contains { $0.kind == .prometheus } == (turn == 0))
+                let problems = try #require(world.assessment(host.index)).judgement.problems
+                #expect(problems.contains { $0.kind == .prometheus } == (turn == 0))
             }
             world.crash(order[turn].index)
         }

@@ -2,6 +2,7 @@ import GossipCore
 import Testing
 
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 @testable import Sharding
 
@@ -52,7 +53,7 @@ struct ShardStateStoryTests {
 
         var pool: ShardPool? { world.picture(2)?.pools.first }
         var states: [ShardState] { pool?.holders.map(\.shardState) ?? [] }
-        var judgement: Judgement { world.picture(2)?.judgement ?? Judgement() }
+        var judgement: Judgement { world.assessment(2)?.judgement ?? Judgement() }
         func problem(_ kind: Problem.Kind) -> String {
             judgement.problems.first { $0.kind == kind }.map { $0.what.plain + ". " + $0.why.plain } ?? ""
         }
@@ -198,7 +199,7 @@ struct ShardStateStoryTests {
         for host in others { stage.world.start(host) }
         stage.beat([.connected, .connected], seconds: 15)
         stage.world.look(others[0])
-        #expect(stage.world.picture(others[0])?.judgement.bots == .up)
+        #expect(stage.world.assessment(others[0])?.judgement.bots == .up)
     }
 
     @Test("A crash loop is named with its node")

@@ -3,6 +3,7 @@ import Testing
 
 @testable import GossipCore
 @testable import Membership
+@testable import Operations
 @testable import Simulation
 
 @Suite("A mesh is upgraded node by node")
@@ -86,7 +87,8 @@ struct UpgradeStoryTests {
         world.run(for: .seconds(30))
         let picture = try #require(world.picture((old.index + 1) % hosts))
         #expect(picture.meshLevel == .current)
-        #expect(picture.judgement.problems.filter { $0.kind == .outdatedNode }.map(\.subject) == [old.name])
+        let problems = try #require(world.assessment((old.index + 1) % hosts)).judgement.problems
+        #expect(problems.filter { $0.kind == .outdatedNode }.map(\.subject) == [old.name])
         #expect(picture.status.voting.voters.count == 5)
         #expect(picture.status.voting.voters.contains(old.id) == (hosts == 5))
     }

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Operations
 import Sharding
 import Synchronization
 import ViewerHTTP
@@ -39,6 +40,7 @@ final class FakeNode: NodeService {
     private let heardSoFar = Mutex(Heard())
     private let answers = Mutex(Answers())
     private let shown: Mutex<FleetPicture>
+    let judgement = Mutex(Judgement())
     private let shardWait = Mutex<@Sendable () async -> Void>({})
 
     init(_ picture: FleetPicture = .sample(), _ change: (inout Answers) -> Void = { _ in }) {
@@ -47,7 +49,7 @@ final class FakeNode: NodeService {
     }
 
     var heard: Heard { heardSoFar.withLock { $0 } }
-    var picture: FleetPicture { shown.withLock { $0 } }
+    var assessment: Assessment { Assessment(shown.withLock { $0 }, judgement.withLock { $0 }) }
 
     /// A newer picture, changed by `change`.
     func show(_ change: @Sendable (inout FleetPicture) -> Void) {

@@ -1,10 +1,12 @@
 import GossipCore
 import Membership
+import Operations
 
 /// The running process of a host. It is a class so that the roster is changed in place, because copies of it cost
 /// more than most datagrams. Only one host has a reference to it.
 final class Process {
     var roster: Roster
+    var judge = Judge()
 
     init(_ roster: Roster) { self.roster = roster }
 

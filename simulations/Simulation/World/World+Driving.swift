@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Operations
 
 /// Drives hosts step by step, as tests do. A plan (`schedule`) is for whole runs.
 extension World {
@@ -81,8 +82,12 @@ extension World {
     }
 
     /// What the HTTP side of a host would show.
-    func picture(_ host: Int) -> FleetPicture? {
+    func assessment(_ host: Int) -> Assessment? {
+        guard let process = hosts[host].process else { return nil }
         let clock = hosts[host].clock
-        return hosts[host].process?.roster.picture(at: clock.monotonic(at: time), wall: clock.wall(at: time))
+        return process.judge.assess(
+            process.roster.picture(at: clock.monotonic(at: time), wall: clock.wall(at: time)))
     }
+
+    func picture(_ host: Int) -> FleetPicture? { assessment(host)?.picture }
 }

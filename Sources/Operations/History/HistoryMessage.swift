@@ -1,0 +1,57 @@
+import GossipCore
+
+/// Messages by which a node copies the `Logbook` of another.
+///
+/// ```
+/// 144 ask    after varint
+/// 145 page   after, until varint | rest 1 | records, each: varint length, bytes
+/// ```
+enum HistoryMessage: Hashable, Sendable {
+    /// What follows a page.
+    enum Rest: UInt8, Sendable {
+        case nothing, furtherPages
+        /// There is more, and the reader has to ask for it.
+        case onRequest
+    }
+
+    case ask(after: UInt64)
+    /// The records whose positions are above `after`, up to `until`.
+    case page(after: UInt64, until: UInt64, Rest, [[UInt8]])
+
+    /// Bytes of a page's records. Such a page also passes a path that drops large datagrams.
+    static let pageBytes = HistoryRecord.bytesMax
+
+    var encoded: [UInt8] {
+        var writer = PayloadWriter()
+        switch self {
+        case .ask(let after):
+            writer.byte(144)
+            writer.varint(after)
+        case .page(let after, let until, let rest, let records):
+            writer.byte(145)
+            writer.varint(after)
+            writer.varint(until)
+            writer.byte(rest.rawValue)
+            for record in records { writer.bytes(record) }
+        }
+        return writer.bytes
+    }
+
+    init?(encoded: [UInt8]) {
+        var reader = PayloadReader(encoded)
+        guard let kind = reader.byte(), let after = reader.varint() else { return nil }
+        if kind == 144 {
+            self = .ask(after: after)
+            return
+        }
+        guard kind == 145, let until = reader.varint(), let rest = reader.byte().flatMap(Rest.init) else {
+            return nil
+        }
+        var records: [[UInt8]] = []
+        while reader.remaining > 0 {
+            guard let record = reader.bytes(max: Self.pageBytes) else { return nil }
+            records.append(record)
+        }
+        self = .page(after: after, until: until, rest, records)
+    }
+}

@@ -1,0 +1,169 @@
+package import GossipCore
+import Membership
+import Sharding
+
+/// The outages and timelines of one pool, as a logbook has them.
+package struct PoolHistory: Sendable {
+    package struct Outage: Sendable {
+        package enum State: String, Sendable {
+            case ongoing, over
+            /// Observation stopped at `end`, before the shard was back.
+            case cutOff = "end unknown"
+        }
+
+        /// Its `end` is set.
+        package var record: HistoryRecord
+        package var state: State
+        /// The position of its last change.
+        package var position: UInt64
+    }
+
+    /// A time in which a shard was not known to be connected.
+    package struct Stretch: Hashable, Sendable {
+        /// `.outage`, `.held` or `.unknown`.
+        package var kind: HistoryRecord.Kind
+        package var time: Range<UInt64>
+        package var cause = ""
+    }
+
+    private var watches: [HistoryRecord] = []
+    /// By shard, ascending. All have an end.
+    private var spans: [Int: [Outage]] = [:]
+    private let horizon: WallTime
+
+    /// A watch that was extended so recently is still going on: the news of it takes some seconds.
+    private static let liveMilliseconds: UInt64 = 6_000
+    /// A change of coordinator interrupts observation for less than this.
+    private static let handoverMilliseconds: UInt64 = 20_000
+
+    /// The applications that were observed, the default one first.
+    package static func applications(in book: Logbook) -> [String] {
+        let names = Set(book.entries().lazy.filter { $0.record.kind == .watch }.map(\.record.application))
+        return names.sorted {
+            ($0 == ShardApplication.defaultName ? "" : $0) < ($1 == ShardApplication.defaultName ? "" : $1)
+        }
+    }
+
+    package init(_ application: String, in book: Logbook, at now: WallTime) {
+        horizon = book.horizon
+        let entries = book.entries().lazy.filter { $0.record.application == application }
+        watches = entries.filter { $0.record.kind == .watch }.map(\.record).sorted { $0.start < $1.start }
+        let live = watches.last.flatMap { now.age(of: $0.lastAt) <= Self.liveMilliseconds ? $0 : nil }
+        if let live { watches[watches.count - 1].end = max(now, live.lastAt) }
+        let ends = Dictionary(watches.map { ($0.id, $0.lastAt) }) { $1 }
+        for entry in entries where entry.record.isSpan {
+            guard let shard = entry.record.shard, let end = ends[entry.record.watch] else { continue }
+            var span = Outage(record: entry.record, state: .over, position: entry.position)
+            if span.record.end == nil {
+                span.record.end = max(end, span.record.start)
+                span.state = span.record.watch == live?.id ? .ongoing : .cutOff
+            }
+            spans[shard, default: []].append(span)
+        }
+        spans = spans.mapValues { $0.sorted { $0.record.start < $1.record.start } }
+    }
+
+    /// The present number of shards, or the larger one during a resize.
+    package var shardCount: Int { watches.last?.shard ?? 0 }
+
+    package var outages: [Outage] {
+        let takeovers = takeovers
+        return spans.values.flatMap { Self.joined($0.filter { $0.record.kind == .outage }, takeovers) }
+    }
+
+    /// For each watch that closely followed another: its start, and the end of that other one.
+    private var takeovers: [UInt64: (start: WallTime, formerEnd: WallTime)] {
+        let close = zip(watches, watches.dropFirst()).filter {
+            $1.start.age(of: $0.lastAt) <= Self.handoverMilliseconds
+        }
+        return Dictionary(close.map { ($1.id, ($1.start, min($0.lastAt, $1.start))) }) { $1 }
+    }
+
+    /// Joins the parts of outages that lasted through several watches.
+    private static func joined(
+        _ parts: [Outage], _ takeovers: [UInt64: (start: WallTime, formerEnd: WallTime)]
+    ) -> [Outage] {
+        var outages: [Outage] = []
+        for var part in parts {
+            guard let takeover = takeovers[part.record.watch], takeover.start == part.record.start else {
+                outages.append(part)
+                continue
+            }
+            // The shard was last seen connected then. Its bot may have died with the former coordinator.
+            part.record.start = takeover.formerEnd
+            if let first = outages.last, first.state == .cutOff, first.record.lastAt >= takeover.formerEnd {
+                outages.removeLast()
+                let causes = (
+                    OutageCause(rawValue: first.record.what), OutageCause(rawValue: part.record.what)
+                )
+                var whole = first.record
+                if let former = causes.0, causes.1?.explainsMore(than: former) == true { whole = part.record }
+                (whole.id, whole.start, whole.end) = (first.record.id, first.record.start, part.record.end)
+                (part.record, part.position) = (whole, max(first.position, part.position))
+            }
+            outages.append(part)
+        }
+        return outages
+    }
+
+    /// The stretches of a shard within a window of milliseconds, ascending. For the rest of it, the shard was connected.
+    package func timeline(of shard: Int, in window: Range<UInt64>) -> [Stretch] {
+        var stretches = (spans[shard] ?? []).map { span in
+            let cause = span.record.kind == .outage ? span.record.what : ""
+            return Stretch(
+                kind: span.record.kind,
+                time: span.record.start.milliseconds..<span.record.lastAt.milliseconds, cause: cause)
+        }
+        var observedUntil: UInt64 = 0
+        for watch in watches where shard < watch.shard ?? 0 && watch.lastAt > horizon {
+            let start = max(watch.start, horizon).milliseconds
+            if observedUntil < start {
+                stretches.append(Stretch(kind: .unknown, time: observedUntil..<start))
+            }
+            observedUntil = max(observedUntil, watch.lastAt.milliseconds)
+        }
+        stretches.append(Stretch(kind: .unknown, time: observedUntil..<UInt64.max))
+        var timeline: [Stretch] = []
+        for var stretch in stretches.sorted(by: { $0.time.lowerBound < $1.time.lowerBound }) {
+            stretch.time = stretch.time.clamped(
+                to: (timeline.last?.time.upperBound ?? window.lowerBound)..<window.upperBound)
+            guard !stretch.time.isEmpty else { continue }
+            if let last = timeline.last, last.time.upperBound == stretch.time.lowerBound,
+                last.kind == stretch.kind,
+                last.cause == stretch.cause
+            {
+                stretch.time = timeline.removeLast().time.lowerBound..<stretch.time.upperBound
+            }
+            timeline.append(stretch)
+        }
+        return timeline
+    }
+}
+
+/// How the time of one or more shards divides, in milliseconds.
+package struct Availability: Hashable, Sendable {
+    package private(set) var total: UInt64 = 0
+    package private(set) var down: UInt64 = 0
+    package private(set) var held: UInt64 = 0
+    package private(set) var unknown: UInt64 = 0
+
+    package init() {}
+
+    package mutating func add(_ timeline: [PoolHistory.Stretch], in window: Range<UInt64>) {
+        total += window.upperBound - window.lowerBound
+        for stretch in timeline {
+            let time = stretch.time.clamped(to: window)
+            let length = time.upperBound - time.lowerBound
+            switch stretch.kind {
+            case .outage: down += length
+            case .held: held += length
+            default: unknown += length
+            }
+        }
+    }
+
+    package var connected: UInt64 { total - unknown - down - held }
+
+    /// The share of the observed time without an outage; nil if none was observed.
+    package var share: Double? { total > unknown ? Double(connected + held) / Double(total - unknown) : nil }
+}

@@ -1,0 +1,149 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// Shards that have a bot and no connection to Discord, and the causes that a coordinator can tell.
+enum ConnectionProblems {
+    /// From a bot's turn to identify until its start counts as stuck.
+    private static let startSeconds = 60.0
+
+    static func find(_ pool: ShardPool, _ evidence: Evidence) -> [Problem] {
+        let shards: [Problem?] =
+            refused(pool).map { [$0] } ?? [
+                disconnected(pool, evidence), starting(pool, evidence), loops(pool, evidence),
+            ]
+        return (shards + [token(pool, evidence)]).compactMap(\.self)
+    }
+
+    /// This node cannot tell whether the bots run. Without a majority, that is a problem of its own.
+    static func unknown(_ evidence: Evidence) -> [Problem] {
+        let status = evidence.picture.status
+        guard status.hasMajority, status.voting.quarrel == nil, evidence.findings.lacksShards else {
+            return []
+        }
+        return [
+            Problem(
+                .notKnown, status.own.name, .warning,
+                "Node \(node: status.own.name) does not know whether the bot is up",
+                why: "No coordinator answers it, so bots here may lose their shards.",
+                remedy:
+                    "Run \(command: "member-agent doctor") at a voter, and check the voters' disks and the network to them."
+            )
+        ]
+    }
+
+    private static func refused(_ pool: ShardPool) -> Problem? {
+        guard let code = pool.health.fatalCode else { return nil }
+        let more = pool.resize?.formerShards ?? 2 * (pool.size?.shards ?? 1)
+        let (cause, remedy): (Phrase, Phrase) =
+            switch code.number {
+            case 4_004:
+                ("its token is invalid, or was reset", "Give the bot its current token, and restart it.")
+            case 4_010:
+                (
+                    "the number of shards is invalid",
+                    "Use the number that Discord recommends: \(command: "member-agent resize \(pool.name) N")"
+                )
+            case 4_011:
+                (
+                    "a shard has too many guilds",
+                    "Start more bots, and run \(command: "member-agent resize \(pool.name) \(more)")"
+                )
+            case 4_012: ("its API version is invalid", "Update the bot's library.")
+            case 4_013: ("its intents are invalid", "Correct the intents in the bot's code.")
+            default:
+                (
+                    "it may not use one of its intents",
+                    "Enable the intent in Discord's developer portal, or remove it."
+                )
+            }
+        return Problem(
+            .shardDisconnected, pool.name, .down, since: pool.holders.compactMap(\.darkSince).min(),
+            "Discord refuses the bot\(PoolProblems.suffix(pool)) with close code \(Int(code.number)): \(cause)",
+            why: "A spare would be refused too, so no shard is moved, and retries are slowed down.",
+            remedy: remedy)
+    }
+
+    private static func disconnected(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
+        let dark = pool.holders.filter { $0.shardState == .disconnected || $0.state == .held && $0.isHung }
+        guard !dark.isEmpty else { return nil }
+        let codes = Set(dark.compactMap { $0.closeCode?.number }).sorted()
+        let closed: Phrase = codes.isEmpty ? "" : " Close code: \(.list(codes.map { "\(Int($0))" }))."
+        let state = dark.allSatisfy(\.isHung) ? "hung" : "disconnected from Discord"
+        let seconds = Int(evidence.settings.moveAfter.seconds)
+        let move: Phrase =
+            seconds == 0 ? "" : " A spare takes over after \(seconds) s; start one if none is waiting."
+        let isMass = pool.health.isMassFailure
+        return Problem(
+            .shardDisconnected, pool.name, .down, since: dark.compactMap(\.darkSince).min(),
+            "\(Evidence.shards(dark.map(\.shard), of: pool)) \(dark.count == 1 ? "is" : "are") \(state)",
+            why: isMass
+                ? "Most shards fail together, so none is moved.\(closed)"
+                : "Reported at \(nodes(dark.map(\.home), evidence)).\(closed)",
+            remedy: isMass
+                ? "Check Discord's status, your network, and the bot's last deploy."
+                : "Read the bot's log.\(move)")
+    }
+
+    private static func starting(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
+        let stuck = pool.holders.filter {
+            $0.shardState == .starting
+                && evidence.age(of: max($0.turnAt, $0.darkSince ?? $0.since)) >= startSeconds
+        }
+        guard !stuck.isEmpty else { return nil }
+        return Problem(
+            .shardStarting, pool.name, .down, since: stuck.compactMap(\.darkSince).min(),
+            "\(Evidence.shards(stuck.map(\.shard), of: pool)) \(stuck.count == 1 ? "is" : "are") still starting",
+            why: "The bot's turn to identify was over a minute ago.",
+            remedy: "Read the bot's log at \(nodes(stuck.map(\.home), evidence)).")
+    }
+
+    private static func loops(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
+        // A shard that has run for a minute has probably recovered, though its back-off lasts longer.
+        let loops = pool.health.loops.filter { loop in
+            !pool.holders.contains {
+                $0.shard == loop.shard && [.connected, .held].contains($0.shardState)
+                    && evidence.age(of: $0.turnAt) > startSeconds
+            }
+        }
+        guard !loops.isEmpty else { return nil }
+        let isDark = loops.contains { loop in
+            !pool.holders.contains { $0.shard == loop.shard && [.connected, .held].contains($0.shardState) }
+        }
+        return Problem(
+            .crashLoop, pool.name, isDark ? .down : .warning,
+            "\(Evidence.shards(loops.map(\.shard), of: pool)) \(loops.count == 1 ? "identifies" : "identify") again and again",
+            why:
+                "The bot at \(nodes(loops.map(\.node), evidence)) crashes or is disconnected after each start. Its identifies are slowed down, to keep enough for the others.",
+            remedy:
+                "Read the bot's log. Once it is repaired, restart node \(node: pool.coordinator ?? "") to end the wait. Restart \(command: "member-agent exec") too, if you use it."
+        )
+    }
+
+    private static func token(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
+        pool.health.refusedToken.map { node in
+            Problem(
+                .botToken, pool.name, .warning,
+                "Discord refuses the bot token\(PoolProblems.suffix(pool)) at \(evidence.name(of: node))",
+                why: "It is wrong, or was reset. Rollcall counts the identifies by itself meanwhile.",
+                remedy: "Give that node the current token, and restart it.")
+        }
+    }
+
+    private static func nodes(_ nodes: [NodeID], _ evidence: Evidence) -> Phrase {
+        .list(Set(nodes).sorted().map(evidence.name(of:)))
+    }
+}
+
+extension ResizeStall {
+    var explanation: Phrase {
+        switch cause {
+        case .noIdentifies: "Too few identifies are left today."
+        case .notStopped: "The former bot of shard \(shard) has not stopped."
+        case .notConnected: "Shard \(shard) does not connect to Discord."
+        case .noBot: "No bot takes shard \(shard)."
+        case .notReady: "The bot of shard \(shard) does not get ready for the new number."
+        case .noTurn: "Other bots take all turns to identify."
+        }
+    }
+}

@@ -1,0 +1,117 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// A picture, arranged for the questions that the rules ask.
+struct Evidence {
+    let picture: FleetPicture
+    var settings: Settings { picture.settings }
+    var findings: Findings { picture.findings }
+    let living: [MemberRecord]
+    private let deadNodes: Set<NodeID>
+    /// Clusters without a heartbeat, although their node is here.
+    private(set) var silent: [FleetPicture.Cluster] = []
+    /// Clusters that are down because their node is gone.
+    private(set) var orphans: [NodeID: [FleetPicture.Cluster]] = [:]
+    /// Clusters that are neither known to be up nor down: their node was restarted.
+    private(set) var unheardCount = 0
+    /// Clusters that are up, but wait for a number.
+    private(set) var pending: [FleetPicture.Cluster] = []
+    /// Clusters that are up, but report shards that are not connected.
+    private(set) var partlyConnected: [FleetPicture.Cluster] = []
+    /// Clusters for which two bots send heartbeats.
+    private(set) var shared: [FleetPicture.Cluster] = []
+
+    init(_ picture: FleetPicture) {
+        self.picture = picture
+        living = picture.members.lazy.map(\.record).filter { $0.state == .alive }
+        deadNodes = Set(picture.members.lazy.filter { $0.record.state == .dead }.map(\.record.id))
+        for fleet in picture.fleets {
+            for cluster in fleet.clusters where !cluster.isRetired {
+                if picture.findings.sharedIdentities.contains(where: {
+                    $0.text.utf8.elementsEqual(cluster.identity.utf8)
+                }) {
+                    shared.append(cluster)
+                }
+                switch cluster.down {
+                case .missedBeats: silent.append(cluster)
+                case .nodeDead, .left: orphans[cluster.home, default: []].append(cluster)
+                case nil where !cluster.isUp: unheardCount += 1
+                case nil:
+                    if cluster.number == nil { pending.append(cluster) }
+                    if cluster.shards.contains(where: { !$0.isUp }) { partlyConnected.append(cluster) }
+                }
+            }
+        }
+    }
+
+    var now: WallTime { picture.generatedAt }
+
+    /// How long ago this was, in seconds.
+    func age(of time: WallTime) -> Double {
+        Double(now.milliseconds - min(now.milliseconds, time.milliseconds)) / 1_000
+    }
+
+    /// The name of a node, also of one that left.
+    func name(of node: NodeID) -> Phrase {
+        picture.members.first { $0.record.id == node }.map { "\(node: $0.record.name)" }
+            ?? "\(findings.voterNames[node] ?? String(node.description.prefix(8)))"
+    }
+
+    /// Whether a host was set up anew: a node with the same name started when this one died, or later.
+    func isReplaced(_ dead: Member) -> Bool {
+        // The death is noticed some seconds late.
+        picture.members.contains { member in
+            member.record.state == .alive && member.record.name == dead.record.name
+                && member.sinceWall.milliseconds + 60_000 > dead.sinceWall.milliseconds
+        }
+    }
+
+    /// The pools with a known size that were used at least once.
+    var usedPools: [ShardPool] { picture.pools.filter { $0.size != nil && $0.wasUsed } }
+
+    /// Whether the node of a bot is gone. The coordinator may say so some seconds later.
+    func isLost(_ holder: ShardPool.Holder) -> Bool {
+        holder.state == .lost || holder.state == .held && deadNodes.contains(holder.home)
+    }
+
+    /// What is not heard since a node is gone. These bots may run on.
+    func losses(of node: NodeID) -> [Phrase] {
+        var losses = Self.byFleet(orphans[node] ?? []).map(Self.areUnheard)
+        for pool in picture.pools {
+            let lost = pool.holders.filter { isLost($0) && $0.home == node }.map(\.shard)
+            if !lost.isEmpty {
+                losses.append("\(Self.shards(lost, of: pool)) \(lost.count == 1 ? "is" : "are") not heard")
+            }
+        }
+        return losses
+    }
+
+    /// `asia #3 is down`, `12 clusters of europe are down`.
+    static func areDown(_ clusters: [FleetPicture.Cluster]) -> Phrase {
+        "\(named(clusters)) \(clusters.count == 1 ? "is" : "are") down"
+    }
+
+    static func areUnheard(_ clusters: [FleetPicture.Cluster]) -> Phrase {
+        "\(named(clusters)) \(clusters.count == 1 ? "is" : "are") not heard"
+    }
+
+    /// Names few clusters of a fleet, and counts many.
+    static func named(_ clusters: [FleetPicture.Cluster]) -> Phrase {
+        guard clusters.count > 4, let fleet = clusters.first?.fleet else {
+            return .list(clusters.map { "\(cluster: $0)" })
+        }
+        return "\(clusters.count) clusters of \(fleet: fleet)"
+    }
+
+    static func byFleet(_ clusters: [FleetPicture.Cluster]) -> [[FleetPicture.Cluster]] {
+        Dictionary(grouping: clusters, by: \.fleet).sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    /// `Shard 3`, `Shards 0, 4 and 6 of music`, to begin a sentence.
+    static func shards(_ shards: [Int], of pool: ShardPool) -> Phrase {
+        let list = Phrase.list(shards.map { "\($0)" }, shown: 8).plain
+        let suffix = pool.name == ShardApplication.defaultName ? "" : " of \(pool.name)"
+        return "\(shards: (shards.count == 1 ? "Shard " : "Shards ") + list + suffix, of: pool)"
+    }
+}

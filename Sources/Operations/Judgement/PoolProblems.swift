@@ -1,0 +1,238 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// Shards without a bot, and pools that run out of shards or identifies.
+enum PoolProblems {
+    /// - Parameter lastHomes: the node at which each shard's bot beat last, where this node knows it.
+    static func find(_ pool: ShardPool, lastHomes: [Int: NodeID], _ evidence: Evidence) -> [Problem] {
+        let connections = ConnectionProblems.find(pool, evidence)
+        guard let size = pool.size else { return connections + unknownSize(pool, evidence) }
+        // Refused bots exit, so their shards are free. That is no further problem.
+        let missing = pool.health.fatalCode == nil ? bots(pool, size, lastHomes, evidence) : []
+        return connections + missing + limits(pool, size)
+    }
+
+    /// Names the application, if there are several.
+    static func suffix(_ pool: ShardPool) -> String {
+        pool.name == ShardApplication.defaultName ? "" : " of \(pool.name)"
+    }
+
+    private static func name(_ pool: ShardPool) -> String {
+        pool.name == ShardApplication.defaultName ? "the pool" : "the pool of \(pool.name)"
+    }
+
+    private static func unknownSize(_ pool: ShardPool, _ evidence: Evidence) -> [Problem] {
+        // Somebody who configured nothing for shards may not use them.
+        guard pool.name != ShardApplication.defaultName || evidence.findings.isAskedForShards else {
+            return []
+        }
+        return [
+            Problem(
+                .poolSize, pool.name, .down, "Bots get no shards: the size of \(name(pool)) is unknown",
+                why: "Neither --max-shards nor Discord says how many shards there are.",
+                remedy: """
+                    Set --max-shards on all nodes. Or give two of them the bot's token, and one asks Discord. If they have it, \
+                    look for Discord's answer in their logs.
+                    """)
+        ]
+    }
+
+    /// Shards without a bot, in one problem. Those that a dead node took along are told with that node.
+    private static func bots(
+        _ pool: ShardPool, _ size: PoolSize, _ lastHomes: [Int: NodeID], _ evidence: Evidence
+    ) -> [Problem] {
+        let silent = pool.holders.filter { evidence.isSilent($0) }
+        let held = Set(pool.holders.filter { $0.state != .grace }.map(\.shard))
+        // Shards are free for a moment while they move. Those below both counts always need a bot.
+        let expected =
+            pool.resize.map { pool.health.stall == nil ? 0 : min($0.formerShards, size.shards) }
+            ?? size.shards
+        let missing = (0..<expected).filter { !held.contains($0) }
+        let free = missing.count
+        guard pool.wasUsed, !silent.isEmpty || free > 0 else { return [] }
+        if free == size.shards {
+            let what = size.shards == 1 ? "its shard" : "any of its \(size.shards) shards"
+            return [
+                Problem(
+                    .botDown, pool.name, .down, since: pool.idleSince,
+                    "The bot\(suffix(pool)) is down: no process reports for \(shards: what, of: pool)",
+                    why: "Either no process runs, or none reaches its node. Both are offline in Discord.",
+                    remedy: """
+                        See whether the bot's processes run. If not, read their logs, and start them. If they do, check their \
+                        Rollcall secret and the address of their node.
+                        """)
+            ]
+        }
+        let count = silent.count + free
+        var what: [Phrase] = []
+        if !silent.isEmpty {
+            what.append(
+                "\(Evidence.shards(silent.map(\.shard), of: pool)) \(silent.count == 1 ? "is" : "are") not heard"
+            )
+        }
+        if free > 0 {
+            what.append("\(Evidence.shards(missing, of: pool)) \(free == 1 ? "has" : "have") no bot")
+        }
+        var homes: [NodeID] = []
+        var unknown = 0
+        for shard in silent.map(\.shard) + missing {
+            guard let home = lastHomes[shard] else {
+                unknown += 1
+                continue
+            }
+            if !homes.contains(home) { homes.append(home) }
+        }
+        let trace: Phrase =
+            homes.isEmpty ? "" : "Last heard at \(.list(homes.map(evidence.name(of:)))). "
+        let restart: Phrase = "Read the bot's log there, and restart it, or start it on another host."
+        let start: Phrase = "Start \(.count(unknown, "more process", "more processes")) of the bot."
+        return [
+            Problem(
+                .botDown, pool.name, .down, since: silent.map(\.lastBeat).min(), .list(what),
+                why:
+                    "\(trace)The bot \(free == 0 ? "may be" : "is") offline in \(count == 1 ? "its" : "their") guilds.",
+                remedy: unknown == 0 ? restart : homes.isEmpty ? start : "\(restart) \(start)"
+            )
+        ]
+    }
+
+    private static func limits(_ pool: ShardPool, _ size: PoolSize) -> [Problem] {
+        var problems: [Problem] = []
+        if let budget = pool.budget,
+            budget.left < max(UInt64(size.shards), budget.total / 10, IdentifyPacer.reserve + 1)
+        {
+            let isSpent = budget.left <= IdentifyPacer.reserve
+            let left = "\(budget.left) of \(budget.total) identifies"
+            let setting = pool.discord == nil ? " If Discord allows more, set --identifies-per-day." : ""
+            problems.append(
+                Problem(
+                    .identifies, pool.name, isSpent ? .down : .warning,
+                    isSpent
+                        ? "No more shard\(suffix(pool)) can start today"
+                        : "Only \(left)\(suffix(pool)) are left today",
+                    why: isSpent
+                        ? "\(left) are left, and Rollcall keeps the last \(Int(IdentifyPacer.reserve)) for you."
+                        : "Each start of a shard costs one. Without them no bot can start before tomorrow.",
+                    remedy: "Stop the bot that starts again and again. Running bots go on.\(setting)"))
+        }
+        return problems + count(of: pool, size)
+    }
+
+    /// Whether the pool has the number of shards that it should have.
+    private static func count(of pool: ShardPool, _ size: PoolSize) -> [Problem] {
+        func problem(_ severity: Problem.Severity, _ what: Phrase, _ why: Phrase, _ remedy: Phrase)
+            -> [Problem]
+        {
+            [Problem(.resize, pool.name, severity, what, why: why, remedy: remedy)]
+        }
+        if let resize = pool.resize {
+            let what: Phrase =
+                "\(shards: "The pool", of: pool) goes from \(resize.formerShards) to \(size.shards) shards, \(resize.movedShards) moved"
+            if resize.missingBots > 0, resize.unableBots == 0 {
+                return problem(
+                    .warning, what,
+                    "The next ones wait for \(.count(resize.missingBots, "more bot", "more bots")).",
+                    "Start them. Or go back: \(command: "member-agent resize \(pool.name) \(resize.formerShards)")"
+                )
+            }
+            if resize.unableBots > 0 {
+                return problem(
+                    .warning, what,
+                    "\(.count(resize.unableBots, "bot", "bots")) cannot change to the new number while running.",
+                    "Let their shards restart one after the other: \(command: "member-agent resize \(pool.name) \(size.shards)")"
+                )
+            }
+            if let stall = pool.health.stall {
+                return problem(
+                    .warning, what, "It has stopped. \(stall.explanation)",
+                    "It continues when that is repaired. Or go back: \(command: "member-agent resize \(pool.name) \(resize.formerShards)")"
+                )
+            }
+            return problem(.notice, what, "", "")
+        }
+        guard let next = pool.wishedShards, next > size.shards else { return setting(pool, size) }
+        let growsItself = pool.growsTo.map { next <= $0 } ?? false
+        return problem(
+            .warning, "\(shards: "The pool", of: pool) should grow from \(size.shards) to \(next) shards",
+            reasonToGrow(pool, size),
+            growsItself
+                ? "It grows by itself after ten minutes, or at the next --grow-hours. Start \(next - size.shards) more bots, or let an autoscaler do it."
+                : "Start \(next - size.shards) more bots, then run \(command: "member-agent resize \(pool.name) \(next)")"
+        )
+    }
+
+    private static func reasonToGrow(_ pool: ShardPool, _ size: PoolSize) -> Phrase {
+        if let recommended = pool.discord?.recommendedShards, recommended > size.shards {
+            return "Discord recommends \(recommended)."
+        }
+        if pool.holders.contains(where: \.report.hasFullShard) {
+            return
+                "The fullest one has over 80 % of the \(Int(PoolSize.guildsPerShardMax)) guilds that Discord allows."
+        }
+        let slow = pool.holders.filter(\.report.hasSlowLoop).map(\.shard)
+        return "\(Evidence.shards(slow, of: pool)) \(slow.count == 1 ? "answers" : "answer") users too late."
+    }
+
+    /// After a `resize` the setting may stay, since it counts only for a new pool.
+    private static func setting(_ pool: ShardPool, _ size: PoolSize) -> [Problem] {
+        guard let configured = pool.configuredShards, configured != size.shards else { return [] }
+        return [
+            Problem(
+                .maxShards, pool.name, .notice,
+                "--max-shards is \(configured), but \(shards: name(pool), of: pool) has \(size.shards)",
+                why: "The setting counts only for a new pool.",
+                remedy: """
+                    To change the pool: \(command: "member-agent resize \(pool.name) \(configured)"). Else set --max-shards to \
+                    \(size.shards).
+                    """)
+        ]
+    }
+}
+
+extension Evidence {
+    /// The shard of a bot that is not heard is free after this time.
+    var takeoverSeconds: Int { Int((settings.shardTerms.promise + settings.shardTerms.grace).seconds) }
+
+    func isSilent(_ holder: ShardPool.Holder) -> Bool {
+        // A new coordinator has not heard the bot yet.
+        holder.state == .held && !isLost(holder) && holder.lastBeat.milliseconds > 0
+            && holder.shardState == .silent && !holder.isHung
+    }
+
+    /// The shards of a pool, by what is known of their bots.
+    struct Tally {
+        /// Connected or held.
+        var running = 0
+        var held = 0
+        var disconnected = 0
+        /// The bot identifies, or waits for its turn to do so.
+        var starting = 0
+        var unheard = 0
+        var total = 0
+    }
+
+    func tally(_ pools: [ShardPool]) -> Tally {
+        var tally = Tally()
+        for pool in pools {
+            let shards = pool.size?.shards ?? 0
+            tally.total += shards
+            for holder in pool.holders where holder.shard < shards && holder.state != .grace {
+                switch isLost(holder) ? .silent : holder.shardState {
+                case .free: break
+                case .starting: tally.starting += 1
+                case .connected: tally.running += 1
+                case .held: (tally.running, tally.held) = (tally.running + 1, tally.held + 1)
+                case .silent where !holder.isHung: tally.unheard += 1
+                case .disconnected, .silent: tally.disconnected += 1
+                }
+            }
+        }
+        return tally
+    }
+
+    /// Whether a coordinator took over, and has not heard all bots yet.
+    var isHandover: Bool {
+        picture.pools.contains { $0.holders.contains { $0.state == .held && $0.lastBeat.milliseconds == 0 } }
+    }
+}

@@ -1,0 +1,183 @@
+package import GossipCore
+import Membership
+
+/// Finds what is worth a message. A restart of some seconds is not, and each problem that was told has an end that
+/// is told.
+package struct ProblemWatch {
+    private struct Known {
+        var problem: Problem
+        /// Whether bots were down because of it. Then it is told soon, also if others have their shards by now.
+        var wasDown = false
+        var isOver = false
+        /// When it was seen first, was over, came back, or changed after it was told.
+        var changedAt: Instant
+        var begun: WallTime
+        /// What the last message said of it; nil if there was none.
+        var told: Statement?
+        /// Whether it is from before a restart, and has not been seen since.
+        var isRestored = false
+    }
+
+    /// A message repeats a problem only if this changes. The texts of warnings may count something.
+    private enum Statement: Hashable {
+        case down(String, [String])
+        case warning
+        /// The node stopped before it knew whether the message had arrived.
+        case unconfirmed
+
+        init(_ problem: Problem) {
+            self =
+                problem.severity == .down
+                ? .down(problem.what.plain, problem.consequences.map(\.plain)) : .warning
+        }
+    }
+
+    private var known: [Problem.Key: Known] = [:]
+    private var steadyAt: Instant?
+    private var outages = OutageStarts()
+    /// The last notice, unless its headline said that the bots are up.
+    private var lastBadNews: Notice?
+    /// Whether that headline said that all shards are held. Only "up" is better news.
+    private var hasToldHeld = false
+    private var upSince: Instant?
+
+    /// The time between two looks.
+    package static let period = Instant.Span.milliseconds(500)
+    /// How long bots must be down, or a problem over, before it is told.
+    static let patience = Instant.Span.seconds(10)
+    /// The same for a problem with which all bots run.
+    static let warningPatience = Instant.Span.seconds(60)
+    /// How long after the start older problems are still found. They are known already.
+    static let warmUp = Instant.Span.seconds(30)
+    /// How long the all-clear of an outage waits for bots that are still starting.
+    static let startingPatience = Instant.Span.seconds(60)
+
+    package init(restoring open: OpenAlarms = OpenAlarms()) {
+        known = open.alarms.mapValues { alarm in
+            Known(
+                problem: alarm.problem, wasDown: alarm.problem.severity == .down, changedAt: .zero,
+                begun: alarm.problem.since ?? WallTime(milliseconds: .max),
+                told: alarm.isDelivered ? Statement(alarm.problem) : .unconfirmed, isRestored: true)
+        }
+    }
+
+    package mutating func look(at assessment: Assessment, now: Instant, wall: WallTime) -> [Notice] {
+        let picture = assessment.picture
+        guard picture.isReadyToReport || steadyAt != nil else { return [] }
+        let steadyAt = steadyAt ?? now + Self.warmUp
+        self.steadyAt = steadyAt
+        let problems = assessment.judgement.problems.filter { $0.severity > .notice }
+        outages.update(assessment, now: now, wall: wall)
+        for problem in problems {
+            let isOld =
+                now < steadyAt && !problem.kind.isLocal
+                && problem.since.map { $0 < picture.status.startedAt } ?? false
+            take(problem, isOld: isOld, now, wall)
+        }
+        let present = Set(problems.map(\.key))
+        for (key, entry) in known where !entry.isOver && !present.contains(key) {
+            if entry.isRestored && now + Self.patience < steadyAt || isHidden(entry, in: assessment) {
+                continue
+            }
+            known[key]?.isOver = true
+            known[key]?.changedAt = now
+        }
+        let isUp = assessment.areBotsRunning
+        upSince = isUp ? upSince ?? now : nil
+        var notices = notices(assessment.judgement, now, wall)
+        if notices.isEmpty, !hasToldHeld || assessment.judgement.bots == .up,
+            let notice = correction(assessment.judgement.headline, now, wall)
+        {
+            notices = [notice]
+        }
+        if let last = notices.last {
+            lastBadNews = [.up, .none].contains(assessment.judgement.bots) ? nil : last
+            hasToldHeld = isUp
+        }
+        return notices
+    }
+
+    /// Whether a problem may be missing only because it is part of another, or this node has no majority to judge it.
+    private func isHidden(_ entry: Known, in assessment: Assessment) -> Bool {
+        let picture = assessment.picture
+        let isStillDead =
+            entry.problem.kind == .nodeDead
+            && picture.members.contains {
+                [$0.record.name, ""].contains(entry.problem.subject) && $0.record.state == .dead
+            }
+        if isStillDead, entry.told != nil,
+            assessment.judgement.problems.contains(where: { $0.kind == .nodeDead && $0.subject.isEmpty })
+        {
+            return true
+        }
+        guard !picture.status.hasMajority, !entry.problem.kind.isLocal, entry.told != nil else {
+            return false
+        }
+        return entry.isRestored || isStillDead
+    }
+
+    /// Repeats the last notice once the bots are up, so that the last message describes the present.
+    private func correction(_ headline: Phrase, _ now: Instant, _ wall: WallTime) -> Notice? {
+        guard var notice = lastBadNews, let upSince, now - upSince >= Self.patience else { return nil }
+        if let entry = known[notice.problem.key] {
+            // Otherwise another notice about this problem is due soon.
+            guard !entry.isOver, entry.told == Statement(entry.problem) else { return nil }
+            notice.problem = entry.problem
+        }
+        (notice.at, notice.headline, notice.isRepeat) = (wall, headline, true)
+        return notice
+    }
+
+    private mutating func take(_ problem: Problem, isOld: Bool, _ now: Instant, _ wall: WallTime) {
+        var entry =
+            known[problem.key]
+            ?? Known(
+                problem: problem, changedAt: now, begun: problem.since ?? wall,
+                told: isOld ? Statement(problem) : nil)
+        let hasChanged = entry.told != nil && Statement(entry.problem) != Statement(problem)
+        if entry.isOver || entry.isRestored || hasChanged { entry.changedAt = now }
+        entry.isOver = false
+        entry.wasDown = entry.wasDown || problem.severity == .down
+        entry.isRestored = false
+        entry.begun = min(entry.begun, problem.since ?? wall, outages.start(of: problem) ?? wall)
+        entry.problem = problem
+        entry.problem.since = entry.begun
+        known[problem.key] = entry
+    }
+
+    private mutating func notices(_ judgement: Judgement, _ now: Instant, _ wall: WallTime) -> [Notice] {
+        var notices: [Notice] = []
+        let headline = judgement.headline
+        let isStarting =
+            upSince == nil && judgement.bots == .unknown
+            && judgement.problems.allSatisfy { $0.severity < .down }
+        for (key, entry) in known.sorted(by: { $0.key < $1.key }) where entry.isOver || !entry.isRestored {
+            let patience =
+                if entry.isOver {
+                    isStarting && entry.wasDown && entry.told != nil ? Self.startingPatience : Self.patience
+                } else {
+                    entry.wasDown ? Self.patience : Self.warningPatience
+                }
+            guard entry.changedAt + patience <= now else { continue }
+            let age = Double(wall.milliseconds) - Double(entry.begun.milliseconds)
+            let lasted = max(0, age / 1_000 - (now - entry.changedAt).seconds)
+            if entry.isOver {
+                known[key] = nil
+                guard entry.told != nil else { continue }
+                notices.append(
+                    Notice(
+                        at: wall, headline: headline, problem: entry.problem, secondsLasted: lasted,
+                        isEndKnown: !entry.isRestored))
+            } else if entry.told != Statement(entry.problem) {
+                known[key]?.told = Statement(entry.problem)
+                var problem = entry.problem
+                // A dead node stays a problem after spares have taken its shards.
+                if case .down = entry.told, problem.severity < .down, upSince != nil {
+                    problem.consequences.append("The outage was over after \(Int(lasted)) s")
+                }
+                notices.append(Notice(at: wall, headline: headline, problem: problem))
+            }
+        }
+        return notices
+    }
+}
