@@ -1,6 +1,6 @@
 """Records datagrams and registers of a release for `ReleasedFormatTests`. Run it as root in a network namespace of its own:
 
-    ROLLCALL_AGENT=BINARY unshare --net .venv/bin/python Tests/Releases/record_wire.py Tests/Releases/wire/COMMIT.json
+    ROLLCALL_AGENT=BINARY unshare --net .venv/bin/python Tests/Releases/record_wire.py Tests/Releases/wire/RELEASE.json
 
 The keys in the file belong to a mesh that exists only for this recording.
 """
@@ -40,13 +40,22 @@ def use(mesh):
             requests.post(f"{node.url}/fleet/{route}", json={"identity": node.name, "fleet": "asia"},
                           headers={"Authorization": f"Bearer {node.token}"}, timeout=15).raise_for_status()
         sessions.append(shards.take(node, node.name)["session_id"])
+    short = requests.get(f"{mesh.nodes[1].url}/connect", headers=shards.HEADERS | {"Rollcall-Lease": "short"}, timeout=15)
+    assert "Rollcall-Hold-Seconds" in short.headers, short.text
+    sessions.append(short.json()["session_id"])
     # The first node coordinates until it is drained, so it receives questions and then answers.
     for _ in range(2):
-        for node, session in zip(mesh.nodes, sessions, strict=True):
+        for node, session in zip([*mesh.nodes, mesh.nodes[1]], sessions, strict=True):
             shards.keeps(node, session)
-            shards.beat(node, session, guild_count=1200, latency=0.05)
+            shards.beat(node, session, guild_count=1200, latency=0.05, gateway_state="connected")
             shards.status(node)
         shards.drain(mesh.nodes[0])
+    # The first node follows the pool's table, and copies the history. The notice of the second gets a tail.
+    eventually("all shards are connected", lambda: mesh.nodes[0].native("/v1/overview")["bots"] == "up")
+    for path in ("/v1/shards/default/restart?all=true", "/v1/action/cancel", "/v1/drain"):
+        mesh.nodes[1].request("POST", path, token=mesh.nodes[1].host_token, timeout=30).raise_for_status()
+    mesh.wait_whole()
+    eventually("the grants are copied", lambda: mesh.nodes[0].native("/v1/history?shard=3")["events"])
     assert shards.resize(mesh.nodes[1], 8).returncode == 0
     mesh.nodes[2].close()
     eventually("the death is known", lambda: mesh.nodes[0].members()["node-2"] != "alive")
@@ -57,7 +66,7 @@ def text(data):
 
 
 def record(directory):
-    mesh = Mesh(directory, {"max_shards": 4, "shard_secret": shards.SECRET})
+    mesh = Mesh(directory, {"max_shards": 4, "max_concurrency": 4, "shard_secret": shards.SECRET, "failover": "fast"})
     first, kept = mesh.add(), {}
     try:
         tap = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM)

@@ -4,6 +4,7 @@ import Testing
 
 @testable import GossipCore
 @testable import Membership
+@testable import Operations
 
 /// `Tests/Releases/record_wire.py` recorded these bytes from running nodes.
 @Suite("The datagrams and registers of a release decode, and encode to the same bytes")
@@ -22,10 +23,12 @@ struct ReleasedFormatTests {
         }
     }
 
-    static let releases = ["8cb815e"]
+    static let releases = ["8cb815e", "0.4.0"]
 
-    @Test(arguments: releases)
-    func datagrams(release: String) throws {
+    /// Checks each datagram, and returns what they held.
+    private func read(_ release: String) throws -> (
+        types: Set<RecordType>, messages: [[UInt8]], notices: [NodeNotice]
+    ) {
         let recording = try Recording(release)
         let groupKey = try #require(GroupKey(bytes: Array(recording.groupKey)))
         var opener = Opener(
@@ -33,7 +36,8 @@ struct ReleasedFormatTests {
             keyring: Keyring(keys: [groupKey], label: Array("rollcall".utf8)))
         var pairs = PairKeys(own: try #require(SigningKey(seed: Array(recording.nodeKey))))
         var types: Set<RecordType> = []
-        var messageKinds: Set<UInt8> = []
+        var messages: [[UInt8]] = []
+        var notices: [NodeNotice] = []
         for var datagram in recording.datagrams.map(Array.init) {
             try datagram.withUnsafeMutableBytes { bytes in
                 let plaintext = try opener.open(bytes)
@@ -43,19 +47,71 @@ struct ReleasedFormatTests {
                     types.insert(record.type)
                     encoded += record.encoded()
                     try check(record)
+                    if case .entry(let entry) = record, entry.key.space == .notices {
+                        notices.append(try #require(NodeNotice(decoding: entry.payload)))
+                    }
                     guard case .sealedMessage(let sealed) = record else { continue }
                     let opened = pairs.open(sealed, in: opener.last, from: reader.sender)
                     let message = try #require(opened)
-                    messageKinds.insert(message[0])
+                    messages.append(message)
                     check(message: message)
                 }
                 #expect(encoded == Array(plaintext))
             }
         }
+        return (types, messages, notices)
+    }
+
+    @Test(arguments: releases)
+    func datagrams(release: String) throws {
+        let (types, messages, _) = try read(release)
         #expect(
             types.isSuperset(of: [.ping, .ack, .member, .entry, .items, .voting, .candidacy, .sealedMessage])
         )
-        #expect(messageKinds.isSuperset(of: [32, 64, 65]))
+        #expect(Set(messages.map { $0[0] }).isSuperset(of: [32, 64, 65]))
+    }
+
+    @Test(arguments: releases.dropFirst())
+    func notices(release: String) throws {
+        let notices = try read(release).notices
+        #expect(notices.allSatisfy { $0.level > .first && $0.version?.text == release && $0.commit != nil })
+        #expect(notices.contains { $0.isDrained && $0.restart?.state == .cancelled })
+    }
+
+    @Test(arguments: releases.dropFirst())
+    func shardRows(release: String) throws {
+        var (sizes, reports): ([Int], [SessionReport]) = ([], [])
+        for case .changes(.pool, let changes)? in try read(release).messages.map(
+            FollowMessage.init(decoding:))
+        {
+            for bytes in changes.rows {
+                switch try #require(ShardRow(encoded: bytes, at: WallTime(milliseconds: 1 << 40))) {
+                case .pool(let summary): sizes.append(summary.size?.shards ?? 0)
+                case .held(let holding): reports.append(holding.report)
+                default: break
+                }
+            }
+        }
+        #expect(sizes.contains(4))
+        #expect(reports.contains { $0.gateway == .connected && $0.guilds == 1_200 && $0.latency == 50_000 })
+    }
+
+    @Test(arguments: releases.dropFirst())
+    func history(release: String) throws {
+        var records: [HistoryRecord] = []
+        let messages = try read(release).messages.filter { 144...159 ~= $0[0] }
+        for bytes in messages {
+            let message = try #require(HistoryMessage(encoded: bytes))
+            #expect(message.encoded == bytes)
+            guard case .page(_, _, _, let page) = message else { continue }
+            for bytes in page {
+                let record = try #require(HistoryRecord(encoded: bytes))
+                #expect(record.encoded == bytes)
+                records.append(record)
+            }
+        }
+        #expect(Set(messages.map { $0[0] }) == [144, 145])
+        #expect(records.contains { $0.kind == .node && $0.what == "started" && $0.node == "node-1" })
     }
 
     private func check(_ record: Record) throws {
@@ -87,7 +143,9 @@ struct ReleasedFormatTests {
         #expect(record.encoded == pool && record.size?.shards == 8 && record.formerShards == 4)
         let slots = try #require(registers[ShardRegisters.slots(0, of: application)])
         let block = try #require(SlotBlock(encoded: slots))
-        #expect(block.encoded == slots && block.slots.count { $0.session != nil } == 3)
+        let held = block.slots.filter { $0.session != nil }
+        #expect(block.encoded == slots && held.count { !$0.isShort } == 3)
+        #expect(held.count(where: \.isShort) == (release == Self.releases[0] ? 0 : 1))
         let numbers = registers.filter { $0.key.space == Ledger.space }.compactMap { Roll.run($0.value) }
         // The first number was decided without this voter.
         #expect(
