@@ -115,6 +115,44 @@ def test_all_nodes_show_what_a_real_prometheus_has_scraped(world, stack, tmp_pat
     wait_doctor(home, "not shown: odd.")
 
 
+def test_a_prometheus_that_scrapes_two_meshes_needs_a_selector(world, stack, tmp_path):
+    """Each mesh has an `older` and a `larger`, which differ only in that. `twice` is one bot under two addresses."""
+    def target(mesh, name, uptime, guilds, hosts=("127.0.0.1",)):
+        text = (f'discord_uptime_seconds{{cluster="{name}"}} {uptime}\ndiscord_guilds{{cluster="{name}"}} {guilds}\n'
+                'discord_shard_up{shard="0"} 1\n').encode()
+        port = stack.enter_context(serving(lambda _: (200, text)))
+        return {"targets": [f"{host}:{port}" for host in hosts], "labels": {"mesh": mesh, "cluster": "kubernetes"}}
+
+    targets = [target("ours", "older", 900, 7), target("theirs", "older", 100, 7),
+               target("ours", "larger", 100, 7), target("theirs", "larger", 100, 70),
+               target("ours", "twice", 100, 7, ("127.0.0.1", "localhost"))]
+    (tmp_path / "prometheus.yml").write_text(json.dumps({"global": {"scrape_interval": "1s"}, "scrape_configs": [
+        {"job_name": "bots", "static_configs": targets}]}))
+    address = f"127.0.0.1:{free_port()}"
+    stack.callback(stack.enter_context(subprocess.Popen(
+        ["prometheus", f"--config.file={tmp_path}/prometheus.yml", f"--storage.tsdb.path={tmp_path}/data",
+         f"--web.listen-address={address}", "--log.level=error"])).kill)
+    nodes = []
+    for number, selector in enumerate(["job=bots", "mesh=ours", 'mesh=~"("']):
+        mesh = stack.enter_context(contextlib.closing(Mesh(tmp_path / f"mesh-{number}", world.settings | {
+            "prometheus_url": f"http://{address}", "prometheus_cluster_label": "exported_cluster",
+            "prometheus_selector": selector})))
+        nodes += mesh.grow(1).nodes
+        for name in ("older", "larger", "twice"):
+            nodes[-1].register(name)
+            nodes[-1].beat(name)
+    mixed, selecting, mistyped = nodes
+
+    def guilds(node):
+        return {name: cluster["metrics"]["guilds"] for name, cluster in node.clusters().items()}
+
+    wait_doctor(mixed, "Different bots report as larger, older.")
+    assert guilds(mixed) == {"older": 0, "larger": 0, "twice": 7}
+    eventually("the selector picks our bots", lambda: guilds(selecting) == {"older": 7, "larger": 7, "twice": 7}, within=30)
+    assert not [it for it in selecting.native("/v1/overview")["problems"] if it["kind"] == "prometheus"]
+    wait_doctor(mistyped, "error parsing regexp")
+
+
 def test_the_pushed_values_stand_whenever_prometheus_fails(world, stack):
     answers = [vector([(BOT, "7")])]
     hang = threading.Event()
@@ -165,8 +203,11 @@ def test_secrets_certificates_and_the_proxy(world, stack, tmp_path, monkeypatch,
     authority.issue_cert("prometheus.test").configure_cert(tls)
     authority.cert_pem.write_to_path(tmp_path / "ca.pem")
     seen = set()
+    (tmp_path / "headers").write_text("X-Scope-OrgID: tenant7\n")
+    world.settings["prometheus_headers_file"] = tmp_path / "headers"
     port = stack.enter_context(serving(
-        lambda request: seen.add((*request.tunnel, request.headers["Authorization"])) or (401, b"hush"), tls))
+        lambda request: seen.add((*request.tunnel, request.headers["Authorization"], request.headers["X-Scope-OrgID"]))
+        or (401, b"denied: hush tenant7"), tls))
     monkeypatch.setenv("https_proxy", f"http://me:hush%40@127.0.0.1:{port}")
     monkeypatch.setenv("no_proxy", "other.test")
     (tmp_path / "secret").write_text("user:hush\r\n")
@@ -176,7 +217,8 @@ def test_secrets_certificates_and_the_proxy(world, stack, tmp_path, monkeypatch,
     else:
         node = world.add(settings={"prometheus_url": "https://prometheus.test", "prometheus_ca_file": tmp_path / "ca.pem",
                                    f"prometheus_{kind}_file": tmp_path / "secret"})
-    wait_doctor(node, "status 401")
+    wait_doctor(node, "status 401: denied")
     proxy, login = ("Basic " + base64.b64encode(text).decode() for text in (b"me:hush@", b"user:hush"))
-    assert seen == {("prometheus.test:443", proxy, "Bearer user:hush" if kind == "bearer" else login)}
-    assert "hush" not in node.tail(1000) + node.get("/v1/overview").text
+    assert seen == {("prometheus.test:443", proxy, "Bearer user:hush" if kind == "bearer" else login, "tenant7")}
+    shown = node.tail(1000) + node.get("/v1/overview").text
+    assert "hush" not in shown and "tenant7" not in shown

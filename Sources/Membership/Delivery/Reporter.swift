@@ -8,8 +8,10 @@ struct Reporter: Sendable {
     private var sequence: UInt64 = 0
     /// What the bot pushed last.
     private var pushed: ClusterReport?
-    /// The pages of what Prometheus said last, and until when each counts.
-    private var scraped: [(page: ReportPage, until: Instant)] = []
+    /// When the last snapshot came; nil if none did in this run.
+    private var snapshotAt: Instant?
+    /// The pages of what Prometheus said last, and when each came.
+    private var scraped: [(page: ReportPage, at: Instant)] = []
     /// Whether news waits for its turn.
     private(set) var isWaiting = false
 
@@ -21,6 +23,7 @@ struct Reporter: Sendable {
     mutating func take(_ digest: SnapshotDigest?, published: ClusterReport?, at moment: Moment) {
         if let digest {
             pushed = meter.report(of: digest, at: moment.now, lastSeen: moment.wall)
+            snapshotAt = moment.now
         } else {
             let former = pushed.flatMap { $0.isMeasured ? $0 : nil } ?? published?.pushedOnly
             pushed = former?.seen(at: moment.wall) ?? ClusterReport(unmeasuredAt: moment.wall)
@@ -33,8 +36,8 @@ struct Reporter: Sendable {
         pushed = (pushed ?? published?.pushedOnly)?.seen(at: wall) ?? ClusterReport(unmeasuredAt: wall)
     }
 
-    mutating func take(scraped page: ReportPage, until end: Instant) {
-        scraped = scraped.filter { $0.page.index != page.index } + [(page, end)]
+    mutating func take(scraped page: ReportPage, at now: Instant) {
+        scraped = scraped.filter { $0.page.index != page.index } + [(page, now)]
         isWaiting = true
     }
 
@@ -45,10 +48,26 @@ struct Reporter: Sendable {
     ) -> [ReportRow] {
         guard isWaiting, let pushed else { return [] }
         isWaiting = false
-        scraped.removeAll { $0.until < now }
-        let report = ClusterReport(pages: scraped.map(\.page)).map(pushed.overlaid) ?? pushed
+        // Values count for three readings, so one or two may be lost.
+        scraped.removeAll { $0.at + interval.asPrometheusPeriod * 3 < now }
+        let report = overlay(pushed, interval: max(interval, interval.asPrometheusPeriod))
         pace.published(at: now, interval: interval)
         return rows(of: report, cluster, claim)
+    }
+
+    /// Adds the values from Prometheus, except where the last snapshot knows better (docs/prometheus.md).
+    private func overlay(_ pushed: ClusterReport, interval: Instant.Span) -> ClusterReport {
+        guard let sample = ClusterReport(pages: scraped.map(\.page)),
+            let readAt = scraped.first(where: { $0.page.index == 0 })?.at
+        else { return pushed }
+        var kept: MetricSet = []
+        // The sample was taken at `readAt - sampleAge`, which may be before this clock's zero.
+        if let snapshotAt = snapshotAt.map({ $0 + sample.sampleAge }) {
+            // A scrape can catch a reconnect of a second, so the states are the bot's for as long as it sends snapshots.
+            if readAt < snapshotAt + interval * 3 { kept.insert(.shardsUp) }
+            if readAt + interval < snapshotAt { kept.formUnion([.latency, .guilds, .cachedUsers, .uptime]) }
+        }
+        return pushed.overlaid(with: sample, keeping: kept)
     }
 
     /// Numbers a report, and cuts it into pages.

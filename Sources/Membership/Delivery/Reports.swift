@@ -51,13 +51,13 @@ struct Reports: Sendable {
         reporters[cluster] = reporter
     }
 
-    /// Takes values from Prometheus for clusters of this home. They count for three readings, so one or two may be lost.
+    /// Takes values from Prometheus for clusters of this home.
     mutating func take(scraped rows: [ReportRow], _ clusters: Clusters, at now: Instant) {
         for row in rows where clusters.claim(of: row.identity) != nil {
             guard let page = try? ClusterReport.decode(page: row.page), var reporter = reporters[row.identity]
             else { continue }
             if !reporter.isWaiting { turns.add(row.identity, at: max(now, reporter.due(interval: interval))) }
-            reporter.take(scraped: page, until: now + interval.asPrometheusPeriod * 3)
+            reporter.take(scraped: page, at: now)
             reporters[row.identity] = reporter
         }
     }
@@ -134,9 +134,13 @@ struct Reports: Sendable {
 
     /// Takes reports of this home's clusters, or of another home's.
     mutating func take(_ rows: [ReportRow], into effects: inout Effects) {
-        for row in rows where book.take(row, interval: interval) {
+        for row in rows {
+            let former = book.report(of: row.identity)
+            guard book.take(row, interval: interval) else { continue }
             effects.append(.repaint(row.identity))
-            effects.append(.reported(row.identity))
+            if book.report(of: row.identity)?.hasPushedStates(after: former) ?? false {
+                effects.append(.reported(row.identity))
+            }
         }
     }
 

@@ -3,26 +3,42 @@ import Membership
 
 /// What the node that reads Prometheus says is wrong with it.
 enum PrometheusProblems {
+    static let ambiguousSubject = "ambiguous labels"
+    static let unmatchedSubject = "labels"
+
     static func find(_ evidence: Evidence) -> [Problem] {
         guard let (node, status) = evidence.picture.prometheusReader else { return [] }
         var problems: [Problem] = []
-        if !status.failure.isEmpty {
+        if status.isAmbiguous {
+            problems.append(
+                Problem(
+                    .prometheus, ambiguousSubject, .warning,
+                    "Prometheus has several bots under one cluster label",
+                    why: "\(status.failure). These clusters have only pushed values.",
+                    remedy: """
+                        If Prometheus also scrapes the bots of another mesh, select your own with --prometheus-selector, \
+                        such as \(command: #"namespace="production""#). Otherwise give each bot its own cluster_id.
+                        """))
+        } else if !status.failure.isEmpty {
             problems.append(
                 Problem(
                     .prometheus, "", .warning, "Node \(node: node.name) cannot get values from Prometheus",
                     why: "\(status.failure). The view has only pushed values.",
                     remedy:
-                        "Check Prometheus, and that node's --prometheus-url, secret and --namespace.  Its log has the error."
+                        "Check Prometheus, and that node's --namespace and --prometheus settings. Its log has the whole error."
                 ))
         }
         if !status.unmatched.isEmpty {
             problems.append(
                 Problem(
-                    .prometheus, "labels", status.isMismatch ? .warning : .notice,
+                    .prometheus, unmatchedSubject, status.isMismatch ? .warning : .notice,
                     "Prometheus has cluster labels that match no identity",
                     why: "Their values are not shown: \(status.unmatched).",
-                    remedy:
-                        "Give each bot the same cluster_id and fleet_id, or let Prometheus find the bots at /api/fleet/targets."
+                    remedy: """
+                        Give each bot the same cluster_id and fleet_id, or let Prometheus find the bots at /api/fleet/targets. \
+                        If these are bots of another mesh, set --prometheus-selector. If another label names the bots, set \
+                        --prometheus-cluster-label.
+                        """
                 ))
         }
         return problems

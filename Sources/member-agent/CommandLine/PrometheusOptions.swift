@@ -25,12 +25,37 @@ struct PrometheusOptions: ParsableArguments {
             valueName: "path"))
     var prometheusCaFile: String?
 
+    @Option(
+        help: .init(
+            """
+            File with more headers for it, a NAME: VALUE on each line, such as Mimir's X-Scope-OrgID. \
+            [ROLLCALL_PROMETHEUS_HEADERS_FILE]
+            """, valueName: "path"))
+    var prometheusHeadersFile: String?
+
+    @Option(
+        help: .init(
+            """
+            Label matchers that select the bots of this mesh there, such as namespace="production". \
+            [ROLLCALL_PROMETHEUS_SELECTOR]
+            """, valueName: "matchers"))
+    var prometheusSelector: String?
+
+    @Option(
+        help: .init(
+            "The label that has each bot's identity there. [ROLLCALL_PROMETHEUS_CLUSTER_LABEL; default: cluster]",
+            valueName: "label"))
+    var prometheusClusterLabel: String?
+
     var values: [Setting: String] {
         var values: [Setting: String] = [:]
         values[.prometheusURL] = url
         values[.prometheusBasicFile] = prometheusBasicFile
         values[.prometheusBearerFile] = prometheusBearerFile
         values[.prometheusCAFile] = prometheusCaFile
+        values[.prometheusHeadersFile] = prometheusHeadersFile
+        values[.prometheusSelector] = prometheusSelector
+        values[.prometheusClusterLabel] = prometheusClusterLabel
         return values
     }
 }

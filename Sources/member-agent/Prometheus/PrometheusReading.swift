@@ -1,39 +1,54 @@
 import FoundationEssentials
+import GossipCore
 import Membership
 
 /// The answers to one round of queries.
 struct PrometheusReading: Sendable {
-    /// An answer that has no values. The text is this program's own, so it may be shown anywhere.
-    struct Refusal: Error, CustomStringConvertible {
-        let description: String
-    }
-
+    private let clusterLabel: String
+    private let secrets: [Secret]
     /// By cluster, query and shard. NaN stands for a value that is not finite, or was sent twice.
     private var values: [ClusterIdentity: [PrometheusQuery: [String: Double]]] = [:]
+    private var ages: [ClusterIdentity: Instant.Span] = [:]
+    /// Labels that several bots have, as when Prometheus also scrapes another mesh. Their values are not used.
+    private(set) var ambiguous: Set<ClusterIdentity> = []
 
-    mutating func take(_ response: HTTPResponse, for query: PrometheusQuery) throws(Refusal) {
-        guard response.status == 200 else {
-            throw Refusal(description: "It answers with status \(response.status)")
-        }
-        guard let answer = try? JSONDecoder().decode(QueryAnswer.self, from: Data(response.body)),
+    /// - Parameter secrets: of the requests. No error shows them.
+    init(clusterLabel: String, secrets: [Secret]) {
+        (self.clusterLabel, self.secrets) = (clusterLabel, secrets)
+    }
+
+    mutating func take(_ response: HTTPResponse, for query: PrometheusQuery) throws(PrometheusRefusal) {
+        guard response.status == 200,
+            let answer = try? JSONDecoder().decode(QueryAnswer.self, from: Data(response.body)),
             answer.status == "success"
-        else {
-            throw Refusal(description: "Its answer is not that of Prometheus's query API")
-        }
+        else { throw PrometheusRefusal(response, secrets: secrets) }
         for row in answer.data.result {
-            guard let cluster = row.metric.cluster.flatMap({ ClusterIdentity($0) }) else { continue }
-            let shard = row.metric.shard ?? ""
-            let isUsable = values[cluster]?[query]?[shard] == nil && (0..<1e18).contains(row.value.number)
-            values[cluster, default: [:]][query, default: [:]][shard] = isUsable ? row.value.number : .nan
+            guard let cluster = row.metric[clusterLabel].flatMap({ ClusterIdentity($0) }) else { continue }
+            let number = row.value.number
+            switch row.metric[PrometheusQuery.factLabel].flatMap(PrometheusQuery.Fact.init) {
+            case .age: if (0..<86_400).contains(number) { ages[cluster] = .seconds(number) }
+            case .ambiguous: ambiguous.insert(cluster)
+            case nil:
+                let shard = row.metric["shard"] ?? ""
+                let isUsable = values[cluster]?[query]?[shard] == nil && (0..<1e18).contains(number)
+                values[cluster, default: [:]][query, default: [:]][shard] = isUsable ? number : .nan
+            }
         }
     }
 
     /// The clusters that were scraped lately, with their values.
     var reports: [ClusterIdentity: ClusterReport] {
-        values.filter { $0.value.keys.contains(where: \.isGauge) }.mapValues(Self.report)
+        var reports: [ClusterIdentity: ClusterReport] = [:]
+        for (cluster, rows) in values
+        where rows.keys.contains(where: \.isGauge) && !ambiguous.contains(cluster) {
+            reports[cluster] = Self.report(rows, age: ages[cluster] ?? .zero)
+        }
+        return reports
     }
 
-    private static func report(_ rows: [PrometheusQuery: [String: Double]]) -> ClusterReport {
+    private static func report(_ rows: [PrometheusQuery: [String: Double]], age: Instant.Span)
+        -> ClusterReport
+    {
         func value(_ query: PrometheusQuery) -> Double? { rows[query]?[""] }
         let (states, latencies) = (rows[.shardUp], rows[.shardLatency]?.filter(\.value.isFinite))
         let values: [MetricSet: Double?] = [
@@ -51,7 +66,7 @@ struct PrometheusReading: Sendable {
             commands: !counts.isEmpty && (all + failed).isFinite ? (all, failed) : nil,
             shards: (states ?? [:]).filter { $0.value.isFinite && !$0.key.isEmpty }.map {
                 DiscordShard(id: $0.key, isUp: $0.value >= 1, latencySeconds: latencies?[$0.key])
-            })
+            }, age: age)
     }
 }
 
@@ -59,13 +74,8 @@ private struct QueryAnswer: Decodable {
     struct Vector: Decodable { var result: [Row] }
 
     struct Row: Decodable {
-        var metric: Labels
+        var metric: [String: String]
         var value: Sample
-    }
-
-    struct Labels: Decodable {
-        var cluster: String?
-        var shard: String?
     }
 
     /// `[time, "value"]`

@@ -8,7 +8,6 @@ import ServiceLifecycle
 /// Reads Prometheus once a heartbeat interval while this node is the mesh's reader, and hands the values to the roster.
 struct PrometheusService: Service {
     private let settings: PrometheusSettings
-    private let namespace: String
     private let period: Instant.Span
     private let client: WebClient
     private let gossip: GossipLoop
@@ -17,8 +16,6 @@ struct PrometheusService: Service {
     /// Values leave in batches, so that a home with thousands of clusters does not overflow its socket.
     private static let batchSize = 100
     private static let batchPause = Duration.milliseconds(20)
-    /// Readings after which a new cluster should have been found and scraped: two minutes at the default interval.
-    private static let patience = 8
     /// 25,000 clusters with 16 shards each fit in.
     private static let answerBytesMax = 48 << 20
 
@@ -28,7 +25,7 @@ struct PrometheusService: Service {
         var client = agent.web
         (client.authorityFile, client.answerBytesMax) = (settings.authorityFile, Self.answerBytesMax)
         (self.settings, self.client, self.log) = (settings, client, log)
-        (namespace, gossip) = (agent.settings.namespace, agent.gossip)
+        gossip = agent.gossip
         period = Instant.Span.seconds(agent.settings.heartbeatInterval).asPrometheusPeriod
     }
 
@@ -43,6 +40,7 @@ struct PrometheusService: Service {
         var supplied: Set<ClusterIdentity> = []
         var dueAt = Instant.zero
         var lastFailure = ""
+        var review = PrometheusReview(settings.series, period: period)
         while true {
             try await Task.sleep(for: .seconds(max(1, (dueAt - Clocks.monotonic()).seconds)))
             let picture = gossip.pictures.current
@@ -56,18 +54,20 @@ struct PrometheusService: Service {
             var reason: String?
             var (reports, status) = ([ClusterIdentity: ClusterReport](), PrometheusStatus())
             do {
-                reports = try await read().reports
-                status = judge(reports, picture)
+                let reading = try await read()
+                reports = reading.reports
+                status = review.onReading(
+                    usable: Set(reports.keys), shared: reading.ambiguous, clusters(in: picture))
             } catch {
-                status.failure =
-                    (error as? PrometheusReading.Refusal)?.description ?? "The request fails or times out"
+                status = review.onFailure(error)
                 reason = "\(error)"
             }
             if status.failure != lastFailure, status.failure.isEmpty {
                 log.notice("Prometheus supplies values again")
             } else if status.failure != lastFailure {
                 log.warning(
-                    "cannot read Prometheus",
+                    status.isAmbiguous
+                        ? "some values from Prometheus are not used" : "cannot read Prometheus",
                     metadata: ["address": "\(settings.address)", "reason": "\(reason ?? status.failure)"])
             }
             lastFailure = status.failure
@@ -82,40 +82,26 @@ struct PrometheusService: Service {
     }
 
     private func read() async throws -> PrometheusReading {
-        var request = HTTPRequest(headers: ["Accept": "application/json"])
-        if let secret = try settings.authorization() {
-            request.headers.add(name: "Authorization", value: secret.text)
-        }
+        let (headers, secrets) = try settings.credentials()
+        let request = HTTPRequest(headers: headers)
         return try await client.withConnection(to: settings.address) { send in
-            var reading = PrometheusReading()
+            var reading = PrometheusReading(clusterLabel: settings.series.clusterLabel, secrets: secrets)
             for query in PrometheusQuery.allCases {
-                let path = "/api/v1/query?query=" + PercentEncoding.segment(query.text(namespace: namespace))
+                let path = "/api/v1/query?query=" + PercentEncoding.segment(query.text(settings.series))
                 try reading.take(await send(request, settings.address.appending(path)), for: query)
             }
             return reading
         }
     }
 
-    private func judge(_ reports: [ClusterIdentity: ClusterReport], _ picture: FleetPicture)
-        -> PrometheusStatus
-    {
-        let clusters = picture.fleets.flatMap(\.clusters)
-        let unmatched = Set(reports.keys).subtracting(clusters.compactMap { ClusterIdentity($0.identity) })
-            .sorted()
-        let patience = Double(Self.patience) * period.seconds * 1_000
-        let isAnyMissing = clusters.contains { cluster in
-            cluster.isUp
-                && Double(picture.generatedAt.milliseconds) - Double(cluster.since.milliseconds) > patience
-                && ClusterIdentity(cluster.identity).flatMap { reports[$0] } == nil
+    private func clusters(in picture: FleetPicture) -> [PrometheusReview.Cluster] {
+        picture.fleets.flatMap(\.clusters).compactMap { cluster in
+            let seconds =
+                (Double(picture.generatedAt.milliseconds) - Double(cluster.since.milliseconds)) / 1_000
+            return ClusterIdentity(cluster.identity).map {
+                .init(identity: $0, upSeconds: cluster.isUp ? seconds : nil)
+            }
         }
-        var status = PrometheusStatus()
-        status.unmatched = (unmatched.prefix(3).map(\.text) + (unmatched.count > 3 ? ["and more"] : []))
-            .joined(separator: ", ")
-        status.isMismatch = isAnyMissing && !unmatched.isEmpty
-        if isAnyMissing, reports.isEmpty {
-            status.failure = "It has no fresh \(namespace)_uptime_seconds with the label cluster"
-        }
-        return status
     }
 
     private func post(_ reports: [(identity: String, report: ClusterReport)]) async throws {

@@ -1,18 +1,21 @@
 import GossipRuntime
+import NIOHTTP1
 import NIOSSL
 
 /// The Prometheus that supplies values (docs/prometheus.md).
 struct PrometheusSettings: Sendable {
     var address: WebAddress
     var authorityFile: String?
+    var series: PrometheusSeries
     private var login: Secret?
     private var loginFile: String?
     private var tokenFile: String?
+    private var headersFile: String?
 
     /// - Returns: nil without an address.
     init?(_ reader: SettingsReader, namespace: String) throws(Failure) {
         guard let url = reader[.prometheusURL] else {
-            for setting in [Setting.prometheusBasicFile, .prometheusBearerFile, .prometheusCAFile] {
+            for setting in Setting.allCases where setting.rawValue.hasPrefix("prometheus-") {
                 if let value = reader[setting] {
                     throw .usage("\(reader.name(setting, value)) also needs --prometheus-url.")
                 }
@@ -24,9 +27,8 @@ struct PrometheusSettings: Sendable {
                 "\(reader.name(.prometheusURL, url)) must be a URL such as http://prometheus:9090, without a query."
             )
         }
-        guard namespace.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "_:".contains($0)) }) else {
-            throw .usage("The namespace \(namespace) cannot begin the name of a metric in Prometheus.")
-        }
+        series = try PrometheusSeries(reader, namespace: namespace)
+        headersFile = reader[.prometheusHeadersFile]?.text
         (self.address, self.login) = (address, login)
         (loginFile, tokenFile) = (reader[.prometheusBasicFile]?.text, reader[.prometheusBearerFile]?.text)
         authorityFile = reader[.prometheusCAFile]?.text
@@ -35,21 +37,37 @@ struct PrometheusSettings: Sendable {
                 "Set only one of --prometheus-basic-file, --prometheus-bearer-file and a password in --prometheus-url."
             )
         }
-        _ = try authorization()
+        _ = try credentials()
         if let authorityFile, (try? NIOSSLCertificate.fromPEMFile(authorityFile))?.isEmpty ?? true {
             throw .failed("Cannot read a PEM certificate from \(authorityFile), set by --prometheus-ca-file.")
         }
     }
 
-    /// The value of the header. It reads the file anew, because tokens are renewed.
-    func authorization() throws(Failure) -> Secret? {
-        if let tokenFile { return Secret("Bearer " + (try Self.line(in: tokenFile, .prometheusBearerFile))) }
-        guard let loginFile else { return login.map { Secret("Basic " + $0.base64) } }
-        let line = try Self.line(in: loginFile, .prometheusBasicFile)
-        guard line.contains(":") else {
-            throw .usage("\(loginFile), set by --prometheus-basic-file, must contain USER:PASSWORD.")
+    /// The headers of a request, and all that may be secret in it. It reads the files anew, because tokens are renewed.
+    func credentials() throws(Failure) -> (headers: HTTPHeaders, secrets: [Secret]) {
+        var more: [PrometheusHeaders.Header] = []
+        if let headersFile { more = try PrometheusHeaders.read(headersFile) }
+        var login = login
+        if let loginFile {
+            let line = try Self.line(in: loginFile, .prometheusBasicFile)
+            guard line.contains(":") else {
+                throw .usage("\(loginFile), set by --prometheus-basic-file, must contain USER:PASSWORD.")
+            }
+            login = Secret(line)
         }
-        return Secret("Basic " + Secret(line).base64)
+        var authorization = login.map { "Basic " + $0.base64 }
+        if let tokenFile { authorization = "Bearer " + (try Self.line(in: tokenFile, .prometheusBearerFile)) }
+        if let authorization {
+            guard !more.contains(where: { $0.name.lowercased() == "authorization" }) else {
+                throw .usage(
+                    "The file of --prometheus-headers-file sets Authorization, and so does another setting; remove one of them."
+                )
+            }
+            more.append(("Authorization", Secret(authorization)))
+        }
+        var headers: HTTPHeaders = ["Accept": "application/json"]
+        for (name, value) in more { headers.replaceOrAdd(name: name, value: value.text) }
+        return (headers, more.map(\.value) + [login, Secret(address.path)].compactMap(\.self))
     }
 
     private static func line(in path: String, _ setting: Setting) throws(Failure) -> String {

@@ -22,7 +22,7 @@ enum SecretText {
         return clean + verbatim(text).filter { !clean.contains($0) }
     }
 
-    private static func withoutComments(_ text: String) -> String {
+    static func withoutComments(_ text: String) -> String {
         text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline)
             .map { line in
                 let comment = line.split(whereSeparator: \.isWhitespace).first(where: beginsComment)

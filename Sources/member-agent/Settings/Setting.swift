@@ -62,6 +62,9 @@ enum Setting: String, CaseIterable, Sendable {
     case prometheusBasicFile = "prometheus-basic-file"
     case prometheusBearerFile = "prometheus-bearer-file"
     case prometheusCAFile = "prometheus-ca-file"
+    case prometheusHeadersFile = "prometheus-headers-file"
+    case prometheusSelector = "prometheus-selector"
+    case prometheusClusterLabel = "prometheus-cluster-label"
     case namespace
     case logFormat = "log-format"
     case logLevel = "log-level"

@@ -4,6 +4,7 @@ import Testing
 @testable import Membership
 @testable import Operations
 @testable import Simulation
+@testable import Sharding
 
 @Suite("Values from Prometheus")
 struct PrometheusStoryTests {
@@ -30,12 +31,15 @@ struct PrometheusStoryTests {
         for host in 0..<7 {
             world.look(host)
             let cluster = try #require(world.cluster(host, "bot"))
-            #expect(
-                (cluster.metrics?.guilds, cluster.metrics?.errorRate, cluster.shards.count) == (7, 0.1, 200))
+            #expect((cluster.metrics?.guilds, cluster.metrics?.errorRate) == (7, 0.1))
+            #expect(cluster.shards.count == (pushed == nil ? 200 : 1))
             #expect(
                 cluster.shards.first
-                    == DiscordShard(id: "0", isUp: false, latencySeconds: pushed.map { _ in 0.05 }))
-            #expect(cluster.sources.prometheus == [.guilds, .cachedUsers, .errorRate, .shardsUp])
+                    == DiscordShard(id: "0", isUp: pushed != nil, latencySeconds: pushed.map { _ in 0.05 }))
+            #expect(
+                cluster.sources.prometheus == [
+                    .guilds, .cachedUsers, .errorRate, pushed == nil ? .shardsUp : [],
+                ])
             #expect(cluster.sources.unreported.contains(.uptime))
         }
         for _ in 0..<4 {
@@ -49,6 +53,62 @@ struct PrometheusStoryTests {
             #expect(cluster.sources.prometheus == [])
             #expect(cluster.sources.unreported == MetricSet.all.subtracting(pushed == nil ? [] : .guilds))
         }
+    }
+
+    @Test("An old sample supplies the rates, and a newer snapshot the rest", arguments: [2, 50])
+    func age(seconds: Int) throws {
+        var world = world()
+        let sample = ClusterReport(
+            scraped: [.guilds: 7, .cachedUsers: 9, .interactionsRate: 3], commands: nil, shards: [],
+            age: .seconds(seconds))
+        world.beat(6, "bot", guilds: 5)
+        world.input(.scraped([("bot", sample)]), to: 0)
+        world.run(for: .seconds(16))
+        world.look(1)
+        let metrics = try #require(world.cluster(1, "bot")?.metrics)
+        #expect(
+            (metrics.guilds, metrics.cachedUsers, metrics.interactionsRate) == (seconds == 2 ? 7 : 5, 9, 3))
+    }
+
+    enum Snapshots: CaseIterable { case alwaysUp, none, downOnce }
+
+    @Test("No sample moves a shard, though a spare waits", arguments: Snapshots.allCases)
+    func failover(snapshots: Snapshots) throws {
+        var settings = Settings()
+        let application = ShardApplication(shards: 1, buckets: 1)
+        (settings.readsPrometheus, settings.applications) = (true, [application])
+        var world = World(3, settings: settings)
+        world.run(for: .seconds(10))
+        world.register(0, "bot")
+        let answer = world.answer(
+            0, .connect(application.id, instance: nil, cluster: "bot", can: .askForTurn))
+        guard case .connected(let session, _, _, _, _, _, _)? = answer else {
+            Issue.record("the bot got no shard")
+            return
+        }
+        let isUp = snapshots == .downOnce
+        let sample = ClusterReport(
+            scraped: [.shardsUp: isUp ? 1 : 0, .guilds: 7], commands: nil,
+            shards: [DiscordShard(id: "0", isUp: isUp, latencySeconds: nil)], age: .seconds(10))
+        var digest = SnapshotDigest()
+        digest.shards = [DiscordShard(id: "0", isUp: snapshots == .alwaysUp, latencySeconds: nil)]
+        let heartbeat = HeartbeatBody(identity: "bot", lease: nil, digest: snapshots == .none ? nil : digest)
+        for second in 0..<240 {
+            if second % 15 == 0, snapshots != .downOnce || second == 75 {
+                world.request(at: 0) { .heartbeat($0, heartbeat) }
+            }
+            if second % 15 == 5 { world.input(.scraped([("bot", sample)]), to: 1) }
+            let beat = world.answer(0, .beat(application.id, session, SessionReport(nil)))
+            try #require(beat != .notFound, "the bot is stopped after \(second) s")
+            world.ask(2, .connect(application.id, instance: nil, can: .askForTurn))
+            world.run(for: .seconds(1))
+        }
+        world.look(2)
+        #expect(
+            world.picture(2)?.pools.first?.holders.map(\.shardState) == [
+                snapshots == .alwaysUp ? .connected : .held
+            ])
+        #expect(world.cluster(2, "bot")?.shards.map(\.isUp) == [snapshots != .none])
     }
 
     @Test("All nodes agree on one reader and show its trouble, until the next one takes over")
