@@ -894,6 +894,37 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/OtherSite"}
+  /v1/webhooks/test:
+    post:
+      tags: [operating]
+      operationId: testWebhooks
+      summary: Send a test message to each webhook of this node.
+      description: The node tries each webhook once, and waits up to 10 s for its answer.
+      security: *operator
+      responses:
+        "200":
+          description: What the webhooks answered, also if they refused the message. The list is empty if the node has none.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [node, webhooks]
+                properties:
+                  node: {type: string}
+                  webhooks:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [setting, delivered, status, detail]
+                      properties:
+                        setting: {type: string, description: The flag or variable that sets the webhook.}
+                        delivered: {type: boolean}
+                        status: {type: [integer, "null"], description: The status of its answer; null if none came.}
+                        detail: {type: string, description: A sentence for people. It never has the URL.}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/OtherSite"}
   /v1/rotate-key:
     post:
       tags: [operating]

@@ -33,6 +33,8 @@ package protocol NodeService: Sendable {
     func beAdmitted(_ proof: [UInt8]) async -> Answer.Admission?
     /// Stops giving out shards on this node; another voter coordinates its pools. Its bots keep running.
     func drain() async
+    /// Sends a test message to each webhook of this node, and waits for the answers.
+    func testWebhooks() async -> [WebhookTest]
     /// Records that somebody reads metrics, and the history of a subject if there is one. Called for each read on an event
     /// loop, so it must not block.
     /// - Returns: whether the node has the metrics. If not, call `gatherMetrics`.
@@ -57,6 +59,8 @@ extension NodeService {
     package func onNextPicture(_ wake: @escaping @Sendable () -> Void) { wake() }
 
     package func waitForImport() async -> Bool { true }
+
+    package func testWebhooks() async -> [WebhookTest] { [] }
 }
 
 extension NodeService {

@@ -39,7 +39,7 @@ struct MemberAgent: ParsableCommand {
             ExecCommand.self, IdentifyCommand.self, NotifyCommand.self,
             AdoptCommand.self,
             RecoverVotersCommand.self,
-            DoctorCommand.self, ImportNumbersCommand.self, DemoCommand.self,
+            DoctorCommand.self, TestWebhooksCommand.self, ImportNumbersCommand.self, DemoCommand.self,
         ],
         defaultSubcommand: RunCommand.self)
 

@@ -118,6 +118,42 @@ struct NoticeCourierTests {
         #expect(!lines.all.contains { $0.contains("hunter") })
     }
 
+    @Test("After a 429 of API v6 the alarm is sent again within seconds", .timeLimit(.minutes(3)))
+    func limited() async throws {
+        let limit = FakeService.Reply(status: .tooManyRequests, headers: ["Retry-After": "1500"])
+        try await FakeService.run([limit, FakeService.Reply()]) { service in
+            let courier = bringer(.discord(content: nil), service, LogLines())
+            courier.look([notice(1)], at: Clocks.monotonic())
+            while !courier.isIdle {
+                courier.look([], at: Clocks.monotonic() + .seconds(3))
+                try await Task.sleep(for: .milliseconds(2))
+            }
+            #expect(service.asked.count == 2)
+        }
+    }
+
+    @Test(
+        "The unit of Retry-After follows from the version of the API",
+        arguments: [
+            ("/api/webhooks/1/v9", #"{"retry_after":2500}"#, 2.5), ("/api/v7/webhooks/1/t", "", 2.5),
+            ("/api/gateway/bot", "", 2.5), ("/api/v10/webhooks/1/t", #"{"retry_after":2500}"#, 2_500),
+            ("/hook?to=/api/x", "", 2_500), ("/api/webhooks/1/t", "error code: 1015", 2_500),
+        ])
+    func units(path: String, body: String, seconds: Double) throws {
+        let response = HTTPResponse(status: 429, headers: ["Retry-After": "2500"], body: Array(body.utf8))
+        let address = try #require(WebAddress("https://discord.example" + path))
+        #expect(NoticeQueue.Outcome(response, discord: address) == .limited(.seconds(seconds)))
+        #expect(NoticeQueue.Outcome(response) == .limited(.seconds(2_500)))
+    }
+
+    @Test("A URL without a version that answers in seconds is not asked too early")
+    func newDefault() throws {
+        let response = HTTPResponse(
+            status: 429, headers: ["Retry-After": "65", "X-RateLimit-Reset-After": "64.5"], body: [])
+        let address = try #require(WebAddress("https://discord.example/api/webhooks/1/t"))
+        #expect(DiscordReply.pause(response, from: address) == .seconds(64.5))
+    }
+
     @Test("wait=true keeps the rest of the query")
     func query() throws {
         let address = try #require(WebAddress("http://127.0.0.1/hook?wait=false&thread_id=7"))

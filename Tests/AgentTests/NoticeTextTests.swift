@@ -48,7 +48,8 @@ struct NoticeTextTests {
         let begun = down("asia #3 is down")
         #expect(
             message([begun, over(begun)]).content
-                == "**The bot is up.**\n\u{1F7E2} Over after 4 min: asia #3 is down.")
+                == "**The bot is up.**\n\u{1F7E2} Over after 4 min: No cluster of `asia` is missing its heartbeats any more."
+        )
     }
 
     @Test(
@@ -75,14 +76,42 @@ struct NoticeTextTests {
 
     @Test("A name from outside cannot mention, format, or act as a placeholder")
     func hostile() {
-        let message = message([over(down("\(node: "`@everyone` <@1>\n# {node}") x @here"))])
-        #expect(message.content.hasSuffix("`'@\u{200B}everyone' <@\u{200B}1> # {node}` x @\u{200B}here."))
+        let message = message([down("\(node: "`@everyone` <@1>\n# {node}") [x](y) *z* @here")])
+        #expect(
+            message.content.contains(
+                "**`'@\u{200B}everyone' <@\u{200B}1> # {node}` \\[x](y) \\*z\\* @\u{200B}here**"))
         #expect(message.allowedMentions == DiscordMessage.AllowedMentions())
+    }
+
+    @Test("Each kind of problem has its own all-clear, which does not repeat the alarm")
+    func allClears() {
+        let texts = Problem.Kind.allCases.map { kind in
+            let problem = Problem(kind, "x", .down, "It is broken", why: "It fell.", remedy: "Mend it.")
+            return message([over(Sample.notice(problem))]).content
+        }
+        #expect(Set(texts).count == texts.count)
+        #expect(texts.allSatisfy { $0.contains("Over after 4 min: ") && !$0.contains("broken") })
+    }
+
+    @Test(
+        "A command is shown exactly, or not at all",
+        arguments: [
+            ("bot@host", 20, true), ("'a`b'", 1, false), ("@everyone", 1, false), ("'a\nb'", 1, false),
+            ("a-long-name", 300, false),
+        ])
+    func commands(name: String, count: Int, isShown: Bool) {
+        let command = "member-agent forget-cluster" + String(repeating: " " + name, count: count)
+        let problem = Problem(
+            .clusterDown, "asia", .down, "It is down", why: "", remedy: "Run \(command: command)")
+        let content = message([Sample.notice(problem)]).content
+        #expect(content.contains("**It is down**") && content.utf16.count <= DiscordMessage.lengthMax)
+        #expect(content.contains(isShown ? "`\(command)`" : "`member-agent doctor`"))
+        #expect(content.contains("forget-cluster") == isShown)
     }
 
     @Test("Only the operator's text can mention users and roles")
     func mentions() {
-        let mentions = message([down("x")], "<@&42> <@!7> <@8> @here <@x> {news}").allowedMentions
+        let mentions = message([down("x")], "<@&42> <@!7> <@8> @here <@x> {news} <@&42> <@7>").allowedMentions
         #expect(mentions.roles == ["42"] && mentions.users == ["7", "8"] && mentions.parse == ["everyone"])
     }
 
@@ -95,6 +124,7 @@ struct NoticeTextTests {
                 {"changes":[],"dropped":2,"node":"node-a","node_id":"00000000000000000000000000000001","notices":[\
                 {"at":"2027-01-15T08:00:00Z","consequences":[],"headline":"The bot is up","is_over":true,\
                 "kind":"cluster down","remedy":"Start it.","severity":"down","subject":"asia",\
+                "summary":"No cluster of asia is missing its heartbeats any more",\
                 "what":"a is down","why":"It is silent."}]}
                 """)
     }

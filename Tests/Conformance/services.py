@@ -14,7 +14,7 @@ Answer = Callable[[BaseHTTPRequestHandler], tuple[int, bytes]]
 
 @contextlib.contextmanager
 def serving(answer: Answer, tls: ssl.SSLContext | None = None) -> Iterator[int]:
-    """Answers GET on loopback, and yields the port. With `tls` it is also a proxy whose tunnels all end at itself."""
+    """Answers GET and POST on loopback, and yields the port. With `tls` it is also a proxy whose tunnels end at itself."""
     class Handler(BaseHTTPRequestHandler):
         tunnel: tuple[str, str | None] | None = None
 
@@ -33,6 +33,9 @@ def serving(answer: Answer, tls: ssl.SSLContext | None = None) -> Iterator[int]:
                 self.send_header("Content-Length", str(len(body)))
                 self.end_headers()
                 self.wfile.write(body)
+
+        def do_POST(self) -> None:
+            self.do_GET()
 
         def log_message(self, *_: object) -> None:
             pass

@@ -90,6 +90,7 @@ struct Responder: Sendable {
         case .resize: resize(call, loop)
         case .rotateKey: rotateKey(call, loop)
         case .admit: admit(call, loop)
+        case .testWebhooks: testWebhooks(loop)
         case .history, .availability: history(call, loop)
         case .restart: restart(call, loop)
         case .evacuate: start(.evacuate, call, loop)

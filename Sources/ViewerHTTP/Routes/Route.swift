@@ -5,7 +5,7 @@ enum Route: Int, CaseIterable, Sendable {
     case register, heartbeat, view, cluster, targets, config
     case connect, beat, disconnect, handover, identify, shardStatus
     case status, members, fleets, overview, fleet, oneCluster, shards, scale, events
-    case leave, drain, forget, forgetCluster, resize, rotateKey, admit
+    case leave, drain, forget, forgetCluster, resize, rotateKey, admit, testWebhooks
     case history, availability, restart, evacuate, undrain, action, cancelAction
     case metrics, health, ready, joined
     case page, asset
@@ -38,6 +38,7 @@ enum Route: Int, CaseIterable, Sendable {
         case "/v1/drain": self = .drain
         case "/v1/rotate-key": self = .rotateKey
         case "/v1/admit": self = .admit
+        case "/v1/webhooks/test": self = .testWebhooks
         case "/v1/history": self = .history
         case "/v1/availability": self = .availability
         case "/v1/evacuate": self = .evacuate
@@ -99,6 +100,7 @@ enum Route: Int, CaseIterable, Sendable {
         case .resize: "/v1/shards/{application}/resize"
         case .rotateKey: "/v1/rotate-key"
         case .admit: "/v1/admit"
+        case .testWebhooks: "/v1/webhooks/test"
         case .history: "/v1/history"
         case .availability: "/v1/availability"
         case .evacuate: "/v1/evacuate"
@@ -119,7 +121,7 @@ enum Route: Int, CaseIterable, Sendable {
     var method: HTTPMethod {
         switch self {
         case .register, .heartbeat, .leave, .drain, .forget, .forgetCluster, .resize, .rotateKey, .admit,
-            .beat, .handover, .identify, .restart, .evacuate, .undrain, .cancelAction:
+            .beat, .handover, .identify, .restart, .evacuate, .undrain, .cancelAction, .testWebhooks:
             .POST
         default: .GET
         }

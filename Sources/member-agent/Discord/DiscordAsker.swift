@@ -79,7 +79,7 @@ final class DiscordAsker: Sendable {
         ]
         do {
             let response = try await client.send(HTTPRequest(headers: headers), to: address)
-            return DiscordReply(response, askedAt: askedAt)
+            return DiscordReply(response, from: address, askedAt: askedAt)
         } catch {
             return .silent("\(error)")
         }

@@ -11,6 +11,7 @@ struct AgentNodeService: NodeService {
     /// Starts the graceful shutdown of the process.
     let beginLeave: @Sendable () -> Void
     var argusImport: ArgusImport?
+    var couriers: [NoticeCourier] = []
 
     /// A heartbeat is answered at once only while no more letters than this wait in the mailbox. Beyond that, clients
     /// wait for the loop, so the queue cannot grow without bound. The loop handles some 200,000 letters a second.
@@ -72,6 +73,12 @@ struct AgentNodeService: NodeService {
     func prepareStop(isForGood: Bool) async -> Bool? { await ask { .prepareStop(isForGood: isForGood, $0) } }
 
     func drain() async { gossip.mailbox.post(.drain) }
+
+    func testWebhooks() async -> [WebhookTest] {
+        var tests: [WebhookTest] = []
+        for courier in couriers { tests.append(await courier.test()) }
+        return tests
+    }
 
     func leave() async { beginLeave() }
 

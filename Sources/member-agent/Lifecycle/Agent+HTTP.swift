@@ -14,9 +14,10 @@ extension Agent {
     /// - Parameter beginLeave: called when a request asks the node to leave.
     func httpService(
         on loops: AgentLoops, beginLeave: @escaping @Sendable () -> Void, argusImport: ArgusImport? = nil,
-        lifelines: LifelineServer? = nil, log: Logger
+        lifelines: LifelineServer? = nil, couriers: [NoticeCourier] = [], log: Logger
     ) -> ViewerServer {
-        let service = AgentNodeService(gossip: gossip, beginLeave: beginLeave, argusImport: argusImport)
+        let service = AgentNodeService(
+            gossip: gossip, beginLeave: beginLeave, argusImport: argusImport, couriers: couriers)
         let name = certificate == nil ? "HTTP" : "HTTPS"
         var configuration = viewerConfiguration(settings)
         (configuration.lifelines, configuration.operations) = (lifelines, operations)

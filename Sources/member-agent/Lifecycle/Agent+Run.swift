@@ -41,11 +41,13 @@ extension Agent {
             await argusImport?.run(on: AgentNodeService(gossip: agent.gossip, beginLeave: leave))
         }
         defer { importing.cancel() }
+        let notices = agent.noticeService(on: loops, log: log)
         // Services stop in reverse order. First the webhooks get the last changes, since another node reports the later
         // ones. Then the node says goodbye to its peers, while HTTP still answers.
         let http = agent.httpService(
             on: loops, beginLeave: leave, argusImport: argusImport,
-            lifelines: await agent.lifelineServer(on: loops, log: log), log: log)
+            lifelines: await agent.lifelineServer(on: loops, log: log), couriers: notices?.couriers ?? [],
+            log: log)
         var services: [any Service] = [
             http, GossipService(gossip: agent.gossip), agent.operations.historyService,
             ReloadService(
@@ -54,7 +56,7 @@ extension Agent {
         ]
         if let prometheus = PrometheusService(agent, log: log) { services.append(prometheus) }
         if let certificate = agent.certificate { services.append(certificate) }
-        if let notices = agent.noticeService(on: loops, log: log) { services.append(notices) }
+        if let notices { services.append(notices) }
         do {
             try await serve(services, until: ending, log: log)
         } catch {

@@ -17,22 +17,37 @@ struct DiscordMessage: Encodable, Equatable {
 
     /// Discord's limit. Counted in UTF-16, which is never less than Discord's own count.
     static let lengthMax = 2_000
+    private static let markdown = Set(#"\*_~|[`"#.unicodeScalars)
 
     /// - Parameters:
     ///   - template: text with the placeholders `{news}`, `{node}` and `{link}`; without `{news}` the notices follow.
     ///   - node: the name of this node.
     ///   - link: the address of its view; nil if it serves none.
     init(_ batch: NoticeQueue.Batch, template: String?, node: String, link: String?) {
+        self.init(count: batch.notices.count, template: template, node: node, link: link) {
+            Self.news(batch, room: $0)
+        }
+    }
+
+    /// A test. It mentions the same users and roles as an alarm.
+    init(testFrom node: String, template: String?, link: String?) {
+        self.init(count: 0, template: template, node: node, link: link) { room in
+            String("**This is a test.** Node \(Self.quoted(node)) can send alarms here.".prefix(room))
+        }
+    }
+
+    /// - Parameter makeNews: gets the number of characters that are left for it.
+    private init(count: Int, template: String?, node: String, link: String?, makeNews: (Int) -> String) {
         var template = template ?? (link == nil ? "{news}" : "{news}\n{link}")
         if !template.contains("{news}") { template += "\n{news}" }
         let values = [
             "node": Self.quoted(node), "link": link.map { "<\($0)>" } ?? "",
-            "count": String(batch.notices.count),
+            "count": String(count),
         ]
         let fixed = Self.fill(template, values.merging(["news": ""]) { $1 })
         let places = template.split(separator: "{news}", omittingEmptySubsequences: false).count - 1
         let room = max(0, Self.lengthMax - fixed.utf16.count) / max(1, places)
-        let news = Self.news(batch, room: room)
+        let news = makeNews(room)
         content = Self.fill(template, values.merging(["news": news]) { $1 })
         allowedMentions = Self.mentions(in: template)
     }
@@ -49,11 +64,13 @@ struct DiscordMessage: Encodable, Equatable {
         // Only the latest notice of a problem is still true.
         var seen: Set<Problem.Key> = []
         let latest = batch.notices.reversed().filter { seen.insert($0.problem.key).inserted }.reversed()
-        var texts = latest.map(text)
-        if let last = batch.notices.last { texts.insert("**\(text(last.headline)).**", at: 0) }
-        if batch.dropped > 0 { texts.append("\(batch.dropped) older messages were dropped.") }
+        let headline = batch.notices.last.map { "**\(text($0.headline)).**" }
         // Room for the longest possible ending.
         let ending = "\n\u{2026} and 1000 more".utf16.count
+        let roomForOne = room - (headline?.utf16.count ?? 0) - 1 - ending
+        var texts = latest.map { text($0, room: roomForOne) }
+        if let headline { texts.insert(headline, at: 0) }
+        if batch.dropped > 0 { texts.append("\(batch.dropped) older messages were dropped.") }
         var shown = ""
         for (index, text) in texts.enumerated() {
             let longer = shown.isEmpty ? text : shown + "\n" + text
@@ -66,20 +83,23 @@ struct DiscordMessage: Encodable, Equatable {
         return shown
     }
 
-    private static func text(_ notice: Notice) -> String {
+    /// - Parameter room: if the whole text is longer, it has no details. A cut could leave half a command.
+    private static func text(_ notice: Notice, room: Int) -> String {
         let problem = notice.problem
         if let seconds = notice.secondsLasted {
-            guard notice.isEndKnown else { return "\u{1F7E2} Over: \(text(problem.what))." }
+            guard notice.isEndKnown else { return "\u{1F7E2} Over: \(text(problem.allClear))." }
             // Whole minutes would understate a short outage by up to half.
             let span = seconds < 180 ? "\(Int(seconds)) s" : Figures.age(seconds)
-            return "\u{1F7E2} Over after \(span): \(text(problem.what))."
+            return "\u{1F7E2} Over after \(span): \(text(problem.allClear))."
         }
         let sign = problem.severity == .down ? "\u{1F534}" : "\u{1F7E1}"
         let since = (problem.since ?? notice.at).milliseconds / 1_000
-        var lines = ["\(sign) **\(text(problem.what))**, since <t:\(since):T>. \(text(problem.why))"]
+        let head = "\(sign) **\(text(problem.what))**, since <t:\(since):T>."
+        var lines = ["\(head) \(text(problem.why))"]
         lines += problem.consequences.map { "- \(text($0))" }
         lines.append(text(problem.remedy))
-        return lines.joined(separator: "\n")
+        let whole = lines.joined(separator: "\n")
+        return whole.utf16.count <= room ? whole : "\(head) `member-agent doctor` has the details."
     }
 
     /// Names and commands are in code format, so they cannot format, link or mention.
@@ -87,14 +107,26 @@ struct DiscordMessage: Encodable, Equatable {
         phrase.parts.map { part in
             switch part {
             case .text(let text), .shards(_, let text):
-                VisibleText.escape(text).replacing("@", with: "@\u{200B}")
+                VisibleText.escape(text).unicodeScalars.map { scalar in
+                    // The text may quote another program, such as Prometheus.
+                    scalar == "@" ? "@\u{200B}" : (markdown.contains(scalar) ? "\\" : "") + String(scalar)
+                }.joined()
+            case .command(let text) where text.hasPrefix("member-agent "): command(text)
             case .command, .node, .fleet, .cluster: quoted(part.text)
             }
         }.joined()
     }
 
+    /// People paste a command into a shell, so it is shown exactly or not at all.
+    private static func command(_ text: String) -> String {
+        let isUnsafe =
+            ["`", "<@", "@everyone", "@here"].contains { text.utf8.contains($0.utf8) }
+            || text.unicodeScalars.contains(where: VisibleText.isControl)
+        return isUnsafe ? "(`member-agent doctor` shows the command)" : "`\(text)`"
+    }
+
     private static func quoted(_ name: String) -> String {
-        let characters = name.unicodeScalars.prefix(64).map { scalar -> Character in
+        let characters = name.unicodeScalars.map { scalar -> Character in
             switch scalar {
             case "`": "'"
             case _ where VisibleText.isControl(scalar): " "
@@ -134,7 +166,9 @@ struct DiscordMessage: Encodable, Equatable {
             guard !id.isEmpty, id.count <= 20, id.utf8.allSatisfy({ (48...57).contains($0) }) else {
                 continue
             }
-            if isRole { mentions.roles.append(String(id)) } else { mentions.users.append(String(id)) }
+            // Discord's schema allows each id only once.
+            let list = isRole ? \AllowedMentions.roles : \.users
+            if !mentions[keyPath: list].contains(String(id)) { mentions[keyPath: list].append(String(id)) }
         }
         // Discord's limit for each.
         mentions.roles = Array(mentions.roles.prefix(100))

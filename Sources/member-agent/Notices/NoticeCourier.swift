@@ -6,6 +6,7 @@ import NIOCore
 import NIOHTTP1
 import Operations
 import Synchronization
+import ViewerHTTP
 
 /// Sends changes to one webhook, in the background.
 final class NoticeCourier: Sendable {
@@ -82,6 +83,42 @@ final class NoticeCourier: Sendable {
         alarm.cancel()
     }
 
+    /// Sends a test message once, past the queue. Waiting notices and `failure` stay as they are.
+    func test() async -> WebhookTest {
+        let body =
+            switch kind {
+            case .discord(let content):
+                DiscordMessage(testFrom: node.name, template: content, link: link()).body
+            case .generic: NoticeDocument(testFrom: node.name, id: node.id).body
+            }
+        let (outcome, status, summary, reason) = await post(body)
+        log.notice(
+            outcome == .delivered
+                ? "webhook accepted a test message" : "webhook did not accept a test message",
+            metadata: ["webhook": "\(hook.origin)", "address": "\(hook.address)", "reason": "\(reason)"])
+        return WebhookTest(
+            setting: hook.origin, isDelivered: outcome == .delivered, status: status, detail: summary)
+    }
+
+    /// - Returns: a `summary` for anybody, and a `reason` only for the log, because the text of an error may name the host.
+    private func post(_ body: [UInt8]) async
+        -> (outcome: NoticeQueue.Outcome, status: Int?, summary: String, reason: String)
+    {
+        let request = HTTPRequest(
+            method: .POST, headers: ["User-Agent": DiscordAsker.userAgent, "Accept": "*/*"], body: body)
+        let discord = sendsJSON ? nil : hook.address
+        do {
+            let response = try await client.send(
+                request, to: discord.map(DiscordWebhook.confirming) ?? hook.address)
+            let explanation = discord.flatMap { DiscordWebhook.explanation(in: response, from: $0) }
+            let reason = "status \(response.status)" + (explanation.map { ": \($0)" } ?? "")
+            let outcome = NoticeQueue.Outcome(response, discord: discord)
+            return (outcome, response.status, "The webhook answered with \(reason)", reason)
+        } catch {
+            return (.failed, nil, "The webhook does not answer; the node's log has the error", "\(error)")
+        }
+    }
+
     private func send(at now: Instant, isLast: Bool) {
         state.withLock { state in
             guard let batch = state.queue.take(at: now, isLast: isLast) else { return }
@@ -96,23 +133,7 @@ final class NoticeCourier: Sendable {
                 DiscordMessage(batch, template: content, node: node.name, link: link()).body
             case .generic: NoticeDocument(batch, node: node.name, id: node.id).body
             }
-        let request = HTTPRequest(
-            method: .POST, headers: ["User-Agent": DiscordAsker.userAgent, "Accept": "*/*"], body: body)
-        let outcome: NoticeQueue.Outcome
-        let reason: String
-        // The text of an error may name the host, so only the log gets it.
-        var summary = "The webhook does not answer; the node's log has the error"
-        do {
-            let response = try await client.send(
-                request, to: sendsJSON ? hook.address : DiscordWebhook.confirming(hook.address))
-            outcome = NoticeQueue.Outcome(response)
-            let explanation = sendsJSON ? nil : DiscordWebhook.explanation(in: response, from: hook.address)
-            reason = "status \(response.status)" + (explanation.map { ": \($0)" } ?? "")
-            summary = "The webhook answered with \(reason)"
-        } catch {
-            outcome = .failed
-            reason = "\(error)"
-        }
+        let (outcome, _, summary, reason) = await post(body)
         let now = Clocks.monotonic()
         let isLogged = state.withLock { state in
             state.queue.ended(outcome, at: now)
@@ -149,13 +170,14 @@ final class NoticeCourier: Sendable {
 }
 
 extension NoticeQueue.Outcome {
-    init(_ response: HTTPResponse) {
+    /// - Parameter discord: the address, if it is a Discord webhook.
+    init(_ response: HTTPResponse, discord: WebAddress? = nil) {
         switch response.status {
         case 200..<300: self = .delivered
         case 400, 413, 422: self = .rejected
         // Redirects are not followed: the target could be anyone.
         case 300..<400, 401, 403, 404, 405, 410: self = .refused
-        case 429: self = .limited(DiscordReply.pause(response))
+        case 429: self = .limited(DiscordReply.pause(response, from: discord))
         default: self = .failed
         }
     }

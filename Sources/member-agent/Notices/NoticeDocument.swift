@@ -12,6 +12,8 @@ struct NoticeDocument: Encodable {
     /// Oldest first.
     var notices: [Item]
     var changes: [Change]
+    /// Only a test has this. It has no notices, so that no program takes it for an alarm.
+    var isTest: Bool?
 
     struct Change: Encodable {
         var at: String?
@@ -25,6 +27,8 @@ struct NoticeDocument: Encodable {
         var at: String
         var headline: String
         var isOver: Bool
+        /// `what` while the problem lasts, then its all-clear.
+        var summary: String
         /// As in `GET /v1/overview`, like the following.
         var kind: String
         var subject: String
@@ -54,11 +58,17 @@ struct NoticeDocument: Encodable {
             return Item(
                 at: text(notice.at),
                 headline: shown(notice.headline), isOver: notice.secondsLasted != nil,
+                summary: shown(notice.secondsLasted == nil ? problem.what : problem.allClear),
                 kind: problem.kind.rawValue, subject: VisibleText.escape(problem.subject),
                 severity: problem.severity.rawValue,
                 what: shown(problem.what), why: shown(problem.why), remedy: shown(problem.remedy),
                 consequences: problem.consequences.map(shown))
         }
+    }
+
+    init(testFrom node: String, id: NodeID) {
+        (self.node, nodeId, isTest) = (node, id.description, true)
+        (dropped, notices, changes) = (0, [], [])
     }
 
     var body: [UInt8] {
