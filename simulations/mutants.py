@@ -356,7 +356,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Coordinator/PoolCoordinator+Beats.swift",
         "supervisor.failover.onGiveBack(of: shard, at: now)",
         "",
-        "--shards --story liveness --seed 6727",
+        "--shards --story lateSpare",
         "INV-16",
     ),
     Mutant(

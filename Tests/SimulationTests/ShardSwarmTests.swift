@@ -32,9 +32,9 @@ struct ShardSwarmTests {
 struct ShardStoryTests {
     private static let seeds: ClosedRange<UInt64> = 1...5
 
-    @Test("A healthy spare whose grant came too late still goes before a broken one")
-    func lateSpare() {
-        #expect(LivenessRun.run(seed: 6_727).violation == nil)
+    @Test("A healthy spare whose grant came too late still goes before a broken one", arguments: seeds)
+    func lateSpare(seed: UInt64) {
+        #expect(ProductStory.lateSpare.perform(seed: seed).violation == nil)
     }
 
     @Test("No story violates an invariant", arguments: ShardStory.allCases)

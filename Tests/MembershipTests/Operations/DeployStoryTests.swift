@@ -34,16 +34,16 @@ struct DeployStoryTests {
     @Test("The history tells each time that a cluster retires with its host, and comes back")
     func returns() {
         var stage = OperationsStage(bots: [])
-        stage.world.mesh?.register(3, "spare")
+        stage.world.mesh.register(3, "spare")
         for _ in 0..<2 {
             stage.run(seconds: 5)
-            stage.world.mesh?.input(.clusterIdle(identity: "spare", true), to: 3)
+            stage.world.mesh.input(.clusterIdle(identity: "spare", true), to: 3)
             stage.run(seconds: 3)
             stage.crash(3)
             stage.run(seconds: 20)
             stage.start(3)
             stage.run(seconds: 5)
-            stage.world.mesh?.register(3, "spare")
+            stage.world.mesh.register(3, "spare")
         }
         stage.run(seconds: 5)
         let records = stage.read(at: 0).entries().map(\.record).filter { $0.kind == .cluster }

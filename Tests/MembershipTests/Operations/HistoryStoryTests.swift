@@ -12,7 +12,7 @@ struct HistoryStoryTests {
         1...3 as ClosedRange<UInt64>)
     func deadHost(isCoordinator: Bool, seed: UInt64) throws {
         var stage = OperationsStage(bots: [], seed: seed)
-        let coordinator = try #require(stage.world.meshCoordinator)
+        let coordinator = try #require(stage.world.coordinator)
         let victim = isCoordinator ? coordinator : (coordinator + 1) % 4
         for host in [victim, (coordinator + 2) % 4, (coordinator + 3) % 4] {
             stage.world.bots.append(GatewayBot(host: host, instance: nil))
@@ -32,7 +32,7 @@ struct HistoryStoryTests {
                 outage.record.sentence == "Shard 0 of simulated was offline: node host-\(victim) was down")
             #expect(abs(Int64(outage.record.start.milliseconds) - Int64(truth.lowerBound)) <= 6_000)
             #expect(abs(Int64(outage.record.lastAt.milliseconds) - Int64(truth.upperBound)) <= 2_000)
-            let events = stage.historians[host].book.entries().map(\.record).filter {
+            let events = stage.world.operations[host].historian.book.entries().map(\.record).filter {
                 $0.kind == .node && $0.start > since
             }
             #expect(events.map(\.what).sorted() == ["dead", "started"])
@@ -45,9 +45,9 @@ struct HistoryStoryTests {
         let since = stage.wall
         stage.world.bots[0].fault = (.refused, stage.world.now)
         stage.run(seconds: 60)
-        stage.world.mesh?.lose(0.2)
+        stage.world.mesh.lose(0.2)
         for host in 0..<hosts {
-            stage.historians[host] = Historian()
+            stage.world.operations[host].historian = Historian()
             stage.run(seconds: 20)
             #expect(stage.outages(at: host, since: since).first?.record.what == "disconnected")
         }
@@ -59,16 +59,16 @@ struct HistoryStoryTests {
     func unobserved() throws {
         var stage = OperationsStage(bots: [0, 1])
         let since = stage.wall
-        for host in 0..<4 { stage.world.mesh?.crash(host) }
-        stage.historians = stage.historians.map { Historian(Logbook(Array($0.book.entries()))) }
+        for host in 0..<4 { stage.world.killNode(host) }
         stage.run(seconds: 30)
-        stage.world.mesh?.startAll()
+        for host in 0..<4 { stage.world.startNode(host) }
         stage.run(seconds: 30)
         let quiet = stage.wall
         stage.world.bots[0].due[.beat] = stage.world.now + 25
         stage.run(seconds: 40)
         #expect(stage.outages(at: 0, since: since).isEmpty)
-        let history = PoolHistory(OperationsStage.application, in: stage.historians[0].book, at: stage.wall)
+        let history = PoolHistory(
+            OperationsStage.application, in: stage.world.operations[0].historian.book, at: stage.wall)
         let timeline = history.timeline(of: 0, in: since.milliseconds..<stage.wall.milliseconds)
         try #require(timeline.map(\.kind) == [.unknown, .unknown])
         #expect(
@@ -80,10 +80,10 @@ struct HistoryStoryTests {
         #expect(availability.share == 1 && availability.unknown >= 55_000)
     }
 
-    @Test("An outage that outlasts its coordinator is one outage")
-    func takeover() throws {
-        var stage = OperationsStage(bots: [])
-        let coordinator = try #require(stage.world.meshCoordinator)
+    @Test("An outage that outlasts its coordinator is one outage", arguments: 1...3 as ClosedRange<UInt64>)
+    func takeover(seed: UInt64) throws {
+        var stage = OperationsStage(bots: [], seed: seed)
+        let coordinator = try #require(stage.world.coordinator)
         let other = (coordinator + 1) % 4
         stage.world.bots = (0..<2).map { GatewayBot(host: other, instance: "bot-\($0)") }
         stage.run(seconds: 30)
@@ -102,9 +102,9 @@ struct HistoryStoryTests {
         var stage = OperationsStage(bots: [0, 1])
         let keepers = Historian.keepers(in: try #require(stage.mesh.picture(0)))
         let host = try #require(stage.mesh.hosts.firstIndex { !keepers.contains($0.key.id) })
-        stage.historians[host] = Historian()
+        stage.world.operations[host].historian = Historian()
         stage.run(seconds: 30)
-        #expect(keepers.count == 3 && stage.historians[host].book.count == 0)
+        #expect(keepers.count == 3 && stage.world.operations[host].historian.book.count == 0)
         #expect(stage.read(at: host).entries().count { $0.record.kind == .shard } == 2)
     }
 }

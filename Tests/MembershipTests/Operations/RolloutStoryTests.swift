@@ -31,9 +31,9 @@ struct RolloutStoryTests {
         try stage.begin(all, at: 3)
         stage.run(seconds: 30) { $0.holder(of: 0) == nil }
         stage.world.bots[0].fault = (fault, stage.world.now)
-        #expect(stage.finish() == .failed && stage.rollout?.value.done == 0)
+        #expect(stage.finish() == .failed && stage.rollout?.done == 0)
         #expect(stage.dark[1].isEmpty)
-        #expect(stage.rollout?.value.message.hasSuffix("last bot, at host-0") == true)
+        #expect(stage.rollout?.message.hasSuffix("last bot, at host-0") == true)
         stage.run(seconds: 30) { $0.holder(of: 0) == nil }
         stage.world.bots[0].fault = (.killed, stage.world.now)
         stage.run(seconds: 20)
@@ -65,13 +65,13 @@ struct RolloutStoryTests {
     @Test("It goes on when the coordinator dies")
     func coordinatorDies() throws {
         var stage = OperationsStage(bots: [])
-        let coordinator = try #require(stage.world.meshCoordinator)
+        let coordinator = try #require(stage.world.coordinator)
         stage.world.bots = (1...3).map { GatewayBot(host: (coordinator + $0) % 4, instance: nil) }
         stage.run(seconds: 30)
         try stage.begin(all, at: (coordinator + 1) % 4)
-        stage.run(seconds: 30) { $0.rollout?.value.done == 1 }
+        stage.run(seconds: 30) { $0.rollout?.done == 1 }
         stage.crash(coordinator)
-        #expect(stage.finish() == .done && stage.rollout?.value.done == 2)
+        #expect(stage.finish() == .done && stage.rollout?.done == 2)
     }
 
     @Test("An evacuation waits for spares on other hosts, and a drain can be undone")
@@ -83,7 +83,7 @@ struct RolloutStoryTests {
         try stage.begin(.evacuate, at: 0)
         #expect(stage.finish() == .done && stage.darkAtOnce == 1)
         #expect(Set([0, 1].map(stage.holder)) == [3, 4])
-        stage.world.mesh?.input(.undrain, to: 0)
+        stage.world.mesh.input(.undrain, to: 0)
         try stage.begin(.evacuate, at: 1)
         #expect(stage.finish() == .done && [0, 1].compactMap(stage.holder).contains { $0 < 3 })
         stage.crash(1)

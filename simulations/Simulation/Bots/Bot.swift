@@ -11,6 +11,8 @@ struct Bot {
     /// Whether a heartbeat was accepted since it registered.
     var hasReported = false
     var lease: String?
+    /// What its snapshots say about its shards.
+    var shards: [DiscordShard] = []
     /// The last number that it was given.
     var number: ClusterNumber?
     /// Rises each time the bot's next action is scheduled, so that an outdated one is ignored.

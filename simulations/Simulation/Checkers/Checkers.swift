@@ -35,9 +35,9 @@ struct Checkers {
         tombstones.stopped(host)
     }
 
-    mutating func diskLost(_ host: Int) {
+    mutating func diskLost(_ host: Int, mayLoseNumbers: Bool = true) {
         incarnations.diskLost(host)
-        numbers.mayLose = true
+        if mayLoseNumbers { numbers.mayLose = true }
     }
 
     /// Records a fault after which a healthy member may be called dead.

@@ -8,14 +8,8 @@ package enum ShardSwarm {
 
     /// The stories that can run instead of random faults.
     package static var stories: [String] {
-        ShardStory.allCases.map(\.rawValue) + [liveness, hosts, failover]
+        ShardStory.allCases.map(\.rawValue) + ProductStory.allCases.map(\.rawValue)
     }
-    /// Random faults of the bots and of Discord (`LivenessRun`).
-    private static let liveness = "liveness"
-    /// Slow disks, long round trips and shrinking (`HostsRun`).
-    private static let hosts = "hosts"
-    /// Short leases (`FailoverRun`).
-    private static let failover = "failover"
 
     /// - Parameters:
     ///   - story: one of `stories`, or nil for random faults.
@@ -23,12 +17,10 @@ package enum ShardSwarm {
     package static func run(
         seed: UInt64, story: String? = nil, sink: ((String) -> Void)? = nil
     ) -> ShardOutcome {
-        let (isLiveness, isHosts, isFailover) = (story == liveness, story == hosts, story == failover)
+        let productStory = story.flatMap(ProductStory.init(rawValue:))
         let story = story.flatMap(ShardStory.init(rawValue:))
         func perform() -> ShardOutcome {
-            if isFailover { return FailoverRun.run(seed: seed, sink: sink) }
-            if isHosts { return HostsRun.run(seed: seed, sink: sink) }
-            if isLiveness { return LivenessRun.run(seed: seed, sink: sink) }
+            if let productStory { return productStory.perform(seed: seed, sink: sink) }
             return story?.perform(seed: seed, sink: sink) ?? ShardRun(seed: seed).perform(sink: sink)
         }
         var outcome = perform()

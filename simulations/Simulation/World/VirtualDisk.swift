@@ -17,6 +17,11 @@ struct VirtualDisk {
     /// How many of `waiting` the current commit writes, or zero if there is none.
     private var committing = 0
 
+    /// While it is full, no commit succeeds.
+    var isFull = false
+    /// Whether the running process knows that its last commit failed.
+    var isFailing = false
+
     var isResting: Bool { committing == 0 }
     var hasWaiting: Bool { !waiting.isEmpty }
 
@@ -39,7 +44,8 @@ struct VirtualDisk {
     mutating func crash(written: Int) { end(written, of: committing) }
 
     private mutating func end(_ written: Int, of count: Int) {
-        for request in waiting.prefix(min(written, count)) { apply(request.change) }
+        for request in waiting.prefix(isFull ? 0 : min(written, count)) { apply(request.change) }
+        isFailing = false
         waiting.removeAll()
         committing = 0
     }

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 extension World {
     /// Starts a new bot with this home.
@@ -40,6 +41,8 @@ extension World {
             var digest = SnapshotDigest()
             digest.guilds = Double(random.below(1_000))
             digest.latencySeconds = Double(random.below(100)) / 1_000
+            digest.shards = bot.shards
+            digest.shardsUp = Double(bot.shards.count(where: \.isUp))
             let heartbeat = HeartbeatBody(identity: bot.identity, lease: bot.lease, digest: digest)
             input(.heartbeat(request, heartbeat), to: bot.home)
         } else {
@@ -82,6 +85,18 @@ extension World {
             scheduleTurn(ofBot: index, after: 10_000_000)
         case .forget, .shard, .look, .rotation, .admission, .mayStop: break
         }
+    }
+
+    /// Passes a request about shards to a host, as its HTTP server does. `shardAnswers` gets the answer.
+    @discardableResult
+    mutating func send(_ request: ShardRequest, to host: Int) -> RequestID {
+        requestCount += 1
+        let id = RequestID(Self.firstRequest / 2 + requestCount)
+        let fresh = withUnsafeBytes(of: random.next().littleEndian) {
+            SessionID(wall(at: host), random: Array($0))
+        }
+        input(.shard(id, request, fresh: fresh), to: host)
+        return id
     }
 
     mutating func leaseSecret() -> LeaseSecret {

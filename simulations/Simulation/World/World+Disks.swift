@@ -13,6 +13,14 @@ extension World {
 
     mutating func endCommit(_ index: Int, boot: Int32) {
         guard hosts[index].isUp, hosts[index].boots == boot else { return }
+        if hosts[index].disk.isFailing != hosts[index].disk.isFull {
+            hosts[index].disk.isFailing.toggle()
+            input(.diskError(hosts[index].disk.isFull ? "database or disk is full" : nil), to: index)
+        }
+        guard !hosts[index].disk.isFull else {
+            // As `StoreWriter` does, it tries again after a second.
+            return queue.schedule(.commit(host: Int32(index), boot: boot), at: time + 1_000_000_000)
+        }
         let tokens = hosts[index].disk.endCommit()
         trace.record(.committed, at: time, host: index, number: UInt64(tokens.count))
         if hosts[index].disk.hasWaiting { beginCommit(index) }

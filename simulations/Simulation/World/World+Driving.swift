@@ -7,6 +7,9 @@ extension World {
     /// True time.
     var now: Instant { Instant(nanoseconds: time) }
 
+    func monotonic(at host: Int) -> Instant { hosts[host].clock.monotonic(at: time) }
+    func wall(at host: Int) -> WallTime { hosts[host].clock.wall(at: time) }
+
     mutating func run(for span: Instant.Span) { run(until: Instant.Span(nanoseconds: Int64(time)) + span) }
 
     /// Runs until the condition holds. It is checked once a millisecond.

@@ -3,18 +3,24 @@ import Membership
 import Sharding
 
 /// Draws faults and resizes from a seed, and holds each to its bound in docs/invariants.md (INV-16).
-package enum LivenessRun {
+enum LivenessRun {
     /// One seed in this many runs for three days.
     private static let daysEvery: UInt64 = 1_000
 
-    package static func run(seed: UInt64, sink: ((String) -> Void)? = nil) -> ShardOutcome {
+    static func run(seed: UInt64, sink: ((String) -> Void)? = nil) -> ShardOutcome {
         let isLong = seed % daysEvery == 0
         let shards = isLong ? 4 : 2 + Int(seed % 2)
-        var world = LivenessWorld(
-            seed: seed, shards: shards, buckets: seed % 5 == 1 ? 2 : 1,
+        let isNamed = isLong || seed % 8 < 6
+        // Days are only affordable on one host.
+        var world = ProductWorld(
+            seed: seed, hosts: isLong ? 1 : 4, shards: shards, buckets: seed % 5 == 1 ? 2 : 1,
             hasToken: seed / daysEvery % 2 == 0 && isLong)
         world.sink = sink
-        world.addBots(upTo: isLong ? shards : shards + 1)
+        if seed % 3 == 0 { world.mesh.lose(0.01) }
+        world.run(seconds: 10)
+        for _ in 0..<(isLong ? shards : shards + 1) {
+            world.addProcess(at: world.random.below(world.hosts.count), isNamed: isNamed)
+        }
         world.settle(within: 60)
         if isLong {
             world.crashLoop(days: 3)
@@ -23,12 +29,11 @@ package enum LivenessRun {
             for _ in 0..<2 { world.resize() }
             if world.random.below(3) == 0 { world.breakDiscord() } else { world.breakBot() }
         }
-        return ShardOutcome(
-            seed: seed, violation: world.checker.violation, facts: world.facts, digest: world.digest)
+        return world.outcome(seed: seed)
     }
 }
 
-extension LivenessWorld {
+extension ProductWorld {
     /// Runs until every guild has a bot again, and a little longer.
     mutating func settle(within bound: Double) {
         checker.bound = bound
@@ -38,23 +43,33 @@ extension LivenessWorld {
         run(seconds: Double(8 + random.below(5)))
     }
 
-    fileprivate mutating func breakBot() {
+    /// A bot that serves a shard, and a fault for it.
+    mutating func drawBotFault() -> (bot: Int, fault: GatewayBot.Fault)? {
         let holders = bots.indices.filter { bots[$0].serves != nil }
-        guard !holders.isEmpty else { return }
-        let bot = holders[random.below(holders.count)]
+        guard let bot = holders.randomElement(using: &random) else { return nil }
         // A restarted bot without a name does not get its shard back, which is the same as being killed.
         let faults = bots[bot].instance == nil ? [.refused, .hangs, .killed] : GatewayBot.Fault.allCases
-        let fault = faults[random.below(faults.count)]
+        return (bot, faults[random.below(faults.count)])
+    }
+
+    private mutating func addBots(upTo count: Int) {
+        while bots.count(where: { $0.fault == nil }) < count {
+            addProcess(at: random.below(hosts.count), isNamed: bots[0].instance != nil)
+        }
+    }
+
+    fileprivate mutating func breakBot() {
+        guard let (bot, fault) = drawBotFault() else { return }
         note("bot \(fault)")
-        bots[bot].fault = (fault, now)
-        if fault == .killed || fault == .neverStarts { bots[bot].restart(at: now) }
-        var bound: Double = fault == .killed ? 80 : fault == .neverStarts ? 135 : 45
+        breakProcess(of: bot, fault)
+        var bound = fault.bound
         checker.bound = bound
         if random.below(4) == 0, let coordinator {
             let delay = Double(random.below(25))
             run(seconds: delay)
             note("coordinator restarts")
-            restart(coordinator)
+            killNode(coordinator)
+            startNode(coordinator)
             // Its successor begins anew. If it inherits a lease whose bot has left, that must expire.
             bound = delay + 15 + max(bound, 80)
         }
@@ -64,14 +79,14 @@ extension LivenessWorld {
         }
         if fault == .refused || fault == .neverStarts, random.below(2) == 0 {
             note("broken spares")
-            addBots(upTo: (record?.size?.shards ?? 0) + 1)
+            addBots(upTo: shards + 1)
         } else {
-            (bots[bot].fault, bots[bot].hasFailed) = (nil, false)
+            repairProcess(of: bot)
         }
     }
 
     fileprivate mutating func resize() {
-        guard let size = record?.size?.shards else { return }
+        let size = shards
         let shrinks = size % 2 == 0 && random.below(3) == 0
         let (next, mode): (Int, ResizeMode) =
             shrinks ? (size / 2, .stepwise) : (size * 2, random.below(2) == 0 ? .live : .stepwise)
@@ -81,7 +96,7 @@ extension LivenessWorld {
         checker.bound = mode == .live ? 5 : 20
         resize(to: next, mode)
         run(seconds: 4)
-        run(seconds: Double(60 + 15 * max(size, next))) { $0.record?.formerShards == nil }
+        run(seconds: Double(60 + 15 * max(size, next))) { $0.record.map { $0.formerShards == nil } ?? false }
         if record?.formerShards != nil || record?.size?.shards != next {
             checker.fail("INV-16: the resize does not end", now)
         }
@@ -90,7 +105,7 @@ extension LivenessWorld {
 
     /// Nothing may move while Discord is down or refuses the bot, and all shards must come back afterwards.
     fileprivate mutating func breakDiscord() {
-        let size = record?.size?.shards ?? 0
+        let size = shards
         let isFatal = size == 1 || random.below(2) == 0
         note(isFatal ? "fatal close codes" : "outages of Discord")
         let lives = bots.map(\.life)
@@ -115,10 +130,5 @@ extension LivenessWorld {
                 checker.identifies.count { $0.shard == checker.excused?.number })
             note("days")
         }
-    }
-
-    mutating func note(_ event: String) {
-        facts.count(event)
-        sink?("\(now) \(event)")
     }
 }

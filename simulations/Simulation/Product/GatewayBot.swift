@@ -1,7 +1,8 @@
 import Membership
 import Sharding
 
-/// A bot that reports its connection, and keeps the rules of docs/bots.md. Times are seconds.
+/// A bot that reports its connection, and keeps the rules of docs/bots.md. A process has one for each shard that it can
+/// take. Times are seconds.
 struct GatewayBot {
     enum Fault: CaseIterable {
         /// The gateway closes its connection after each identify.
@@ -13,6 +14,9 @@ struct GatewayBot {
         /// It is restarted, and never gets as far as an identify.
         case neverStarts
         case killed
+
+        /// How long its shard may be without a bot (docs/invariants.md, Liveness).
+        var bound: Double { self == .killed ? 80 : self == .neverStarts ? 135 : 45 }
     }
 
     enum Call: Hashable { case connect, beat, identify }
@@ -21,6 +25,8 @@ struct GatewayBot {
     struct Run {
         var session: SessionID
         var shard: ShardChecker.Shard
+        var grantedAt: Double
+        var isShort: Bool
         var endsAt: Double
         var gateway = GatewayState.starting
         var switching: Switching
@@ -34,6 +40,10 @@ struct GatewayBot {
 
     let host: Int
     let instance: String?
+    /// The bots of its process; nil if it is the only one.
+    var process: Range<Int>?
+    /// Its process as an Argus cluster, in `World.bots`.
+    var cluster: Int?
     /// Whether it lost its last shard while it was not connected.
     var hasFailed = false
     var wantsShortLease = false
@@ -44,6 +54,8 @@ struct GatewayBot {
     var due: [Call: Double] = [:]
     /// Rises with each lease, so that answers about a former one are ignored.
     var life = 0
+    /// When its last lease ended.
+    var heldAt = -Double.infinity
 
     /// The shard whose events it handles.
     var serves: ShardChecker.Shard? {
@@ -66,6 +78,7 @@ struct GatewayBot {
     }
 
     mutating func restart(at time: Double) {
+        if run != nil { heldAt = time }
         (run, due) = (nil, [.connect: time])
         life += 1
     }

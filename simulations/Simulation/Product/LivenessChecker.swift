@@ -14,14 +14,28 @@ struct LivenessChecker {
     private(set) var identifies: [(shard: Int, at: Double)] = []
     private var servedAt = [Double](repeating: 0, count: guilds)
 
+    /// The guilds without a bot, a bit for each, and when each last had one.
+    private var darkGuilds = UInt32.max
+    private var handledAt = [Double](repeating: 0, count: guilds)
+
+    /// Since when a guild of this shard has had no bot, excused or not.
+    func darkSince(_ shard: ShardChecker.Shard) -> Double? {
+        guard darkGuilds != 0 else { return nil }
+        return stride(from: shard.number, to: Self.guilds, by: shard.count)
+            .filter { darkGuilds & 1 << $0 != 0 }.map { handledAt[$0] }.min()
+    }
+
     mutating func observe(_ bots: [GatewayBot], at now: Double) {
         var seen: UInt32 = 0
+        darkGuilds = 1 << Self.guilds - 1
         for bot in bots.indices {
             guard let shard = bots[bot].serves else { continue }
             for guild in stride(from: shard.number, to: Self.guilds, by: shard.count) {
                 if seen & 1 << guild != 0 { fail("INV-3: guild \(guild) has two bots", now) }
                 seen |= 1 << guild
-                if bots[bot].fault?.kind != .hangs { servedAt[guild] = now }
+                guard bots[bot].fault?.kind != .hangs else { continue }
+                (servedAt[guild], handledAt[guild]) = (now, now)
+                darkGuilds &= ~(1 << guild)
             }
         }
         if let excused {

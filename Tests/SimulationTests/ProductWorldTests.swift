@@ -1,0 +1,78 @@
+import GossipCore
+import Membership
+import Operations
+import Testing
+
+@testable import Simulation
+
+/// `simulate --shards --story product --seeds 10000` runs more seeds.
+@Suite("The world of the whole product")
+struct ProductWorldTests {
+    /// Three hosts and two shards. One process on host 0 runs both, and a spare for both waits on host 1.
+    private func installation() -> ProductWorld {
+        var world = ProductWorld(seed: 1, hosts: 3, buckets: 2)
+        world.run(seconds: 10)
+        for host in 0..<2 {
+            world.addProcess(at: host, shards: 2, isNamed: true, isCluster: true)
+            world.run(seconds: 10)
+        }
+        world.bounds = LivenessBounds()
+        return world
+    }
+
+    @Test("Random faults violate no invariant", arguments: 1...4 as ClosedRange<UInt64>)
+    func holds(seed: UInt64) { #expect(ProductStory.product.perform(seed: seed).violation == nil) }
+
+    @Test("A crashed host takes all shards of its process along, and every node judges without a reader")
+    func crashedHost() {
+        var world = installation()
+        #expect(world.spares.map(\.host) == [1, 1] && world.voters == [0, 1, 2])
+        #expect(world.mesh.bots.allSatisfy { $0.number != nil })
+        let crashedAt = world.now
+        world.crashHost(0)
+        world.run(seconds: 40)
+        #expect([0, 1].map(world.darkSince) == [crashedAt, crashedAt])
+        #expect(world.hosts.map(\.state) == [.crashed, .up, .up] && world.hosts[0].since == crashedAt)
+        #expect(world.operations.map { $0.assessment?.judgement.problems.isEmpty } == [nil, false, false])
+        world.run(seconds: 50)
+        #expect([0, 1].map(world.darkSince) == [nil, nil] && world.spares.isEmpty)
+        #expect(world.checker.violation == nil)
+    }
+
+    @Test("Voters with full disks decide nothing, and learn of the error and of its end")
+    func fullDisks() {
+        var world = installation()
+        for host in 1...2 { world.fillDisk(host) }
+        world.run(seconds: 75)
+        #expect(!world.hasMajority && world.darkSince(0) != nil)
+        #expect(world.hosts.map { $0.writesFailSince != nil } == [false, true, true])
+        for host in 1...2 { world.freeDisk(host) }
+        world.run(seconds: 60) { $0.checker.isAllServed }
+        #expect(world.checker.isAllServed && world.hosts.allSatisfy { $0.writesFailSince == nil })
+        #expect(world.checker.violation == nil)
+    }
+
+    @Test("The bounds notice a spare that does not take over, but only while it reaches a majority")
+    func bounds() {
+        for isCutOff in [false, true] {
+            var world = installation()
+            if isCutOff { world.partition(sides: [0, 1, 0]) }
+            for spare in world.spares { world.bots[spare.bot].due[.connect] = .infinity }
+            world.breakProcess(of: 0, .killed)
+            world.run(seconds: 110)
+            #expect(world.checker.violation?.hasPrefix("INV-16") == (isCutOff ? nil : true))
+        }
+    }
+
+    @Test("The hook follows each step, and may run the world itself")
+    func hook() {
+        var world = ProductWorld(seed: 1, hosts: 1)
+        var times: [Double] = []
+        world.afterStep = {
+            times.append($0.now)
+            if $0.now == 1 { $0.run(seconds: 1) }
+        }
+        world.run(seconds: 3)
+        #expect(times == [0.5, 1, 2.5, 3])
+    }
+}

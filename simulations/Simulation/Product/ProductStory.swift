@@ -1,0 +1,53 @@
+import GossipCore
+import Sharding
+
+/// The runs of `ProductWorld`, by their names for `--shards --story`.
+enum ProductStory: String, CaseIterable {
+    /// Random installations, with every kind of fault.
+    case product
+    /// Faults of the bots and of Discord, and resizes.
+    case liveness
+    /// Slow disks, long round trips and shrinking.
+    case hosts
+    /// Short leases.
+    case failover
+    /// The grant to a healthy spare comes too late, while a broken one waits.
+    case lateSpare
+
+    func perform(seed: UInt64, sink: ((String) -> Void)? = nil) -> ShardOutcome {
+        SignatureScheme.$current.withValue(.double) {
+            switch self {
+            case .product: ProductRun.run(seed: seed, sink: sink)
+            case .liveness: LivenessRun.run(seed: seed, sink: sink)
+            case .hosts: HostsRun.run(seed: seed, sink: sink)
+            case .failover: FailoverRun.run(seed: seed, sink: sink)
+            case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
+            }
+        }
+    }
+
+    private static func lateSpare(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
+        var world = ProductWorld(seed: seed, hosts: 3, shards: 1)
+        world.sink = sink
+        world.run(seconds: 15)
+        let home = world.coordinator ?? 0
+        let away = (home + 1) % 3
+        let (broken, healthy) = (0, 1)
+        world.addProcess(at: home, isNamed: true)
+        world.settle(within: 30)
+        world.addProcess(at: away, isNamed: true)
+        world.checker.bound = 45
+        world.breakProcess(of: broken, .refused)
+        world.run(seconds: 45) { $0.bots[broken].run == nil }
+        // The spare's node hears of the grant only after it has answered 503, and gives the shard back.
+        world.mesh.perform(.lose(away, out: 0, into: 1))
+        world.bots[healthy].due[.connect] = 0
+        world.run(seconds: 3.5)
+        world.mesh.perform(.lose(away, out: 0, into: 0))
+        (world.bots[broken].due[.connect], world.bots[healthy].due[.connect]) = (
+            world.now + 1.5, world.now + 3
+        )
+        world.settle(within: 45)
+        return world.outcome(seed: seed)
+    }
+}

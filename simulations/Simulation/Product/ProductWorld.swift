@@ -1,0 +1,121 @@
+import GossipCore
+import Membership
+import Operations
+import Sharding
+
+/// The whole product at the default timings: nodes with voters, disks and `Operations`, their bots, and Discord.
+///
+/// The nodes run in a `World`, event by event. Bots, operations and checkers take turns in steps of half a second. Times are
+/// true seconds since the run began. A copy of this value shares its running nodes with the original.
+struct ProductWorld {
+    static let applicationName = "simulated"
+    static let application = ApplicationID(name: applicationName)
+    static let step = 0.5
+
+    var mesh: World
+    /// What runs beside each roster.
+    var operations: [NodeOperations]
+    /// What really is the case at each host.
+    var hosts: [HostTruth]
+    var bots: [GatewayBot] = []
+    var calls = BotCalls()
+    /// While set, Discord closes every connection with this code.
+    var closeCode: CloseCode?
+    /// The size of the pool, or the size that it is changing to.
+    private(set) var shards: Int
+    let buckets: Int
+
+    var checker = LivenessChecker()
+    /// If set, each outage is held to the bound of its cause. A story may set `checker.bound` instead.
+    var bounds: LivenessBounds?
+    /// Runs after each step. It is not called for steps that it runs itself.
+    var afterStep: ((inout ProductWorld) -> Void)?
+
+    var random: SeededGenerator
+    var facts = ShardFacts()
+    var sink: ((String) -> Void)?
+    private(set) var now = 0.0
+    var lastFaultAt = 0.0
+    var lastRepairAt = 0.0
+
+    /// Starts the nodes.
+    /// - Parameter hasToken: whether Discord tells its limit once. After that the token is stale.
+    init(seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false) {
+        (self.shards, self.buckets) = (shards, buckets)
+        random = SeededGenerator(seed: seed)
+        var options = Options(seed: random.next(), hosts: count)
+        (options.voting, options.keepsChanges) = (.lan, true)
+        options.settings.applications = [
+            ShardApplication(name: Self.applicationName, shards: shards, buckets: buckets, hasToken: hasToken)
+        ]
+        mesh = World(options: options)
+        mesh.startAll()
+        operations = Array(repeating: NodeOperations(), count: count)
+        hosts = Array(repeating: HostTruth(), count: count)
+    }
+
+    /// Runs until the time is over, a check fails, or `isReached` holds after a step.
+    mutating func run(seconds: Double, until isReached: (ProductWorld) -> Bool = { _ in false }) {
+        let end = now + seconds
+        while now < end, checker.violation == nil {
+            advance()
+            if let hook = afterStep.take() {
+                hook(&self)
+                afterStep = hook
+            }
+            if isReached(self) { return }
+        }
+    }
+
+    private mutating func advance() {
+        now += Self.step
+        mesh.run(for: .seconds(Self.step))
+        deliverChanges()
+        runBots()
+        for host in hosts.indices { operations[host].step(at: host, in: &mesh) }
+        observeHosts()
+        checker.observe(bots, at: now)
+        if var bounds = bounds.take() {
+            if let violation = bounds.observe(self) { checker.fail(violation, now) }
+            self.bounds = bounds
+        }
+        if let violation = mesh.checkers.violations.first {
+            checker.fail("\(violation.invariant): \(violation.text)", now)
+        }
+    }
+
+    private mutating func deliverChanges() {
+        let changes = mesh.changes
+        mesh.changes = []
+        for (host, change) in changes where mesh.hosts[host].isUp {
+            if case .history(let sender, let bytes) = change {
+                operations[host].receive(bytes, from: sender, at: host, in: &mesh)
+            } else if case .discordIsDue = change, now < 60 {
+                let wall = mesh.wall(at: host)
+                let info = GatewayInfo(
+                    recommendedShards: 1, buckets: buckets, identifiesTotal: 1_000, identifiesLeft: 1_000,
+                    resetAt: WallTime(milliseconds: wall.milliseconds + 86_400_000), askedAt: wall)
+                mesh.input(.discord(Self.application, info), to: host)
+            }
+        }
+    }
+
+    mutating func resize(to shards: Int, _ mode: ResizeMode) {
+        self.shards = shards
+        mesh.send(.resize(Self.application, shards: shards, mode), to: hosts.count - 1)
+    }
+
+    mutating func begin(_ rollout: Rollout, at host: Int) {
+        operations[host].begin(rollout, at: host, in: &mesh)
+    }
+
+    /// Counts an event, and writes it to the trace.
+    mutating func note(_ event: String, _ detail: String = "") {
+        facts.count(event)
+        sink?("\(now) \(event) \(detail)")
+    }
+
+    func outcome(seed: UInt64) -> ShardOutcome {
+        ShardOutcome(seed: seed, violation: checker.violation, facts: facts, digest: mesh.trace.digest)
+    }
+}
