@@ -142,8 +142,12 @@ struct PoolRecorder: Sendable {
             let isSilent = holder.shardState == .silent && !holder.isHung
             let cause: OutageCause =
                 holder.state == .lost ? .nodeDown : isSilent ? .silent : holder.isHung ? .hung : .disconnected
-            return Finding(
-                kind: .outage, cause: cause, since: holder.darkSince ?? (isSilent ? holder.lastBeat : now))
+            // If an inherited session's first beat tells of an outage, that goes on from the former coordinator.
+            let isFirstBeat =
+                last?.since == holder.since && last?.wasHeard == false
+                && now.age(of: firstLook) < Self.unheardMilliseconds.unknown
+            let since = isFirstBeat ? firstLook : holder.darkSince ?? (isSilent ? holder.lastBeat : now)
+            return Finding(kind: .outage, cause: cause, since: since)
         }
         guard let last, last.isPresent, last.since != holder?.since else {
             return Finding(kind: .outage, cause: holder == nil ? .noBot : .starting, since: now)
