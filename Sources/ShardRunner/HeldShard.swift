@@ -43,6 +43,8 @@ struct HeldShard: Sendable {
     /// Whether the program reports, and is not connected.
     var isOffline: Bool { health.map { $0 != .connected } ?? false }
 
+    var isHung: Bool { if case .hung = health { true } else { false } }
+
     var isGivenBack: Bool { phase == .givenBack }
 
     /// Call it before anything else is decided at this time.

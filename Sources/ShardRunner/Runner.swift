@@ -45,6 +45,9 @@ package struct Runner: Sendable {
     /// The pause after a shard was lost while it was not connected, so that a spare gets it.
     private static let spareHeadStart = Instant.Span.seconds(5)
 
+    /// Whether the last run of the program failed or hung. Every request says so, because the node takes a bot that
+    /// gives its shards back, or waits as a spare, for one that may stop.
+    package private(set) var hasCrashed = false
     private let settings: Settings
     private var phase = Phase.gathering
     private var shards: ProgramShards
@@ -97,6 +100,7 @@ package struct Runner: Sendable {
         run.health?.advance(to: now)
         switch input {
         case .started(let canNotify):
+            hasCrashed = false
             let held = shards[run.shards]
             run.health = ProgramHealth(
                 shards: held.map(\.grant.shard), watchdog: settings.watchdog,
@@ -151,6 +155,8 @@ package struct Runner: Sendable {
         outbox.actions.append(.status("Waiting for a shard"))
         didNotify = run.health?.hasNotified ?? didNotify
         let held = shards[run.shards]
+        hasCrashed =
+            held.isLost ? held.contains { $0.isLost && $0.isHung } : !run.isStopped && isFailure(code)
         if held.contains(where: { $0.isLost && $0.isOffline }) { return giveBack(.lostOffline) }
         if held.isLost { return giveBack(.lost) }
         guard run.isStopped, let permit = run.next, !mustEnd else {
@@ -158,6 +164,11 @@ package struct Runner: Sendable {
         }
         for index in run.shards { shards.held[index].health = nil }
         return .awaitingTurn(permit)
+    }
+
+    /// A program that a signal for `exec` has ended, as when its terminal is closed, has not failed.
+    private func isFailure(_ code: Int32) -> Bool {
+        code != 0 && !mustEnd && !signalsPassedOn.contains(code - 128)
     }
 
     private mutating func giveBack(_ outcome: Outcome) -> Phase {
@@ -172,10 +183,7 @@ package struct Runner: Sendable {
         case .lostOffline: return .pausing(until: now + Self.spareHeadStart, hasFailed: true)
         case .exited(let code, let span):
             exitCode = code
-            // A program that a signal for `exec` has ended, as when its terminal is closed, has not failed.
-            if code == 0 || code == Self.notFound || mustEnd || signalsPassedOn.contains(code - 128) {
-                return exit()
-            }
+            guard isFailure(code), code != Self.notFound else { return exit() }
             failures = span > Self.minute ? 1 : failures + 1
             guard failures < Self.failuresMax else {
                 outbox.log(

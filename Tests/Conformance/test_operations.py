@@ -136,6 +136,23 @@ def test_replaced_clusters_and_stopped_spares_are_retired_and_can_be_forgotten(n
     assert node.register("old", "asia").json()["number"] == 1
 
 
+def test_a_crash_under_exec_is_down_although_exec_waits_as_a_spare(new_mesh, start):
+    node = new_mesh(**POOL).add()
+    eventually("the mesh has its level", lambda: node.status()["mesh_level"] >= 2)
+    node.register("crashed", "asia")
+    program = start(node, 'echo started >>"$LOG"; until [ -e "$LOG.crash" ]; do sleep 0.1; done; exit 3',
+                    ARGUS_FLEET_ID="crashed")
+    eventually("it runs", program.log.read_text, within=30)
+    program.log.with_name(program.log.name + ".crash").touch()
+    session = take(node, "other")
+
+    def is_settled():
+        shards.beat(node, session, gateway_state="connected")
+        return "waits as a spare" in program.errors.read_text() and node.full_clusters()["crashed"]["status"] == "down"
+    eventually("exec is a spare, and the heartbeats are missed", is_settled, within=30)
+    assert node.full_clusters()["crashed"]["retired"] is False
+
+
 def test_nodes_are_forgotten_by_age(new_mesh):
     first, *others = new_mesh().grow(3).nodes
     for node in others:

@@ -41,10 +41,13 @@ class Answers:
     def __init__(self, *answers: web.Response, after: float = 0) -> None:
         self.answers, self.after = list(answers), after
         self.requests: list[str] = []
+        self.after_crash: list[str] = []
         self.bodies: list[dict[str, Any]] = []
 
     async def handle(self, request: web.Request) -> web.Response:
         self.requests.append(request.path)
+        if "Rollcall-Crashed" in request.headers:
+            self.after_crash.append(request.path)
         if request.can_read_body:
             self.bodies.append(await request.json())
         await asyncio.sleep(self.after)
@@ -215,6 +218,22 @@ def test_a_bot_that_cannot_be_created_takes_no_shard(create_bot, error):
                 await rollcall_discord.start(create_bot, "token", Sidecar("SECRET", sidecar.url))
         assert answers.requests == []
     asyncio.run(start())
+
+
+@pytest.mark.parametrize("crashes", [True, False])
+def test_a_bot_says_whether_it_gives_its_shard_back_after_a_crash(crashes):
+    class Brief(Bot):
+        async def start(self, token: str, *, reconnect: bool = True) -> None:
+            if crashes:
+                raise ZeroDivisionError
+
+    async def start() -> None:
+        answers = Answers(granted(), answer(204, **FOR_A_MINUTE))
+        async with answers.open() as sidecar:
+            with pytest.raises(ZeroDivisionError) if crashes else contextlib.nullcontext():
+                await rollcall_discord.start(Brief, "token", Sidecar("SECRET", sidecar.url))
+        assert "/disconnect" in answers.requests and ("/disconnect" in answers.after_crash) == crashes
+    asyncio.run(asyncio.wait_for(start(), 30))
 
 
 def test_errors_name_the_remedy(monkeypatch):

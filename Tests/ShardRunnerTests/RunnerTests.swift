@@ -71,6 +71,38 @@ struct RunnerTests {
         #expect(stage.count { $0 == .connect(place: 0, hasFailed: true) } == 9)
     }
 
+    @Test(
+        "After a crash every request says so, also while exec waits as a spare, until the program runs again")
+    func crash() {
+        var stage = Stage()
+        stage.life = (.seconds(100), 139)
+        stage.run { !$0.starts.isEmpty && $0.promises.isEmpty }
+        #expect(stage.requestsAfterCrash == [.disconnect(session: stage.starts[0].grants[0].session)])
+        let before = stage.requests.count - 1
+        (stage.free, stage.life) = ([], nil)
+        stage.run(seconds: 60)
+        #expect(
+            stage.requestsAfterCrash.count == stage.requests.count - before
+                && stage.requestsAfterCrash.count > 50)
+        stage.free = [0]
+        stage.run { $0.program != nil }
+        let told = stage.requestsAfterCrash.count
+        stage.hand(.end)
+        stage.run(seconds: 20)
+        #expect(stage.exitCode == 143 && stage.requestsAfterCrash.count == told)
+    }
+
+    @Test("A program that is stopped for its shard has crashed only if it hung", arguments: [true, false])
+    func stopped(hangs: Bool) {
+        var stage = Stage()
+        stage.run { $0.program != nil }
+        stage.hand(.notification("READY=1\nWATCHDOG=1"))
+        stage.run(seconds: hangs ? 30 : 0)
+        stage.asksToLeave = true
+        stage.run { $0.promises.isEmpty }
+        #expect(stage.requestsAfterCrash.isEmpty == !hangs)
+    }
+
     @Test("A program that fails after more than a minute is started again for ever")
     func rareFailures() {
         var stage = Stage()

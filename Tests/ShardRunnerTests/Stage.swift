@@ -29,6 +29,8 @@ struct Stage {
     private(set) var program: Program?
     private(set) var starts: [Program] = []
     private(set) var requests: [(at: Instant, request: NodeRequest)] = []
+    /// Those that said that the program has crashed.
+    private(set) var requestsAfterCrash: [NodeRequest] = []
     private(set) var lines: [String] = []
     private(set) var signals: [Int32] = []
     private(set) var exitCode: Int32?
@@ -98,6 +100,7 @@ struct Stage {
 
     private mutating func ask(_ id: RequestID, _ request: NodeRequest) {
         requests.append((now, request))
+        if runner.hasCrashed { requestsAfterCrash.append(request) }
         if isNodeSilent {
             return answers.append(
                 (now + .seconds(4), id, .refused(ShardRefusal(status: nil, text: "no answer"))))

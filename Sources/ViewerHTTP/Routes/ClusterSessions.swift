@@ -4,7 +4,7 @@ import Sharding
 import Synchronization
 
 /// Follows the requests of bots that name their cluster, to tell when one is without a shard of its own accord. A crash ends
-/// a session without a request, so that cluster stays a problem.
+/// a session without a request, or with `Rollcall-Crashed`, so that cluster stays a problem.
 final class ClusterSessions: Sendable {
     fileprivate struct State {
         /// With the time at which each session's promise ends, in nanoseconds.

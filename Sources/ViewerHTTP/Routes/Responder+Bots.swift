@@ -146,7 +146,8 @@ extension Responder {
             if let (cluster, isIdle) = clusterSessions.take(
                 request, answer, named: named, at: Clocks.nanoseconds())
             {
-                operations?.mark(cluster: cluster, isIdle: isIdle)
+                let hasCrashed = call.head.headers.contains(name: "rollcall-crashed")
+                operations?.mark(cluster: cluster, isIdle: isIdle && !hasCrashed)
             }
             let session: SessionID
             switch (request, answer) {

@@ -20,6 +20,8 @@ struct ShardClient: Sendable {
     var instance: String?
     /// The identity under which the program reports to Argus's routes, if it is known.
     var cluster: String?
+    /// `Runner.hasCrashed`.
+    var hasCrashed = false
     var wantsShortLease = false
     var lifelines: Lifelines?
     let choice = Choice()
@@ -125,6 +127,7 @@ struct ShardClient: Sendable {
         var request = request
         request.headers.add(name: "Authorization", value: secret.text)
         if let cluster { request.headers.add(name: "Rollcall-Cluster", value: cluster) }
+        if hasCrashed { request.headers.add(name: "Rollcall-Crashed", value: "1") }
         // A lease counts from here, because the answer may be read much later than it was given.
         let sentAt = Clocks.monotonic()
         let answer: HTTPResponse

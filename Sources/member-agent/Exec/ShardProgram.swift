@@ -32,7 +32,10 @@ struct ShardProgram {
                 if case .exited = input { running = nil }
                 for action in runner.handle(input, at: Clocks.monotonic()) {
                     if case .exit(let code) = action { return code }
-                    if let reply = carryOut(action, &running, answering: sink) { inputs.prepend(reply) }
+                    if let reply = carryOut(action, &running, hasCrashed: runner.hasCrashed, answering: sink)
+                    {
+                        inputs.prepend(reply)
+                    }
                 }
             }
         }
@@ -41,11 +44,13 @@ struct ShardProgram {
 
     /// - Returns: an input that follows at once.
     private func carryOut(
-        _ action: Runner.Action, _ running: inout RunningProgram?,
+        _ action: Runner.Action, _ running: inout RunningProgram?, hasCrashed: Bool,
         answering sink: AsyncStream<Runner.Input>.Continuation
     ) -> Runner.Input? {
         switch action {
         case .ask(let id, let request):
+            var client = client
+            client.hasCrashed = hasCrashed
             Task { [client] in sink.yield(.answer(id, await client.ask(request))) }
         case .start(let grants, let patience, let end):
             do {

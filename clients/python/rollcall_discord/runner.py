@@ -32,6 +32,7 @@ class Runner:
         self._places: list[asyncio.Task[None]] = []
         self._runs: set[ShardRun] = set()
         self._cluster = os.environ.get("ARGUS_FLEET_ID") or os.environ.get("ARGUS_CLUSTER_ID") or ""
+        self._has_crashed = False
         self.restarts = False
         """Whether it ends because an operator restarts it."""
         sidecar._more_headers = self._headers
@@ -45,6 +46,9 @@ class Runner:
         life = asyncio.create_task(self._live(token, early_setup))
         try:
             await asyncio.shield(life)
+        except Exception:
+            self._has_crashed = True
+            raise
         finally:
             try:
                 await self.leave()
@@ -127,5 +131,7 @@ class Runner:
         argus = getattr(getattr(self._bot, "cogs", {}).get("ArgusCog"), "_fleet_client", None)
         self._cluster = getattr(argus, "identity", self._cluster)
         headers = {"Rollcall-Cluster": self._cluster} if self._cluster and self._cluster.isprintable() else {}
+        if self._has_crashed:
+            headers["Rollcall-Crashed"] = "1"
         # A process with a shard is no spare, and restarts when that shard has its turn.
         return headers if self._runs else headers | {"Rollcall-Uptime": f"{restarting.uptime():.1f}"}

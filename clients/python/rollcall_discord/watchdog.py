@@ -34,6 +34,7 @@ class Watchdog:
     def __init__(self, sidecar: Sidecar, lease: Lease, details: Callable[[], Mapping[str, Any]],
                  shut_sockets: Callable[[], None]) -> None:
         self._sidecar = QuietSidecar(sidecar._headers["Authorization"], sidecar.url)
+        self._sidecar._more_headers = lambda: {"Rollcall-Crashed": "1"}  # It only speaks for a bot that hangs.
         self._sidecar._addresses = sidecar._addresses
         self._lease, self._details, self._shut_sockets = lease, details, shut_sockets
         self._loop = asyncio.get_running_loop()
