@@ -297,10 +297,15 @@ extension Roster {
             effects.append(.tell(.member(member, previous: previous)))
             painter.touch()
             areVotersStale = true
-            clusters.take(member, at: moment.wall, into: &effects)
+            clusters.take(member, at: moment, into: &effects)
             tellShards(member, at: moment.now)
             noticeBoard.take(member, into: &effects)
         case .entry(let entry) where entry.key.space == RegistrationEntry.space:
+            if entry.stamp.writer != node.own.id || !registrations.isPending(entry.key),
+                clusters.forgetIfRevived(entry, horizon: retention.settledHorizon(node), into: &effects)
+            {
+                return
+            }
             clusters.take(registration: entry, at: moment, into: &effects)
             // Only a slow clock writes below the horizon.
             if entry.stamp.writer == node.own.id, entry.stamp.ticks <= retention.horizon {
@@ -325,7 +330,8 @@ extension Roster {
         case .entry(let entry) where entry.key.space == RetiredNumbers.space:
             clusters.take(retired: entry)
             retention.isStale = true
-        case .entry(let entry) where entry.key.space == Retention.horizonSpace: retention.take(horizon: entry)
+        case .entry(let entry) where entry.key.space == Retention.horizonSpace:
+            retention.take(horizon: entry, node, at: moment.now)
         case .entryRemoved(let key): clusters.remove(key, into: &effects)
         case .memberDropped(let id):
             clusters.drop(home: id)

@@ -100,6 +100,8 @@ package struct Roster: Sendable {
         let freshness = freshness(at: now)
         if freshness != shownFreshness || poolBoard.isStale(at: wall) { painter.touch() }
         shownFreshness = freshness
+        let pools = paintPools(at: wall)
+        if painter.hasNews { painter.leaveOutOfTotals(replacedClusters(in: pools, at: now), clusters) }
         var (global, fleets) = painter.paint(clusters, reports)
         reports.addTrends(to: &fleets, global, at: wall, isLive: freshness.isLive)
         var picture = FleetPicture(
@@ -110,7 +112,7 @@ package struct Roster: Sendable {
                 hasMajority: node.voting.hasMajority, pendingReason: numbers.reason(at: now, numberView),
                 entries: node.entryCount, fingerprint: node.fingerprint, traffic: node.traffic,
                 voting: node.voting, isNotifier: noticeBoard.isNotifier(clusters.homes)),
-            pools: paintPools(at: wall), isComplete: hearsHomes && poolBoard.areFirstHand(shards, at: now),
+            pools: pools, isComplete: hearsHomes && poolBoard.areFirstHand(shards, at: now),
             nodeNotices: noticeBoard.notices)
         picture.meshLevel = meshLevel.level
         picture.commonTime = node.commonTime

@@ -5,7 +5,7 @@ enum ClusterState: Equatable, Sendable {
     /// Its home hears it.
     case up
     /// Its home was restarted, or was not heard since this node started. The first heartbeat tells, or its absence for the
-    /// time to live.
+    /// time to live. An idle cluster is also unknown until its home has been gone for that long.
     case unknown
     /// `since` is nil if it was so before this node started.
     case down(DownReason, since: WallTime?)

@@ -31,19 +31,49 @@ extension Clusters {
     /// It is written at once, because the node may stop together with the bot. If another node was the home, the next heartbeat
     /// moves the cluster back.
     func mark(_ identity: String, isIdle: Bool, into effects: inout Effects) {
-        guard let index = shown(identity), self[index].entry.isIdle != isIdle else { return }
+        guard let index = shown(identity) else { return }
         var entry = self[index].entry
         entry.isIdle = isIdle
+        // This alone is not worth a move to another home.
+        if isHome(index), state(index) == .up { entry.usesPool = true }
+        guard entry != self[index].entry else { return }
         entry.isDown = state(index).downReason != nil
         put(entry, of: self[index].identity, into: &effects)
     }
 
+    /// Forgets a cluster again, if its registration comes from a node that missed that it was forgotten.
+    ///
+    /// A clock that is weeks behind makes a new registration look as old. Its home then writes it again, as it does
+    /// whenever another node calls a cluster down that it hears.
+    /// - Parameter horizon: `Retention.settledHorizon`.
+    /// - Returns: whether it did.
+    func forgetIfRevived(_ entry: Entry, horizon: UInt64, into effects: inout Effects) -> Bool {
+        guard let identity = RegistrationEntry.identity(of: entry.key),
+            let registration = RegistrationEntry(decoding: entry.payload), !registration.isForgotten
+        else { return false }
+        // A home that returns, and reaches nobody for the time to live, writes its clusters down under a new stamp.
+        let isSilent = registration.isDown && !registration.isReservation
+        let isRevived =
+            if let known = index(of: identity).map({ self[$0].entry }) {
+                known.isForgotten && isSilent && registration.lastSeen <= known.lastSeen
+            } else {
+                entry.stamp.ticks <= horizon
+                    || isSilent && registration.lastSeen < Stamp(ticks: horizon, writer: own).wall
+            }
+        if isRevived { forget(identity, registration, into: &effects) }
+        return isRevived
+    }
+
     private func forget(_ index: Int, into effects: inout Effects) {
-        let former = self[index].entry
+        forget(self[index].identity, self[index].entry, into: &effects)
+    }
+
+    private func forget(_ identity: ClusterIdentity, _ former: RegistrationEntry, into effects: inout Effects)
+    {
         let entry = RegistrationEntry(
             fleet: former.fleet, isDown: true, since: former.since, lastSeen: former.lastSeen, version: "",
             scrapeTarget: "", leases: nil, isForgotten: true)
-        put(entry, of: self[index].identity, into: &effects)
+        put(entry, of: identity, into: &effects)
     }
 
     /// Forgets the clusters that are down for longer than `Settings.retentionDays`. Each has one node that does this: its

@@ -23,6 +23,9 @@ struct Clusters: Sendable {
     private(set) var numbers = NumberBook()
     /// When to look at a cluster of this home.
     private var deadlines = DeadlineQueue<Int>()
+    /// When each node that went away has been gone for the time to live.
+    private var absences: [NodeID: Instant] = [:]
+    private var absenceDeadlines = DeadlineQueue<NodeID>()
     /// When to look for clusters to forget; nil if they are kept for ever.
     var sweepAt: Instant?
     /// Clusters for which two bots sent heartbeats, and when this was first and last seen.
@@ -60,7 +63,9 @@ struct Clusters: Sendable {
         }
     }
 
-    var nextDeadline: Instant? { Instant.earlier(deadlines.next, sweepAt) }
+    var nextDeadline: Instant? {
+        Instant.earlier(Instant.earlier(deadlines.next, absenceDeadlines.next), sweepAt)
+    }
     var all: Range<Int> { table.all }
     /// Registrations in the map, forgotten ones included.
     var count: Int { table.count }
@@ -85,7 +90,10 @@ struct Clusters: Sendable {
     func state(_ index: Int) -> ClusterState {
         let record = table[index]
         if record.entry.isDown { return .down(.missedBeats, since: record.entry.since) }
-        return homes.state(ofClusterAt: record.home, run: record.entry.run)
+        let state = homes.state(ofClusterAt: record.home, run: record.entry.run)
+        // Down would mean retired, but a spare runs on while its node restarts.
+        if record.entry.isIdle, state.downReason != nil, homes.isBrieflyAway(record.home) { return .unknown }
+        return state
     }
 }
 
@@ -230,8 +238,17 @@ extension Clusters {
         deadlines.add(index, at: instant)
     }
 
-    /// Writes which clusters of this home missed their heartbeats.
+    /// Writes which clusters of this home missed their heartbeats, and retires the idle ones of homes that stay away.
     mutating func wake(at moment: Moment, into effects: inout Effects) {
+        while let (due, home) = absenceDeadlines.takeDue(at: moment.now) {
+            guard absences[home] == due else { continue }
+            absences[home] = nil
+            guard homes.isGone(home) else { continue }
+            homes.onLongAbsence(of: home)
+            for index in all where table[index].home == home && table[index].entry.isIdle {
+                announce(index, into: &effects)
+            }
+        }
         while let (due, index) = deadlines.takeDue(at: moment.now) {
             guard let keeping = table[index].keeping, keeping.armed == due else { continue }
             table[index].keeping?.armed = nil
@@ -261,8 +278,13 @@ extension Clusters {
     }
 
     /// A member appeared, or changed its state.
-    mutating func take(_ member: MemberRecord, at wall: WallTime, into effects: inout Effects) {
-        guard homes.take(member, at: wall) else { return }
+    mutating func take(_ member: MemberRecord, at moment: Moment, into effects: inout Effects) {
+        let wasHere = homes.isHere(member.id)
+        guard homes.take(member, at: moment.wall) else { return }
+        if wasHere, homes.isGone(member.id) {
+            absences[member.id] = moment.now + settings.timeToLive
+            absenceDeadlines.add(member.id, at: moment.now + settings.timeToLive)
+        }
         for index in all where table[index].home == member.id { announce(index, into: &effects) }
     }
 

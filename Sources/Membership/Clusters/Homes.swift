@@ -9,6 +9,8 @@ struct Homes: Sendable {
         var state: ClusterState
         /// The state of the clusters of earlier runs: down if the node was down, else unknown.
         var unheard = ClusterState.unknown
+        /// Whether its last absence was shorter than the time to live, or is so far.
+        var isBrieflyAway = false
     }
 
     /// Every member that this node holds.
@@ -23,6 +25,8 @@ struct Homes: Sendable {
         if let former, former.run == member.bootTag, former.state == state { return false }
         var home = Home(run: member.bootTag, state: state)
         if let former {
+            let hasJustGone = former.state.downReason == nil && state.downReason != nil
+            home.isBrieflyAway = hasJustGone || former.isBrieflyAway
             if former.state.downReason != nil {
                 home.unheard = former.state
             } else if former.run == member.bootTag {
@@ -32,6 +36,12 @@ struct Homes: Sendable {
         homes[member.id] = home
         return true
     }
+
+    /// A node has been gone for the time to live.
+    mutating func onLongAbsence(of id: NodeID) { homes[id]?.isBrieflyAway = false }
+
+    /// Whether a node may only be restarting, or was back within the time to live.
+    func isBrieflyAway(_ id: NodeID) -> Bool { homes[id]?.isBrieflyAway ?? false }
 
     mutating func drop(_ id: NodeID) { homes[id] = nil }
 

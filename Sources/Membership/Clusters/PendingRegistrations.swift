@@ -32,6 +32,11 @@ struct PendingRegistrations: Sendable {
 
     var nextDeadline: Instant? { deadlines.next }
 
+    /// Whether a bot waits for the registration with this key.
+    func isPending(_ key: EntryKey) -> Bool {
+        RegistrationEntry.identity(of: key).map { pending[$0] != nil } ?? false
+    }
+
     /// Writes a registration, and answers the request later.
     /// - Parameters:
     ///   - lease: for the answer.

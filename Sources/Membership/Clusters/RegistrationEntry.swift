@@ -13,7 +13,7 @@ import GossipCore
 ///  if flag 8 is set
 /// ```
 /// Flag 1: down for missed beats. Flag 16: forgotten; former versions show such a cluster as down. Flag 32: idle.
-/// The format is 1. Bytes after the end are of a later version, and are
+/// Flag 64: uses a pool. The format is 1. Bytes after the end are of a later version, and are
 /// kept. The longest is 1 + 1 + 16 + 258 + 65 + 261 + 64 + 4 = 670 bytes (`Limits.entryPayloadBytesMax`).
 struct RegistrationEntry: Hashable, Sendable {
     static let space = Keyspace(rawValue: 1)
@@ -38,6 +38,8 @@ struct RegistrationEntry: Hashable, Sendable {
     var isForgotten = false
     /// Whether its bot gave its shards back, or waits as a spare.
     var isIdle = false
+    /// Whether its bot takes its shards from a pool. Other bots may run shards with the same numbers.
+    var usesPool = false
     /// Flags and trailing fields of a later release, which a rewrite keeps.
     private var unknownFlags: UInt8 = 0
     private var tail: [UInt8] = []
@@ -71,6 +73,7 @@ struct RegistrationEntry: Hashable, Sendable {
         static let run: UInt8 = 8
         static let forgotten: UInt8 = 16
         static let idle: UInt8 = 32
+        static let usesPool: UInt8 = 64
     }
 
     func encoded() -> [UInt8] {
@@ -79,7 +82,8 @@ struct RegistrationEntry: Hashable, Sendable {
         writer.byte(
             (isDown ? Flag.down : 0) | (leases == nil ? 0 : Flag.lease)
                 | (leases?.former == nil ? 0 : Flag.formerLease) | (run == nil ? 0 : Flag.run)
-                | (isForgotten ? Flag.forgotten : 0) | (isIdle ? Flag.idle : 0) | unknownFlags)
+                | (isForgotten ? Flag.forgotten : 0) | (isIdle ? Flag.idle : 0)
+                | (usesPool ? Flag.usesPool : 0) | unknownFlags)
         writer.word64(since.milliseconds)
         writer.word64(lastSeen.milliseconds)
         writer.bytes(fleet.utf8)
@@ -123,7 +127,8 @@ struct RegistrationEntry: Hashable, Sendable {
             leases: leases, run: run,
             isForgotten: flags & Flag.forgotten != 0)
         isIdle = flags & Flag.idle != 0
-        unknownFlags = flags & ~63
+        usesPool = flags & Flag.usesPool != 0
+        unknownFlags = flags & ~127
         tail = reader.tail()
     }
 

@@ -7,6 +7,8 @@ struct Retention: Sendable {
     static let horizonSpace = Keyspace(rawValue: 198)
 
     private(set) var horizon: UInt64 = 0
+    /// The horizon before the newest one, and when that arrived; nil if it came from this node or its disk.
+    private var former: (horizon: UInt64, until: Instant)?
     private(set) var nextDeadline: Instant
     /// Whether the node's rule is out of date.
     var isStale = true
@@ -20,11 +22,21 @@ struct Retention: Sendable {
 
     init(_ restored: Restored, at now: Instant) {
         nextDeadline = now + Self.period
-        for entry in restored.entries where entry.key.space == Self.horizonSpace { take(horizon: entry) }
+        horizon = restored.entries.filter { $0.key.space == Self.horizonSpace }.map(Self.ticks).max() ?? 0
     }
 
-    mutating func take(horizon entry: Entry) {
-        (horizon, isStale) = (max(horizon, Self.ticks(of: entry)), true)
+    mutating func take(horizon entry: Entry, _ node: Node, at now: Instant) {
+        isStale = true
+        guard Self.ticks(of: entry) > horizon else { return }
+        former = entry.stamp.writer == node.own.id ? nil : (settledHorizon(node), now)
+        horizon = Self.ticks(of: entry)
+    }
+
+    /// The horizon up to which this node has every registration that was not removed. A node that catches up may get
+    /// a horizon before the registrations below it, so a new one counts only once a peer had the same map.
+    func settledHorizon(_ node: Node) -> UInt64 {
+        guard let former else { return horizon }
+        return node.matchedAt.map { $0 > former.until } == true ? horizon : former.horizon
     }
 
     private static func ticks(of horizon: Entry) -> UInt64 {

@@ -5,6 +5,8 @@ struct FleetPainter: Sendable {
     private var board: FleetBoard
     /// The row of each cluster in the last picture, by index; nil where it is out of date.
     private var rows: [FleetPicture.Cluster?] = []
+    /// `Roster.replacedClusters`.
+    private var replaced: Set<Int> = []
 
     /// - Parameter version: that of the last picture.
     init(version: UInt64 = 0) { board = FleetBoard(version: version) }
@@ -30,6 +32,12 @@ struct FleetPainter: Sendable {
         board.touch(index)
     }
 
+    /// Names all clusters whose shards other clusters run now.
+    mutating func leaveOutOfTotals(_ indexes: Set<Int>, _ clusters: Clusters) {
+        for index in replaced.symmetricDifference(indexes).sorted() { change(index, clusters[index]) }
+        replaced = indexes
+    }
+
     /// The fleets as they are now, and the rollup over all of them.
     mutating func paint(
         _ clusters: Clusters, _ reports: Reports
@@ -41,12 +49,14 @@ struct FleetPainter: Sendable {
         var global = Rollup()
         var isKnown = true
         for slot in board.fleets.indices where !board.fleets[slot].places.isEmpty {
-            let fleet = board.fleets[slot].painted { index in
+            let fleet = board.fleets[slot].painted { [replaced] index in
                 let report = reports.report(of: clusters[index].identity)
-                let row = rows[index] ?? Self.row(index, clusters, report, reports)
+                let row =
+                    rows[index]
+                    ?? Self.row(index, clusters, report, reports, isReplaced: replaced.contains(index))
                 rows[index] = row
                 let tally = PaintedFleet.Tally(
-                    isUp: row.isUp, isDown: row.down != nil, isNumbered: row.number != nil,
+                    isUp: row.isUp, isInTotals: row.isInTotals, isNumbered: row.number != nil,
                     report: report.map { ($0.metrics, $0.commandErrors, $0.commands) })
                 return (row, tally)
             }
@@ -59,7 +69,7 @@ struct FleetPainter: Sendable {
     }
 
     private static func row(
-        _ index: Int, _ clusters: Clusters, _ report: ClusterReport?, _ reports: Reports
+        _ index: Int, _ clusters: Clusters, _ report: ClusterReport?, _ reports: Reports, isReplaced: Bool
     ) -> FleetPicture.Cluster {
         let record = clusters[index]
         let entry = record.entry
@@ -73,6 +83,7 @@ struct FleetPainter: Sendable {
             lastSeen: max(entry.lastSeen, report?.lastSeen ?? entry.lastSeen), home: record.home,
             version: entry.version, scrapeTarget: entry.scrapeTarget, metrics: report?.metrics,
             shards: report?.shards ?? [], history: reports.history(of: record.identity), isUp: state == .up,
-            sources: report?.sources ?? MetricSources(), isRetired: entry.isIdle && state.downReason != nil)
+            sources: report?.sources ?? MetricSources(), isRetired: entry.isIdle && state.downReason != nil,
+            isWithoutShards: entry.isIdle || isReplaced)
     }
 }

@@ -14,6 +14,9 @@ extension FleetPicture {
         package let down: DownReason?
         /// Whether it is down, and had given its shards back or was a spare. That is no problem.
         package let isRetired: Bool
+        /// Whether its metrics are part of the rollups. Those of a cluster that is not known yet are, so that a restart
+        /// does not show in them. Those of a cluster without shards are not: another one reports the same guilds.
+        package let isInTotals: Bool
         /// Since when up or down.
         package let since: WallTime
         package let lastSeen: WallTime
@@ -34,9 +37,10 @@ extension FleetPicture {
             identity: String, fleet: String, number: ClusterNumber?, down: DownReason?, since: WallTime,
             lastSeen: WallTime, home: NodeID, version: String, scrapeTarget: String, metrics: Metrics?,
             shards: [DiscordShard], history: History, isUp: Bool? = nil,
-            sources: MetricSources = MetricSources(), isRetired: Bool = false
+            sources: MetricSources = MetricSources(), isRetired: Bool = false, isWithoutShards: Bool = false
         ) {
             self.isRetired = isRetired
+            isInTotals = down == nil && !isWithoutShards
             self.identity = identity
             self.fleet = fleet
             self.number = number

@@ -4,8 +4,7 @@ struct PaintedFleet: Sendable {
     /// of them.
     struct Tally: Sendable {
         var isUp: Bool
-        /// Neither: not known yet. Its metrics count all the same, so that a restart does not show in them.
-        var isDown: Bool
+        var isInTotals: Bool
         var isNumbered: Bool
         /// nil where this node has none.
         var report: (metrics: Metrics, commandErrors: Double, commands: Double)?
@@ -78,7 +77,7 @@ struct PaintedFleet: Sendable {
                 picture.clustersTotal += 1
                 picture.clustersUp += tally.isUp ? 1 : 0
             }
-            guard !tally.isDown else { continue }
+            guard tally.isInTotals else { continue }
             guard let report = tally.report else {
                 isKnown = false
                 continue

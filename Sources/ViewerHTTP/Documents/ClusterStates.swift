@@ -11,7 +11,7 @@ struct ClusterStates {
     var down = 0
     /// Not part of the total.
     var retired = 0
-    /// Discord shards of clusters that are not down.
+    /// Discord shards of the clusters that are part of the totals.
     var shardsUp = 0
     var shardsTotal = 0
 
@@ -37,6 +37,7 @@ struct ClusterStates {
         } else {
             up += 1
         }
+        guard cluster.isInTotals else { return }
         shardsTotal += cluster.shards.count
         shardsUp += cluster.shards.count { $0.isUp }
     }

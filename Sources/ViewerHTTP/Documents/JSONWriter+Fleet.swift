@@ -35,7 +35,7 @@ extension JSONWriter {
     /// `unreported`: the metrics of a rollup to which no cluster adds a value.
     mutating func unreported(in fleets: [FleetPicture.Fleet]) {
         var unreported = MetricSet.all
-        for cluster in fleets.lazy.flatMap(\.clusters) where cluster.down == nil && cluster.metrics != nil {
+        for cluster in fleets.lazy.flatMap(\.clusters) where cluster.isInTotals && cluster.metrics != nil {
             unreported.formIntersection(cluster.sources.unreported)
             if unreported.isEmpty { break }
         }

@@ -31,6 +31,28 @@ struct DeployStoryTests {
         #expect(world.cluster(2, "old")?.down == .missedBeats && world.cluster(2, "old")?.isRetired == false)
     }
 
+    @Test(
+        "A spare whose node restarts is retired only if it stays silent, and is never a problem",
+        arguments: [true, false], [true, false])
+    func restart(leaves: Bool, runsOn: Bool) {
+        var world = World(4)
+        world.run(for: .seconds(5))
+        world.register(3, "spare")
+        world.run(for: .seconds(5))
+        world.input(.clusterIdle(identity: "spare", true), to: 3)
+        world.run(for: .seconds(1))
+        if leaves { world.perform(.leave(3)) } else { world.crash(3) }
+        for second in 0..<60 {
+            if second == 25 { world.start(3) }
+            if runsOn, second == 55 { world.beat(3, "spare") }
+            world.run(for: .seconds(1))
+            let spare = world.cluster(0, "spare")
+            #expect(spare?.isRetired == false && spare?.down == nil, "after \(second) s")
+        }
+        world.run(for: .seconds(15))
+        #expect(world.cluster(0, "spare")?.isUp == runsOn && world.cluster(0, "spare")?.isRetired == !runsOn)
+    }
+
     @Test("The history tells each time that a cluster retires with its host, and comes back")
     func returns() {
         var stage = OperationsStage(bots: [])
@@ -40,7 +62,7 @@ struct DeployStoryTests {
             stage.world.mesh.input(.clusterIdle(identity: "spare", true), to: 3)
             stage.run(seconds: 3)
             stage.crash(3)
-            stage.run(seconds: 20)
+            stage.run(seconds: 60)
             stage.start(3)
             stage.run(seconds: 5)
             stage.world.mesh.register(3, "spare")

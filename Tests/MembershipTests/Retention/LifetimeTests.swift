@@ -64,6 +64,57 @@ struct LifetimeTests {
         #expect(["a", "b", "d", "c"].map { number(&world, $0, at: 2) } == [4, 2, 5, 3])
     }
 
+    /// Host 3 does not vote. It stops while it knows the cluster `gone`, which is then forgotten. `kept` stays down.
+    private func worldAfterForgetting(home: Int, days: Int) -> World {
+        var options = Options(seed: 1, hosts: 5)
+        (options.checks, options.keepsChanges, options.settings.retentionDays) = (false, true, 0)
+        var world = World(options: options)
+        for host in 3...4 { world.hosts[host].mayVote = false }
+        for host in 0...3 { world.start(host) }
+        world.run(for: .seconds(20))
+        world.register(0, "kept")
+        world.run(for: .seconds(60))
+        world.register(home, "gone")
+        world.run(for: .seconds(5))
+        world.crash(3)
+        world.run(for: .seconds(60))
+        world.request(at: 0) { .forgetCluster($0, identity: "gone") }
+        skip(&world, days: days, times: 3)
+        #expect(world.hosts[0].node?.entries(in: RegistrationEntry.space).count == (days > 30 ? 1 : 2))
+        world.changes = []
+        return world
+    }
+
+    private func identities(_ world: World, at host: Int) -> [String]? {
+        world.picture(host)?.fleets.flatMap(\.clusters).map(\.identity)
+    }
+
+    @Test(
+        "A node that returns revives no forgotten cluster, also if it is cut off at first",
+        arguments: [(home: 0, isCutOff: false), (3, false), (3, true)], [1, 31])
+    func revival(_ story: (home: Int, isCutOff: Bool), days: Int) {
+        var world = worldAfterForgetting(home: story.home, days: days)
+        if story.isCutOff { world.cut([3]) }
+        world.start(3)
+        world.run(for: .seconds(60))
+        world.heal()
+        #expect(world.run(atMost: .seconds(90)) { $0.isConverged })
+        #expect((0...3).allSatisfy { identities(world, at: $0) == ["kept"] })
+        #expect(!world.changes.contains { if case .clusterRegistered = $0.change { true } else { false } })
+        #expect(number(&world, "gone", at: 3) == 2)
+    }
+
+    @Test("A new node keeps a registration that is older than the horizon, and so does a home whose clock is")
+    func belowTheHorizon() {
+        var world = worldAfterForgetting(home: 0, days: 31)
+        world.hosts[4].clock.wallOffset -= 100 * 86_400_000
+        world.start(4)
+        world.run(for: .seconds(30))
+        #expect(number(&world, "new", at: 4) == 3)
+        #expect([0, 1, 2, 4].allSatisfy { identities(world, at: $0) == ["kept", "new"] })
+        #expect(world.cluster(0, "new")?.isUp == true)
+    }
+
     @Test("A forgotten node takes its admission with it, and brings it back")
     func admission() {
         var world = world(keeping: 0)
