@@ -251,6 +251,10 @@ paths:
           in: header
           description: The seconds since a spare's process started, if it can restart. It then takes part in rolling restarts.
           schema: {type: number}
+        - name: Rollcall-Crashed
+          in: header
+          description: With any value, the bot's program has crashed and has not run since. Its cluster does not retire.
+          schema: {type: string}
         - name: Rollcall-Failed
           in: header
           description: With any value, the bot lost its last shard while it was not connected. Other spares go first.
@@ -381,6 +385,10 @@ paths:
       description: Close the connection to Discord first. Another bot may get the shard at once.
       security: *bots
       parameters:
+        - name: Rollcall-Crashed
+          in: header
+          description: With any value, the bot gives the shard back after a crash. Its cluster goes down and does not retire.
+          schema: {type: string}
         - name: session_id
           in: query
           required: true
@@ -1557,7 +1565,7 @@ components:
           description: The bot's connection to Discord. A bot that sends it beats at least every 5 s.
         close_code: {description: "With `disconnected`: the gateway's close code, if there is one."}
         hung_seconds: {description: "With `hung`: the time since the bot's last sign of life."}
-        extra: {description: "Anything, for `/status`. At most 512 bytes as JSON without white space; text in a form."}
+        extra: {description: "Anything, for `/status` and the view. At most 512 bytes as JSON without white space; text in a form."}
         max_shards:
           description: >-
             For a live resize: the number of shards under which the bot handles events, 0 for a standby.
@@ -2061,6 +2069,9 @@ components:
         restart_led_by: {type: [string, "null"], description: The node that leads a rolling restart.}
         should_grow: {type: boolean, description: Whether that is more than it has.}
         largest_guild_count: {type: [integer, "null"], description: "Guilds on the fullest shard. Discord allows 2,500."}
+        was_used: {type: boolean, description: Whether a bot has ever had one of its shards.}
+        guilds: {type: [integer, "null"], description: "The guilds of the shards that run, by their beats."}
+        latency_seconds: {type: [number, "null"], description: The latency of the slowest shard that runs.}
         identify:
           type: [object, "null"]
           description: How often bots may identify in a day. Null until the pool has a size.
@@ -2112,6 +2123,7 @@ components:
                     shard_id: {type: integer}
                     state: {$ref: "#/components/schemas/ShardState"}
                     close_code: {type: [integer, "null"]}
+                    extra_json: {type: string, description: "The `extra` of the bot's last beat as JSON text, if it had one."}
                   additionalProperties: false
               problems: {$ref: "#/components/schemas/Problems"}
               columns:

@@ -44,6 +44,20 @@ struct ShardsScreenTests {
             ])
     }
 
+    @Test("A bot's extra has a column, and its control characters do not reach the terminal")
+    func extra() throws {
+        let document = #"""
+            {"generated_at": "2026-11-21T08:58:12.238Z", "applications": [{
+              "name": "default", "total_shards": 2, "columns": ["shard_id", "state"], "rows": [[0, "held"], [1, "held"]],
+              "shard_states": [{"shard_id": 0, "state": "held", "extra_json": "{\"id\":1234567890123456789}\u009b"},
+                {"shard_id": 1, "state": "held"}]}]}
+            """#
+        let table = Array(try lines(document).suffix(3))
+        #expect(table[0].hasSuffix("LATENCY  EXTRA") && table[2].hasSuffix("-  -"))
+        #expect(
+            table[1].contains(#"{"id":1234567890123456789}"#) && !table[1].unicodeScalars.contains("\u{9B}"))
+    }
+
     @Test("With --watch the worst states come first")
     func watched() throws {
         let shards = try lines(worstFirst: true).dropFirst(6).map { $0.prefix(8).filter(\.isNumber) }

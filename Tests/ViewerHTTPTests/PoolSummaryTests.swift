@@ -33,6 +33,22 @@ struct PoolSummaryTests {
         }
     }
 
+    @Test("The figures of a pool are those of the shards that run")
+    func figures() async throws {
+        let holders = [ShardPool.Holder.State.held, .grace, .held, .lost].enumerated().map { shard, state in
+            var report = SessionReport()
+            (report.guilds, report.latency) = (UInt64(100 << shard), UInt64(10_000 << shard))
+            return ShardPool.holder(shard, state, report)
+        }
+        let node = FakeNode()
+        node.show { $0.pools = [.sample(holders: holders), .sample(name: "quiet", holders: [])] }
+        try await TestServer.run(node) { server in
+            let text = try await server.get("/v1/overview").text
+            #expect(text.contains(#""guilds":500,"latency_seconds":0.04,"#))
+            #expect(text.contains(#""guilds":null,"latency_seconds":null,"#))
+        }
+    }
+
     @Test("The document of a cluster lists the shards that it holds")
     func shardsOfCluster() async throws {
         let node = FakeNode()

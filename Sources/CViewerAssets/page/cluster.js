@@ -58,7 +58,7 @@ function summary(known, state) {
     return [state === "down" ? "Down for " : "Not heard for ", since(at, { bare: true }), ": ", why,
       ". It is up again with its next heartbeat, at any node", cluster.pending ? "." : ", and keeps its number."];
   }
-  if (cluster.status === "unknown") return `A node was restarted: ${home} has not confirmed a heartbeat since.`;
+  if (cluster.status === "unknown") return `Its node was restarted or has just stopped: ${home} has not confirmed a heartbeat since.`;
   if (state === "suspect") return ["Its node ", home, " is suspect. The last heartbeat came ", since(Date.parse(cluster.last_seen)), "."];
   if (state === "pending") {
     return ["Up for ", since(at, { bare: true }), ". ", reasonsToWait[cluster.pending_reason] ?? cluster.pending_reason];

@@ -2,6 +2,7 @@
 
 import { bar, cards, cell, condensed, event, fleetLink, graded, legend, sign, stateWords, table, total, worst } from "./parts.js";
 import * as places from "./places.js";
+import { asStates, countsOf, wordsOf } from "./pools.js";
 import { phrase, problemList } from "./problems.js";
 import { h } from "./tree.js";
 import { count, latency, onlyReported, percent, plural, rate, short } from "./words.js";
@@ -16,6 +17,14 @@ const columns = [
   { key: "errors", name: "Errors", isFigure: true, isWide: true, sort: (it) => it.rollup.error_rate },
 ];
 
+const poolColumns = [
+  { key: "name", name: "Name" },
+  { key: "health", name: "Shards" },
+  { key: "guilds", name: "Guilds", isFigure: true },
+  { key: "latency", name: "Latency", isFigure: true },
+  { key: "spares", name: "Spares", isFigure: true, isRoomy: true },
+];
+
 // The sort order of the fleets. It lasts while the page is open.
 let sort = { key: "name", isDown: false };
 const healthOf = { down: "down", unknown: "suspect" };
@@ -27,17 +36,25 @@ export function globalPage(feed, again) {
   const { problems } = overview;
   const hasClusters = total(states) > 0;
   if (overview.bots === "none" && overview.pools.every(isUnused)) return emptyPage(overview);
+  const pools = overview.pools.filter((it) => it.total_shards !== null);
+  const tally = headlineTally(overview, pools);
+  // The totals of the clusters do not cover a bot that only takes shards.
+  const showsPools = pools.length > (hasClusters && !overview.global.unreported?.includes("guilds") ? 1 : 0);
   // With keys, because some sections are not always there.
   return [
     h("section", { key: "health", class: `health ${healthOf[overview.bots] ?? worst(states)}` },
       h("h1", {}, phrase(overview.headline), "."),
-      hasClusters ? bar(states) : null,
-      h("div", { class: "below" }, hasClusters ? legend(states) : null, facts(overview))),
+      tally ? bar(tally.states, { words: tally.words }) : null,
+      h("div", { class: "below" }, tally ? legend(tally.states, { words: tally.words }) : null, facts(overview)),
+      margin(overview)),
     h("section", { key: "wrong", "aria-labelledby": "wrong" },
       h("h2", { id: "wrong" }, problems.length === 0 ? "No problems" : "Problems"),
       problems.length === 0
         ? h("p", { class: "quiet" }, "Nothing needs you.")
         : problemList(problems)),
+    showsPools && h("section", { key: "pools", "aria-labelledby": "pools" },
+      h("h2", { id: "pools" }, plural(pools.length, "Application", "Applications")),
+      poolTable(pools, overview)),
     hasClusters && h("section", { key: "together", "aria-labelledby": "together" },
       h("h2", { id: "together" }, "Totals of the clusters that are up"),
       cards(totals(overview.global), overview.global.trend)),
@@ -51,6 +68,56 @@ export function globalPage(feed, again) {
         : h("ul", { class: "events" }, condensed(overview.events).map((it) => event(it))),
       h("p", { class: "pages" }, h("a", { href: places.historyAt() }, "The last 30 days"))),
   ].filter(Boolean);
+}
+
+// What the bar under the headline counts: the clusters, the shards of the pools, or the shards that clusters report,
+// whichever is worst off. Clusters can be up while no shard runs, so under "down" there is never a bar that is all green.
+function headlineTally(overview, pools) {
+  const { states, shards_up: up, shards_total: all } = overview.global;
+  const ofPools = poolTally(pools.filter((it) => it.was_used), overview);
+  const reported = { states: { up, suspect: 0, pending: 0, down: all - up }, words: { up: "connected", down: "disconnected" } };
+  const [first] = [{ states, words: stateWords }, ...[ofPools, reported].map(aboutShards)]
+    .filter((it) => total(it.states) > 0)
+    .sort((one, other) => (overview.bots === "up" ? 0 : shareUp(one) - shareUp(other)));
+  return first === undefined || overview.bots === "down" && shareUp(first) === 1 ? null : first;
+}
+
+const shareUp = ({ states }) => states.up / total(states);
+
+const aboutShards = ({ states, words }) => ({
+  states, words: Object.fromEntries(Object.entries(words).map(([state, word]) => [state, `${states[state] === 1 ? "shard" : "shards"} ${word}`])),
+});
+
+// The shards of some pools by colour, with a word for each.
+function poolTally(pools, overview) {
+  if (!overview.has_majority) {
+    const suspect = pools.reduce((sum, it) => sum + it.total_shards, 0);
+    return { states: { up: 0, suspect, pending: 0, down: 0 }, words: { up: "connected", suspect: "not known" } };
+  }
+  const counts = {};
+  for (const [state, number] of pools.flatMap((it) => Object.entries(countsOf(it)))) counts[state] = (counts[state] ?? 0) + number;
+  const pool = { counts: { held: 0, grace: 0, free: 0, ...counts } };
+  return { states: asStates(pool), words: wordsOf(pool) };
+}
+
+// What may still fail. Nodes of older releases do not say.
+function margin(overview) {
+  const summary = overview.margin?.summary ?? [];
+  return summary.length === 0 ? null : h("div", { class: "margin" },
+    h("h2", { id: "margin" }, "Margin"),
+    h("ul", { "aria-labelledby": "margin" }, summary.map((it, index) => h("li", { key: index }, phrase(it), "."))));
+}
+
+function poolTable(pools, overview) {
+  return table("Applications", poolColumns, pools.map((pool) => {
+    const { states, words } = poolTally([pool], overview);
+    return h("tr", { key: pool.name },
+      h("th", { scope: "row" }, h("a", { href: places.shardsAt(pool.name) }, pool.name)),
+      cell(poolColumns[1], h("div", { class: "health-cell" }, bar(states, { slim: true, words }), h("span", {}, inWords(states, words)))),
+      cell(poolColumns[2], short(pool.guilds)),
+      cell(poolColumns[3], graded("latency_seconds", pool.latency_seconds, latency)),
+      cell(poolColumns[4], count(pool.spares)));
+  }));
 }
 
 function facts(overview) {
@@ -103,11 +170,11 @@ const totals = (group) => onlyReported(group.rollup, group.unreported);
 // A dash if all clusters are down: then there is no latency, which is not the same as 0 ms.
 const ofLiving = ({ states }, text) => (states.down === total(states) ? "\u2013" : text);
 
-function inWords(states) {
+function inWords(states, words = stateWords) {
   const all = total(states);
   const rest = ["down", "suspect", "pending"].filter((state) => states[state] > 0)
-    .map((state) => h("span", { class: `told ${state}`, key: state }, sign(state), `${count(states[state])} ${stateWords[state]}`));
-  return rest.length === 0 ? `${count(all)} up` : [`${count(states.up)} of ${count(all)} up`, rest];
+    .map((state) => h("span", { class: `told ${state}`, key: state }, sign(state), `${count(states[state])} ${words[state]}`));
+  return rest.length === 0 ? `${count(all)} ${words.up}` : [`${count(states.up)} of ${count(all)} ${words.up}`, rest];
 }
 
 const isUnused = ({ counts }) => counts.held + counts.grace + counts.lost === 0;
@@ -117,6 +184,7 @@ function emptyPage(overview) {
   return [
     h("section", { class: "health empty" },
       h("h1", {}, phrase(overview.headline), "."),
+      margin(overview),
       overview.problems.some((it) => it.severity !== "notice") ? problemList(overview.problems) : null,
       h("p", {}, `${plural(overview.members.alive, "node is", "nodes are")} ready. To add a bot that uses `,
         h("code", {}, "argus-dpy"), ", set these variables, on any host that can reach a node:")),

@@ -19,11 +19,14 @@ export function mergedPools(answer, known) {
   return { ...answer, applications: answer.applications.map((it) => {
     const former = known?.applications.find((other) => other.name === it.name);
     const { rows, columns, shard_states: _, ...rest } = it;
-    // The page tells apart two causes that only the lease shows: it has ended, or its node is gone.
-    const { grace, lost, free } = it.counts;
-    const counts = it.states ? { ...it.states, silent: it.states.silent - lost, grace, lost, free } : it.counts;
-    return { ...rest, counts, entries: entries(it, at, former, answer.partial === true) };
+    return { ...rest, counts: countsOf(it), entries: entries(it, at, former, answer.partial === true) };
   }) };
+}
+
+// The page tells apart two causes that only the lease shows: it has ended, or its node is gone.
+export function countsOf({ counts, states }) {
+  const { grace, lost, free } = counts;
+  return states ? { ...states, silent: states.silent - lost, grace, lost, free } : counts;
 }
 
 function entries({ columns, rows, shard_states: states, total_shards: total }, at, former, isPartial) {
@@ -44,6 +47,7 @@ function entries({ columns, rows, shard_states: states, total_shards: total }, a
 
 const free = (shard) => ({
   shard, state: "free", holder: null, identity: null, fleet: null, number: null, until: null, guilds: null, latency: null, since: NaN,
+  extra: null,
 });
 
 function entry(row, place, at, connection) {
@@ -53,6 +57,7 @@ function entry(row, place, at, connection) {
     closeCode: connection?.close_code, holder: row[place.holder], identity: row[place.identity],
     fleet: row[place.fleet], number: row[place.number], until: left === null ? null : at + left * 1000,
     guilds: row[place.guilds], latency: row[place.latency_seconds], since: Date.parse(row[place.since]),
+    extra: connection?.extra_json ?? null,
   };
 }
 
@@ -64,7 +69,7 @@ function kept(known, fresh) {
   const isSameCell = known.state === fresh.state && known.holder === fresh.holder && known.identity === fresh.identity
     && known.fleet === fresh.fleet && known.number === fresh.number && known.closeCode === fresh.closeCode;
   if (!isSameCell) return fresh;
-  if (Object.is(known.since, fresh.since) && known.guilds === fresh.guilds && known.latency === fresh.latency
+  if (Object.is(known.since, fresh.since) && known.guilds === fresh.guilds && known.latency === fresh.latency && known.extra === fresh.extra
     && (known.until === fresh.until || Math.abs(known.until - fresh.until) < sameTime)) return known;
   fresh.cell = known.cell;
   return fresh;
@@ -72,6 +77,11 @@ function kept(known, fresh) {
 
 // Whether the pool has a size or any sessions.
 export const isInUse = (pool) => pool.total_shards !== null || Object.values(pool.counts).some((number) => number > 0);
+
+// For each colour of the bar, the states that it stands for in this pool.
+export const wordsOf = ({ counts }) => Object.fromEntries(Object.entries({ up: "held", suspect: "in grace", pending: "free", down: "lost" })
+  .map(([colour, usual]) => [colour, Object.entries(shardStates).filter(([state, it]) => it.sign === colour && counts[state] > 0)
+    .map(([, it]) => it.word).join(" or ") || usual]));
 
 // The counts under the names of cluster states, for bars and legends.
 export const asStates = ({ counts }) => ({

@@ -2,8 +2,8 @@
 
 import { goTo, grid, looked, ranges } from "./grid.js";
 import * as places from "./places.js";
-import { bar, cell, legend, numbered, sign, since, table, until } from "./parts.js";
-import { asStates, isInUse, shardStates } from "./pools.js";
+import { bar, cell, legend, named, numbered, sign, since, table, until } from "./parts.js";
+import { asStates, isInUse, shardStates, wordsOf } from "./pools.js";
 import { problemList } from "./problems.js";
 import { h } from "./tree.js";
 import { count, latency, plural, short } from "./words.js";
@@ -12,11 +12,6 @@ const rowsAtOnce = 100;
 const rowsMore = 1000;
 
 const severity = { lost: 7, disconnected: 6, silent: 5, grace: 4, free: 3, starting: 2, held: 1, connected: 0 };
-
-// For each colour of the bar, the states that it stands for in this pool.
-const wordsOf = ({ counts }) => Object.fromEntries(Object.entries({ up: "held", suspect: "in grace", pending: "free", down: "lost" })
-  .map(([colour, usual]) => [colour, Object.entries(shardStates).filter(([state, it]) => it.sign === colour && counts[state] > 0)
-    .map(([, it]) => it.word).join(" or ") || usual]));
 
 const wordFor = (it) => shardStates[it.state].word + (it.closeCode ? ` (${it.closeCode})` : "");
 
@@ -30,6 +25,9 @@ const columns = [
   { key: "guilds", name: "Guilds", isFigure: true, sort: (it) => it.guilds ?? -1, startsDown: true },
   { key: "latency", name: "Latency", isFigure: true, isWide: true, sort: (it) => it.latency ?? -1, startsDown: true },
 ];
+
+// Only while a bot of the pool sends it.
+const extraColumn = { key: "extra", name: "Extra" };
 
 const shows = {
   "": "All", connected: "Connected", held: "Held", starting: "Starting", disconnected: "Disconnected", silent: "Silent",
@@ -188,23 +186,24 @@ function rows(place, pool, listed, again) {
   const order = sort.isDown ? -1 : 1;
   const ranked = listed.map((it) => [column.sort(it), it]).sort(([one, it], [other, that]) =>
     (one < other ? -order : one > other ? order : it.shard - that.shard));
-  const shown = ranked.slice(0, limit.rows).map(([, it]) => row(it, place));
+  const hasExtra = pool.entries.some((it) => it.extra !== null);
+  const shown = ranked.slice(0, limit.rows).map(([, it]) => row(it, place, hasExtra));
   const onSort = (key) => {
     const next = columns.find((it) => it.key === key);
     const isDown = sort.key === key ? !sort.isDown : next.startsDown === true;
     replaced(place, { sort: key, order: isDown ? "down" : "" });
   };
   return [
-    table(`Shards of ${pool.name}`, columns, shown, { sort, onSort }),
+    table(`Shards of ${pool.name}`, hasExtra ? [...columns, extraColumn] : columns, shown, { sort, onSort }),
     shown.length === listed.length ? null : h("p", {}, h("button", {
       type: "button", on: { click: () => { limit.rows += rowsMore; again(); } },
     }, `Show more (${count(shown.length)} of ${count(listed.length)} shown)`)),
   ];
 }
 
-function row(it, place) {
+function row(it, place, hasExtra) {
   const known = drawn.get(it);
-  if (known) return known;
+  if (known?.hasExtra === hasExtra) return known.made;
   const [state, word] = [shardStates[it.state].sign, wordFor(it)];
   const made = h("tr", { key: it.shard, class: state === "down" || state === "suspect" ? state : null },
     h("th", { scope: "row", class: "figure" }, String(it.shard)),
@@ -214,8 +213,9 @@ function row(it, place) {
     cell(columns[4], Number.isFinite(it.since) ? since(it.since) : "\u2013"),
     cell(columns[5], it.until === null ? "\u2013" : until(it.until)),
     cell(columns[6], it.guilds === null ? "\u2013" : short(it.guilds)),
-    cell(columns[7], it.latency === null ? "\u2013" : latency(it.latency)));
-  drawn.set(it, made);
+    cell(columns[7], it.latency === null ? "\u2013" : latency(it.latency)),
+    hasExtra ? cell(extraColumn, it.extra === null ? "\u2013" : h("code", { class: "extra" }, named(it.extra))) : null);
+  drawn.set(it, { made, hasExtra });
   return made;
 }
 

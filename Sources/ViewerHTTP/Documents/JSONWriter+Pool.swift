@@ -32,6 +32,11 @@ extension JSONWriter {
         field("should_grow", pool.shouldGrow)
         key("largest_guild_count")
         number(tally.largestGuildCount)
+        field("was_used", pool.wasUsed)
+        key("guilds")
+        number(tally.guilds)
+        key("latency_seconds")
+        if let latency = tally.latencySeconds { figure(latency) } else { null() }
         key("identify")
         if let budget = pool.budget {
             object { json in

@@ -10,6 +10,9 @@ struct PoolTally {
     var free = 0
     /// Guilds on the fullest shard; nil if no bot reports them.
     var largestGuildCount: UInt64?
+    /// The guilds of the shards that run, and the latency of the slowest; nil if none reports them.
+    var guilds: UInt64?
+    var latencySeconds: Double?
 
     init(_ pool: ShardPool) {
         var taken = 0
@@ -22,11 +25,20 @@ struct PoolTally {
             case .lost: lost += 1
             }
             if pool.holders[place].shard < size { taken += 1 }
+            if pool.holders[place].isRunning { add(pool.holders[place].report) }
             if let guilds = pool.holders[place].report.guilds {
                 largestGuildCount = max(largestGuildCount ?? 0, guilds)
             }
         }
         free = size - taken
+    }
+
+    private mutating func add(_ report: SessionReport) {
+        if let more = report.guilds {
+            let (sum, overflow) = (guilds ?? 0).addingReportingOverflow(more)
+            guilds = overflow ? .max : sum
+        }
+        if let latency = report.latencySeconds { latencySeconds = max(latencySeconds ?? 0, latency) }
     }
 
     /// The counts with the names of the states in documents and metrics.

@@ -83,6 +83,10 @@ enum ShardsDocument {
                     json.field("state", (holder?.shardState ?? .free).rawValue)
                     json.key("close_code")
                     if let code = holder?.closeCode { json.number(code.number) } else { json.null() }
+                    // As text: no value of a bot can then break a reader's parser, and Discord's ids keep their digits.
+                    if let extra = holder?.report.extraJSON {
+                        json.field("extra_json", String(decoding: extra, as: UTF8.self))
+                    }
                 }
             }
         }

@@ -116,7 +116,7 @@ struct PoolDifference {
             && old.since == new.since && old.home == new.home && old.report.guilds == new.report.guilds
             && old.report.latency == new.report.latency && old.homeName == new.homeName
             && old.cluster == new.cluster && old.shardState == new.shardState
-            && old.closeCode == new.closeCode
+            && old.closeCode == new.closeCode && old.report.extra == new.report.extra
     }
 }
 

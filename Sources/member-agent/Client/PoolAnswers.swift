@@ -47,8 +47,10 @@ struct PoolAnswer: Decodable {
         }.sorted { $0.shard < $1.shard }
         let states = try values.decodeIfPresent([ShardStateAnswer].self, forKey: .shardStates) ?? []
         let byShard = Dictionary(states.map { ($0.shardId, $0) }) { first, _ in first }
-        for place in shards.indices where shards[place].state == .held {
-            shards[place].connection = byShard[shards[place].shard]
+        for place in shards.indices {
+            let state = byShard[shards[place].shard]
+            shards[place].extra = state?.extraJson
+            if shards[place].state == .held { shards[place].connection = state }
         }
     }
 }
@@ -74,6 +76,7 @@ struct ShardStateAnswer: Decodable, Equatable {
     var shardId: Int
     var state: String
     var closeCode: Int?
+    var extraJson: String?
 }
 
 /// A shard in `GET /v1/shards`.
@@ -97,6 +100,8 @@ struct PoolShardAnswer: Equatable {
     var secondsLeft: Double?
     var guilds: Double?
     var latencySeconds: Double?
+    /// The `extra` of its last beat, as JSON text.
+    var extra: String?
 
     static func free(_ shard: Int) -> PoolShardAnswer { PoolShardAnswer(shard: shard, state: .free) }
 

@@ -6,7 +6,7 @@ struct ShardsCommand: AsyncParsableCommand {
         commandName: "shards", abstract: "Show the shard pools, as a running node sees them.",
         discussion: """
             The column LEFT shows for a held shard how long its bot may run without another beat, and for the others \
-            when the shard is free. With --watch, lost shards come first.
+            when the shard is free. EXTRA appears if a bot sends `extra` with its beats. With --watch, lost shards come first.
             """)
 
     @OptionGroup var client: ClientOptions

@@ -150,11 +150,16 @@ struct ShardsScreen {
         let rank = { (it: PoolShardAnswer) in worstFirst ? State.allCases.firstIndex(of: it.state) ?? 0 : 0 }
         shown.sort { (rank($0), $0.shard) < (rank($1), $1.shard) }
         guard !shown.isEmpty else { return [] }
-        var table = TextTable([
+        var columns: [TextTable.Column] = [
             .figures("SHARD"), "STATE", "HELD BY", "NODE", .figures("LEFT"), .figures("GUILDS"),
             .figures("LATENCY"),
-        ])
-        for shard in shown { table.add(Self.cells(shard)) }
+        ]
+        let hasExtra = shown.contains { $0.extra != nil }
+        if hasExtra { columns.append("EXTRA") }
+        var table = TextTable(columns)
+        for shard in shown {
+            table.add(Self.cells(shard) + (hasExtra ? [TerminalText(shard.extra ?? "-")] : []))
+        }
         return table.lines
     }
 
