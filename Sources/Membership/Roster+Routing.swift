@@ -16,6 +16,7 @@ import Sharding
 // | `subscription` | what this node asks a voter for while somebody looks at metrics |
 // | `shards`, `poolBoard` | who runs which shard, and the tables that the view shows |
 // | `noticeBoard` | what nodes say about themselves |
+// | `witnesses` | since when things have been wrong, as the voters say |
 // | `groupKeys` | the group keys of this node, and how they change |
 // | `meshLevel` | the feature level of the mesh, and when to raise it |
 // | `retention` | which entries of the map are obsolete |
@@ -43,6 +44,7 @@ extension Roster {
         _ input: RosterInput, at now: Instant, wall: WallTime, into outbox: inout RosterOutbox
     ) {
         let moment = Moment(now: now, wall: wall)
+        watchClock(at: moment)
         if startedAt == nil {
             startedAt = moment
             start(at: moment)
@@ -62,7 +64,7 @@ extension Roster {
 
     /// The node went over to another mesh, with an empty map. So all parts start again.
     private mutating func startOver(at moment: Moment) {
-        let (began, findings) = (startedAt, findings)
+        let (began, findings, host) = (startedAt, findings, noticeBoard.host)
         // The same start, but nothing of it may be used twice.
         var boot = node.configuration.boot
         boot.high &+= moment.now.nanoseconds
@@ -72,6 +74,7 @@ extension Roster {
             painter: FleetPainter(version: painter.version + 1), now: moment.now)
         (startedAt, self.findings) = (began, findings)
         effects.append(.tell(.startedOver))
+        noticeBoard.report(into: &effects) { $0 = host }
         start(at: moment)
     }
 
@@ -97,11 +100,9 @@ extension Roster {
         case .prometheus(let status): noticeBoard.change(\.prometheus, to: status, into: &effects)
         case .tokenRefused(let application): withShards(.tokenRefused(application), at: now)
         case .look(let id, let subject):
-            let voters = otherVoters
-            let end = now + ReportSubscription.lookSpan
-            poolBoard.follow(until: end, shards, voters, at: now, into: &effects)
+            follow(at: now)
             subscription.look(
-                id, at: subject, isFirstHand: hearsHomes, voters, at: now, into: &effects)
+                id, at: subject, isFirstHand: hearsHomes, otherVoters, at: now, into: &effects)
         case .drain:
             withShards(.drain, at: now)
             noticeBoard.change(\.isDrained, to: true, into: &effects)
@@ -119,12 +120,14 @@ extension Roster {
         case .prepareStop(let id, let isForGood): prepareStop(id, isForGood: isForGood, at: now)
         case .refusals(let refusals): findings.refusals = refusals
         case .weakSecrets(let secrets): findings.weakSecrets = secrets
-        case .diskError(let error): findings.diskError = error
-        case .diskDelay(let delay): findings.diskDelay = delay
+        case .diskError(let error): noticeBoard.report(into: &effects) { $0.diskError = error }
+        case .diskDelay(let delay): noticeBoard.report(into: &effects) { $0.note(delay) }
+        case .certificate(let validity): noticeBoard.report(into: &effects) { $0.certificate = validity }
         case .advertise(let gossip, let http):
             command(.advertise(gossip, http: http), at: moment, into: &outbox)
             painter.touch()
-        case .webhookFailures(let failures): findings.webhookFailures = failures
+        case .webhookFailures(let failures):
+            noticeBoard.report(into: &effects) { $0.webhookFailures = failures }
         case .keyring(let keyring):
             command(.keyring(keyring), at: moment, into: &outbox)
             noticeBoard.change(\.keys, to: keyring.keys.map(\.hint), into: &effects)
@@ -167,10 +170,11 @@ extension Roster {
             route(at: moment, into: &outbox)
         }
         if poolBoard.isDue(at: now) {
-            if noticeBoard.notifies {
-                // To tell people, or to take over from the node that does, also while nobody looks.
-                let end = now + ReportSubscription.lookSpan
-                poolBoard.follow(until: end, shards, otherVoters, at: now, into: &effects)
+            // Also while nobody looks: voters witness what begins, and any node with a webhook may have to tell it.
+            if noticeBoard.notifies || hearsHomes { follow(at: now) }
+            let (isUnreachable, isResigned) = (node.networkFaults.isUnreachable, node.voting.isResigned)
+            noticeBoard.report(into: &effects) {
+                ($0.isUnreachable, $0.isResigned) = (isUnreachable, isResigned)
             }
             poolBoard.read(&shards, at: moment, into: &effects)
         }
@@ -186,11 +190,23 @@ extension Roster {
         if let due = poolBoard.nextDeadline, due <= now {
             poolBoard.wake(shards, otherVoters, at: now, into: &effects)
         }
+        if let due = witnesses.nextDeadline, due <= now {
+            witnesses.wake(witnessingVoters, at: now, into: &effects)
+        }
         if subscription.isAwaited {
-            let isLive = freshness(at: now).isLive && poolBoard.areLive(shards, at: now)
+            let isLive =
+                freshness(at: now).isLive && poolBoard.areLive(shards, at: now)
+                && (witnesses.hasAnswer(at: now) || hearsHomes || witnessingVoters.isEmpty)
             subscription.answerLooks(isLive: isLive, at: now, into: &effects)
         }
         route(at: moment, into: &outbox)
+    }
+
+    /// Keeps up with the pools and the onsets of problems for a minute.
+    private mutating func follow(at now: Instant) {
+        let end = now + ReportSubscription.lookSpan
+        poolBoard.follow(until: end, shards, otherVoters, at: now, into: &effects)
+        if !node.isAlone { witnesses.follow(until: end, at: now) }
     }
 }
 
@@ -406,6 +422,9 @@ extension Roster {
             dispatch(message, from: sender, at: address, now: now)
         } else if message.first.map(Change.historyKinds.contains) == true {
             effects.append(.tell(.history(from: sender, message)))
+        } else if message.first.map(Testimony.kinds.contains) == true {
+            let isVoter = node.voting.voters.contains(sender)
+            witnesses.take(message, from: sender, isVoter: isVoter, at: now, into: &effects)
         } else if let message = FollowMessage(decoding: message) {
             dispatch(message, from: sender, at: moment)
         }

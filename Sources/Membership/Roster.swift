@@ -16,6 +16,7 @@ package struct Roster: Sendable {
     var shards: Shards
     var poolBoard: PoolBoard
     var noticeBoard: NoticeBoard
+    var witnesses = Witnesses()
     var groupKeys: GroupKeys
     var meshLevel: MeshLevel
     var plannedStop: PlannedStop?
@@ -27,6 +28,7 @@ package struct Roster: Sendable {
     /// Whether the voters or a member changed, and the parts that ask voters were not told yet.
     var areVotersStale = false
     var startedAt: Moment?
+    private var clock = ClockWatch()
     /// As the last picture said.
     var shownFreshness: FleetPicture.Freshness?
     /// What the process around this roster told.
@@ -84,6 +86,7 @@ package struct Roster: Sendable {
         earliest = Instant.earlier(earliest, reports.nextDeadline)
         earliest = Instant.earlier(earliest, subscription.nextDeadline)
         earliest = Instant.earlier(earliest, poolBoard.nextDeadline)
+        earliest = Instant.earlier(earliest, witnesses.nextDeadline)
         earliest = Instant.earlier(earliest, groupKeys.nextDeadline)
         earliest = Instant.earlier(earliest, meshLevel.nextDeadline)
         earliest = Instant.earlier(earliest, plannedStop?.dueAt)
@@ -97,6 +100,7 @@ package struct Roster: Sendable {
     /// An immutable picture of everything that the HTTP side serves. Its cost is that of what changed since
     /// the last one, and of a pointer for each cluster.
     package mutating func picture(at now: Instant, wall: WallTime) -> FleetPicture {
+        watchClock(at: Moment(now: now, wall: wall))
         let freshness = freshness(at: now)
         if freshness != shownFreshness || poolBoard.isStale(at: wall) { painter.touch() }
         shownFreshness = freshness
@@ -126,6 +130,17 @@ package struct Roster: Sendable {
         return picture
     }
 
+    /// Takes what this node's judge knows, for other nodes that ask.
+    package mutating func keep(_ testimony: Testimony) { witnesses.own = testimony }
+
+    /// After a step of the wall clock, the times in memory keep their age.
+    mutating func watchClock(at moment: Moment) {
+        guard let step = clock.step(at: moment) else { return }
+        startedAt?.wall.shift(by: step)
+        node.onClockStep(milliseconds: step)
+        poolBoard.onClockStep(milliseconds: step)
+    }
+
     private func findings(at now: Instant) -> Findings {
         var findings = findings
         // Gossip tells it once a minute, for as long as the other one runs.
@@ -147,7 +162,9 @@ package struct Roster: Sendable {
             clusters: clusters.shownCount, registrations: clusters.count, members: usage.members,
             entries: usage.entries, registers: usage.registers,
             highestNumber: Int(numbers.fleets.compactMap { numbers.highest(of: $0)?.value }.max() ?? 0))
-        findings.hasSeeds = node.configuration.hasSeeds
+        findings.hasSeeds = node.hasOtherSeeds
+        findings.activeVoters = node.activeVoters
+        findings.testimonies = witnesses.testimonies(at: now)
         return findings
     }
 
@@ -170,6 +187,11 @@ extension Roster {
     /// The voters besides this node, without those that are dead or left.
     var otherVoters: [NodeID] {
         node.voting.voters.filter { $0 != node.configuration.id && !clusters.homes.isGone($0) }
+    }
+
+    /// The other voters that say since when things have been wrong.
+    var witnessingVoters: [NodeID] {
+        otherVoters.filter { noticeBoard.notices.level(of: $0) ?? .first >= Feature.sharedProblems.level }
     }
 
     var mayPrune: Bool { meshLevel.level >= Feature.pruning.level }

@@ -32,10 +32,12 @@ package enum RosterInput {
     case diskError(String?)
     /// The disk is slow or hangs; nil when it is fast again.
     case diskDelay(DiskDelay?)
+    /// When clients accept the certificate for HTTPS.
+    case certificate(Range<WallTime>)
     /// The addresses of this node have changed.
     case advertise(Address, http: Address?)
     /// The webhooks of this node whose last request failed.
-    case webhookFailures([Findings.WebhookFailure])
+    case webhookFailures([HostReport.WebhookFailure])
     /// Give out no more shards, and let another voter coordinate. This node's bots run on.
     case drain
     case undrain

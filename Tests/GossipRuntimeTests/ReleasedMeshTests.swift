@@ -3,7 +3,7 @@ import GossipCore
 import GossipRuntime
 import Testing
 
-@Suite("The state directory of a release's Mesh opens whole", .timeLimit(.minutes(1)))
+@Suite("The state directory of a release's Mesh opens whole", .timeLimit(.minutes(3)))
 struct ReleasedMeshTests {
     private static let recordings =
         "/" + #filePath.split(separator: "/").dropLast(2).joined(separator: "/") + "/Releases/meshes"

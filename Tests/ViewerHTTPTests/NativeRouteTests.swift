@@ -16,7 +16,7 @@ struct NativeRouteTests {
             #expect(
                 answer.text.hasPrefix(
                     #"{"name":"node-a","node_id":"0123456789abcdeffedcba9876543210","version":"1.2.3","#
-                        + #""commit":null,"feature_level":2,"mesh_level":2,"upgrade":{"mesh_level":2,"waiting":[]},"#
+                        + #""commit":null,"feature_level":3,"mesh_level":3,"upgrade":{"mesh_level":3,"waiting":[]},"#
                         + #""region":"asia","started_at":"2026-11-21T08:58:12.238Z","#
                         + #""members":{"alive":1,"suspect":1,"dead":1,"left":1},"#
                         + #""epoch":null,"voters":[],"has_majority":true,"without_majority":"stop","lineage":null,"#
@@ -99,7 +99,7 @@ struct NativeRouteTests {
             judgement.problems = [
                 Problem(.nodeDead, "node-c", .down, "dead", why: "", remedy: ""),
                 Problem(.nodeDead, "node-c", .warning, "another one of this name", why: "", remedy: ""),
-                Problem(.disk, "node-a", .warning, "full", why: "", remedy: ""),
+                Problem(.clone, "node-a", .warning, "copied", why: "", remedy: ""),
                 Problem(.drained, "node-a", .notice, "drained", why: "", remedy: ""),
             ]
         }
@@ -108,7 +108,7 @@ struct NativeRouteTests {
             #expect(
                 lines.filter { $0.hasPrefix("rollcall_problem{") } == [
                     #"rollcall_problem{kind="node dead",subject="node-c",severity="down",scope="mesh"} 1"#,
-                    #"rollcall_problem{kind="disk",subject="node-a",severity="warning"} 1"#,
+                    #"rollcall_problem{kind="clone",subject="node-a",severity="warning"} 1"#,
                 ])
             #expect(
                 lines.filter { $0.hasPrefix("rollcall_cluster_down{") } == [

@@ -298,6 +298,14 @@ struct Electorate: Sendable {
         step(mesh) { core, wants in _ = core.replace(with: next, at: mesh.now, into: &wants) }
     }
 
+    /// The voters that are here, and say that they vote in the present epoch.
+    func activeVoters(_ mesh: MeshView) -> [NodeID] {
+        guard let set = core?.set else { return [] }
+        return status.voters.filter {
+            $0 == mesh.own.id ? status.isVoter : candidacies.votes($0, in: set, mesh)
+        }
+    }
+
     func dispensability(_ mesh: MeshView) -> Dispensability {
         core?.set.map { candidacies.dispensability(in: $0, after: core?.previous, mesh) } ?? .free
     }

@@ -42,6 +42,9 @@ extension Node {
 
     package var dispensability: Dispensability { electorate.dispensability(view) }
 
+    /// The voters that are here, and say that they vote in the present epoch.
+    package var activeVoters: [NodeID] { electorate.activeVoters(view) }
+
     /// Checks whether the voters have to change.
     mutating func chooseVoters(into outbox: inout Outbox) {
         // A copy, because the closure may not change the node while the electorate changes.

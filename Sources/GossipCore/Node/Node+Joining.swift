@@ -28,9 +28,11 @@ extension Node {
     /// Whether a peer may know something that this node does not: a seed, or a member that neither left nor
     /// was forgotten.
     private var knowsOfPeers: Bool {
-        configuration.hasSeeds && contacts.mayHaveSeeds || !contacts.unsigned.isEmpty
-            || table.slots.contains { $0.record.state < .left }
+        hasOtherSeeds || !contacts.unsigned.isEmpty || table.slots.contains { $0.record.state < .left }
     }
+
+    /// Whether `--join` may name another node than this one.
+    package var hasOtherSeeds: Bool { configuration.hasSeeds && contacts.mayHaveSeeds }
 
     /// Whether this node is a synchronised member of its mesh, or there is no other node yet that it could join.
     ///

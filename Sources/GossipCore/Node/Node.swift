@@ -115,6 +115,12 @@ package struct Node: Sendable {
         refreshElectorate(into: &outbox)
     }
 
+    /// The wall clock has stepped. The times shown for members keep their age.
+    package mutating func onClockStep(milliseconds step: Int64) {
+        startedAtWall?.shift(by: step)
+        for position in 0..<table.count { table[position].sinceWall.shift(by: step) }
+    }
+
     /// Lets time pass. If an input is two periods later than the deadline, this process paused, because it
     /// was suspended or starved. It then probes again instead of blaming others.
     private mutating func advance(to now: Instant) {

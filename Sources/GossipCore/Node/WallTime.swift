@@ -18,6 +18,13 @@ extension WallTime {
     /// Milliseconds since a former time; 0 for a later one.
     package func age(of former: WallTime) -> UInt64 { milliseconds - min(milliseconds, former.milliseconds) }
 
+    /// Follows a step of the clock. Zero stays zero, since it stands for "never".
+    package mutating func shift(by step: Int64) {
+        guard milliseconds > 0 else { return }
+        milliseconds =
+            step < 0 ? max(1, earlier(by: step.magnitude).milliseconds) : milliseconds &+ step.magnitude
+    }
+
     /// This time less so many milliseconds, and 1970 at the earliest.
     package func earlier(by span: UInt64) -> WallTime {
         WallTime(milliseconds: milliseconds - min(milliseconds, span))

@@ -28,12 +28,14 @@ struct ChangeFeed<Key: Hashable & Sendable>: Sendable {
     mutating func remove(_ key: Key) { log.remove(key) }
 
     /// Answers a `follow`.
-    /// - Parameter row: what to tell of a key now, at most `FollowMessage.rowBytesMax`; nil for nothing.
+    /// - Parameters:
+    ///   - places: admits more than `followersMax`, for a small topic.
+    ///   - row: what to tell of a key now, at most `FollowMessage.rowBytesMax`; nil for nothing.
     /// - Returns: the messages to send to the follower.
     mutating func answer(
-        _ node: NodeID, run: UInt64, after: UInt64, at now: Instant, row: (Key) -> [UInt8]?
+        _ node: NodeID, run: UInt64, after: UInt64, places: Int = 0, at now: Instant, row: (Key) -> [UInt8]?
     ) -> [FollowMessage] {
-        guard admit(node, at: now) else { return [.full(topic)] }
+        guard admit(node, places: max(places, Self.followersMax), at: now) else { return [.full(topic)] }
         var from = run == self.run && after <= log.newest ? after : 0
         var answers: [FollowMessage.Changes] = []
         repeat {
@@ -64,10 +66,10 @@ struct ChangeFeed<Key: Hashable & Sendable>: Sendable {
         return changes
     }
 
-    private mutating func admit(_ node: NodeID, at now: Instant) -> Bool {
-        if askedAt[node] == nil, askedAt.count >= Self.followersMax {
+    private mutating func admit(_ node: NodeID, places: Int, at now: Instant) -> Bool {
+        if askedAt[node] == nil, askedAt.count >= places {
             askedAt = askedAt.filter { now - $0.value <= Self.patience }
-            guard askedAt.count < Self.followersMax else { return false }
+            guard askedAt.count < places else { return false }
         }
         askedAt[node] = now
         return true

@@ -36,6 +36,8 @@ struct Follower: Sendable {
     private var patience = patienceMin
     /// When this node last had everything that the source had.
     private var completeAt: Instant?
+    /// Whether what is here, if anything, is from before a time in which nobody was interested.
+    private(set) var isLapsed = true
 
     init(_ topic: Topic) { self.topic = topic }
 
@@ -48,7 +50,9 @@ struct Follower: Sendable {
     var isComplete: Bool { isAnswered && run != 0 }
 
     /// Whether what is here is at most some seconds old.
-    func isLive(at now: Instant) -> Bool { completeAt.map { now - $0 <= Self.liveSpan } ?? false }
+    func isLive(at now: Instant) -> Bool {
+        !isLapsed && completeAt.map { now - $0 <= Self.liveSpan } ?? false
+    }
 
     /// Follows until `end`, because somebody is interested.
     /// - Parameter sources: the first is asked first.
@@ -64,7 +68,7 @@ struct Follower: Sendable {
     mutating func wake(_ sources: [NodeID], at now: Instant, into effects: inout Effects) {
         guard let askAt, askAt <= now else { return }
         guard let wantedUntil, now < wantedUntil else {
-            self.askAt = nil
+            (self.askAt, isLapsed) = (nil, true)
             return
         }
         if !isAnswered {
@@ -107,7 +111,7 @@ struct Follower: Sendable {
             isEnd = isEnd || next.isLast
         }
         if isEnd, have >= changes.newest {
-            completeAt = now
+            (completeAt, isLapsed) = (now, false)
             isAnswered = true
             askAt = now + Self.pause
         } else if isEnd {

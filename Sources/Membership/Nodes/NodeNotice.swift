@@ -9,7 +9,7 @@ package import Sharding
 /// format 1         1
 /// boot tag 4
 /// flags 1          1 can send notifications, 2 renews leases without a majority, 4 can read Prometheus,
-///                  8 is drained, 16 leads or has led a rolling restart
+///                  8 is drained, 16 leads or has led a rolling restart, 32 reports on its host
 /// version          varint length, ASCII
 /// keys             varint count, as many hints of 4; the first one seals
 /// promise, grace   varint, milliseconds
@@ -19,6 +19,7 @@ package import Sharding
 /// identifies       varint for each application, 0 if not set
 /// prometheus       with flag 4 (`PrometheusStatus`)
 /// restart          with flag 16: application 8 | serial varint | state 1
+/// host             with flag 32 (`HostReport`)
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -42,6 +43,7 @@ package struct NodeNotice: Hashable, Sendable {
     package var prometheus: PrometheusStatus?
     package var isDrained = false
     package var restart: RestartOrder?
+    package var host = HostReport()
     /// What the node promises to the bots that hold shards.
     package var terms = ShardTerms()
     /// The applications whose shards the node gives out.
@@ -96,13 +98,22 @@ package struct NodeNotice: Hashable, Sendable {
 extension NodeNotice {
     private static let format: UInt8 = 1
 
+    /// An entry's payload, without room for its proof.
+    private static let bytesMax = Limits.entryPayloadBytesMax - 100
+
     func encoded() -> [UInt8] {
+        let bytes = encoded(hostTextBytes: HostReport.textBytesMax)
+        return bytes.count <= Self.bytesMax ? bytes : encoded(hostTextBytes: 0)
+    }
+
+    private func encoded(hostTextBytes: Int) -> [UInt8] {
+        let hasReport = host != HostReport() && level >= Feature.sharedProblems.level
         var writer = PayloadWriter()
         writer.byte(Self.format)
         writer.word32(bootTag)
         writer.byte(
             (notifies ? 1 : 0) | (terms.runsWithoutMajority ? 2 : 0) | (prometheus == nil ? 0 : 4)
-                | (isDrained ? 8 : 0) | (restart == nil ? 0 : 16))
+                | (isDrained ? 8 : 0) | (restart == nil ? 0 : 16) | (hasReport ? 32 : 0))
         writer.text(version?.text ?? "", max: AgentVersion.bytesMax)
         writer.varint(UInt64(keys.count))
         for key in keys { writer.word32(key.rawValue) }
@@ -129,6 +140,7 @@ extension NodeNotice {
                 writer.varint(restart.serial)
                 writer.byte(restart.state.rawValue)
             }
+            if hasReport { host.write(to: &writer, textBytes: hostTextBytes) }
         }
         return writer.bytes
     }
@@ -169,6 +181,9 @@ extension NodeNotice {
             let state = reader.byte().flatMap(RestartState.init)
         {
             restart = RestartOrder(application: application, serial: serial, state: state)
+        }
+        if flags & 32 != 0, level >= Feature.sharedProblems.level {
+            host = HostReport(from: &reader) ?? HostReport()
         }
     }
 

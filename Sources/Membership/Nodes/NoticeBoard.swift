@@ -36,6 +36,12 @@ struct NoticeBoard: Sendable {
         write(into: &effects)
     }
 
+    mutating func report(into effects: inout Effects, _ update: (inout HostReport) -> Void) {
+        var host = own.host
+        update(&host)
+        if host != own.host { change(\.host, to: host, into: &effects) }
+    }
+
     /// Tells the others that this node has begun or ended a rolling restart.
     mutating func lead(
         _ application: ApplicationID, _ state: RestartState, at wall: WallTime,
@@ -84,6 +90,8 @@ struct NoticeBoard: Sendable {
         notices.forget(member)
         restarts[member] = nil
     }
+
+    var host: HostReport { own.host }
 
     /// Whether this node can notify people.
     var notifies: Bool { own.notifies }

@@ -26,6 +26,9 @@ struct PoolBoard: Sendable {
     /// How often a coordinator looks for changes to tell.
     private static let period = Instant.Span.milliseconds(200)
 
+    /// Shards times followers. 64 followers of 2,000 shards take 3 MB a second.
+    private static let rowsMax = 128_000
+
     /// - Parameter boot: random at each start.
     init(_ applications: [ShardApplication], own: NodeID, boot: UInt64) {
         self.applications = applications
@@ -34,6 +37,11 @@ struct PoolBoard: Sendable {
     }
 
     var nextDeadline: Instant? { followers.values.compactMap(\.nextDeadline).min() }
+
+    mutating func onClockStep(milliseconds step: Int64) {
+        tables = tables.mapValues { $0.shifted(by: step) }
+        hasNews = true
+    }
 }
 
 // At the coordinator.
@@ -80,8 +88,12 @@ extension PoolBoard {
         guard shards.isServing(application, at: moment.now), var feed = feeds[application] else {
             return effects.append(.send(to: node, FollowMessage.full(.pool(application)).encoded))
         }
-        let answers = feed.answer(node, run: run, after: after, at: moment.now) { key in
-            shards.row(key, of: application, at: moment)?.encoded(at: moment.wall)
+        let table = tables[application] ?? PoolTable()
+        let places = Self.rowsMax / max(1, table.shardCount)
+        let answers = feed.answer(node, run: run, after: after, places: places, at: moment.now) { key in
+            shards.row(key, of: application, at: moment).map {
+                table.completing($0, at: moment.wall).encoded(at: moment.wall)
+            }
         }
         feeds[application] = feed
         for answer in answers { effects.append(.send(to: node, answer.encoded)) }
@@ -155,7 +167,7 @@ extension PoolBoard {
         guard case .changes(_, let changes) = message else {
             return follower.refused(by: sender, sources, at: now, into: &effects)
         }
-        let formerRun = follower.run
+        let (formerRun, wasLapsed) = (follower.run, follower.isLapsed)
         let rows = follower.take(changes, from: sender, sources, at: now, into: &effects)
         var table = tables.removeValue(forKey: application) ?? PoolTable()
         // An answer that came too late, or from a source that was left, changes nothing.
@@ -165,7 +177,7 @@ extension PoolBoard {
         }
         if follower.isComplete { table.complete() }
         tables[application] = table
-        if !rows.isEmpty { hasNews = true }
+        if !rows.isEmpty || follower.isLapsed != wasLapsed { hasNews = true }
     }
 
     /// Where to ask about a pool: first the coordinator, then the other voters, since one of them may have
@@ -193,7 +205,7 @@ extension PoolBoard {
             // An old table would show shards without bots.
             let isKept =
                 shards.isServing(application.id, at: readAt)
-                || followers[application.id]?.isFollowing ?? false
+                || followers[application.id]?.isLapsed == false
             let table = isKept ? tables[application.id] ?? PoolTable() : PoolTable()
             let next = table.painted(application, at: wall, node: node) { hash in
                 guard hash != 0, let index = self.clusters.byHash[hash] else { return nil }

@@ -20,28 +20,48 @@ struct PoolTable: Sendable {
     }
 
     /// A bot that was heard before this has to be heard anew by a new coordinator.
-    private static let memoryMilliseconds: UInt64 = 30_000
+    private static let memoryMilliseconds: UInt64 = 45_000
+
+    var shardCount: Int { summary?.size?.shards ?? 0 }
+
+    /// A new coordinator knows nothing of a bot before its next beat. This adds what the former one said.
+    func completing(_ row: ShardRow, at wall: WallTime) -> ShardRow {
+        guard case .held(var holding) = row, holding.node == nil, let former = holdings[row.key],
+            former.session == holding.session
+        else { return row }
+        (holding.node, holding.turnAt, holding.report) = (former.node, former.turnAt, former.report)
+        (holding.isFromSnapshot, holding.darkSince) = (former.isFromSnapshot, former.darkSince)
+        if wall.age(of: former.heardAt) < Self.memoryMilliseconds { holding.heardAt = former.heardAt }
+        return .held(holding)
+    }
+
+    /// The table after a step of the wall clock.
+    func shifted(by step: Int64) -> PoolTable {
+        var table = self
+        table.summary?.idleSince?.shift(by: step)
+        table.holdings = holdings.mapValues { holding in
+            var holding = holding
+            for time in [\ShardHolding.heardAt, \.darkSince, \.endsAt, \.freeAt, \.turnAt] {
+                holding[keyPath: time].shift(by: step)
+            }
+            holding.connectedAt?.shift(by: step)
+            return holding
+        }
+        return table
+    }
 
     /// - Returns: how the shard changed; nil if it did not.
     @discardableResult
     mutating func take(_ row: ShardRow, from coordinator: NodeID, at wall: WallTime) -> ShardChange? {
         self.coordinator = coordinator
         told?.insert(row.key)
-        switch row {
+        switch completing(row, at: wall) {
         case .pool(let summary):
             self.summary = summary
             return nil
         case .free(let shard): return holdings.removeValue(forKey: shard) == nil ? nil : .free
-        case .held(var holding):
+        case .held(let holding):
             let former = holdings[row.key]
-            // A new coordinator knows nothing of the bot before its next beat.
-            if holding.node == nil, let former, former.session == holding.session {
-                (holding.node, holding.turnAt, holding.report) = (former.node, former.turnAt, former.report)
-                (holding.isFromSnapshot, holding.darkSince) = (former.isFromSnapshot, former.darkSince)
-                if former.heardAt.milliseconds + Self.memoryMilliseconds > wall.milliseconds {
-                    holding.heardAt = former.heardAt
-                }
-            }
             holdings[row.key] = holding
             if holding.isOver { return former?.isOver == true ? nil : .ended }
             return former?.session == holding.session ? nil : holding.node.map { .held(by: $0) }

@@ -19,10 +19,12 @@ package enum Feature: String, CaseIterable, Sendable {
     case pruning
     case history
     case actions
+    case sharedProblems = "shared problems"
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
+        case .sharedProblems: FeatureLevel(3)
         }
     }
 }

@@ -22,20 +22,6 @@ package struct Findings: Hashable, Sendable {
         case readable(path: String)
     }
 
-    /// A webhook that does not accept this node's messages. No field contains its URL, which is a secret.
-    package struct WebhookFailure: Hashable, Sendable {
-        /// The flag or variable that sets the webhook.
-        package var setting: String
-        package var reason: String
-        package var since: WallTime
-
-        package init(setting: String, reason: String, since: WallTime) {
-            self.setting = setting
-            self.reason = reason
-            self.since = since
-        }
-    }
-
     /// A clock that differs from those of most nodes.
     package struct Clock: Hashable, Sendable {
         package var node: NodeID
@@ -68,10 +54,6 @@ package struct Findings: Hashable, Sendable {
 
     package var refusals: [Refusal] = []
     package var weakSecrets: [WeakSecret] = []
-    /// Why the disk takes no writes; nil while it does.
-    package var diskError: String?
-    package var diskDelay: DiskDelay?
-    package var webhookFailures: [WebhookFailure] = []
 
     // The roster knows the following itself.
 
@@ -96,7 +78,12 @@ package struct Findings: Hashable, Sendable {
     package var pools: [ApplicationID: Knowledge] = [:]
     /// Whether a bot asked this node for a shard.
     package var isAskedForShards = false
+    /// Whether `--join` names another node.
     package var hasSeeds = false
+    /// `Node.activeVoters`.
+    package var activeVoters: [NodeID] = []
+    /// What voters have said in the last seconds.
+    package var testimonies: [Testimony] = []
 
     package init() {}
 

@@ -6,6 +6,8 @@ import Sharding
 package struct Assessment: Sendable {
     package var picture: FleetPicture
     package var judgement: Judgement
+    /// For `Roster.keep`.
+    package var testimony = Testimony()
 
     package init(_ picture: FleetPicture, _ judgement: Judgement = Judgement()) {
         (self.picture, self.judgement) = (picture, judgement)

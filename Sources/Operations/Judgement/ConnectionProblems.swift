@@ -15,23 +15,6 @@ enum ConnectionProblems {
         return (shards + [token(pool, evidence)]).compactMap(\.self)
     }
 
-    /// This node cannot tell whether the bots run. Without a majority, that is a problem of its own.
-    static func unknown(_ evidence: Evidence) -> [Problem] {
-        let status = evidence.picture.status
-        guard status.hasMajority, status.voting.quarrel == nil, evidence.findings.lacksShards else {
-            return []
-        }
-        return [
-            Problem(
-                .notKnown, status.own.name, .warning,
-                "Node \(node: status.own.name) does not know whether the bot is up",
-                why: "No coordinator answers it, so bots here may lose their shards.",
-                remedy:
-                    "Run \(command: "member-agent doctor") at a voter, and check the voters' disks and the network to them."
-            )
-        ]
-    }
-
     private static func refused(_ pool: ShardPool) -> Problem? {
         guard let code = pool.health.fatalCode else { return nil }
         let more = pool.resize?.formerShards ?? 2 * (pool.size?.shards ?? 1)
@@ -58,7 +41,7 @@ enum ConnectionProblems {
                 )
             }
         return Problem(
-            .shardDisconnected, pool.name, .down, since: pool.holders.compactMap(\.darkSince).min(),
+            .shardDisconnected, pool.name, .down, shards: Array(0..<(pool.size?.shards ?? 0)),
             "Discord refuses the bot\(PoolProblems.suffix(pool)) with close code \(Int(code.number)): \(cause)",
             why: "A spare would be refused too, so no shard is moved, and retries are slowed down.",
             remedy: remedy)
@@ -75,7 +58,7 @@ enum ConnectionProblems {
             seconds == 0 ? "" : " A spare takes over after \(seconds) s; start one if none is waiting."
         let isMass = pool.health.isMassFailure
         return Problem(
-            .shardDisconnected, pool.name, .down, since: dark.compactMap(\.darkSince).min(),
+            .shardDisconnected, pool.name, .down, shards: dark.map(\.shard),
             "\(Evidence.shards(dark.map(\.shard), of: pool)) \(dark.count == 1 ? "is" : "are") \(state)",
             why: isMass
                 ? "Most shards fail together, so none is moved.\(closed)"
@@ -92,7 +75,7 @@ enum ConnectionProblems {
         }
         guard !stuck.isEmpty else { return nil }
         return Problem(
-            .shardStarting, pool.name, .down, since: stuck.compactMap(\.darkSince).min(),
+            .shardStarting, pool.name, .down, shards: stuck.map(\.shard),
             "\(Evidence.shards(stuck.map(\.shard), of: pool)) \(stuck.count == 1 ? "is" : "are") still starting",
             why: "The bot's turn to identify was over a minute ago.",
             remedy: "Read the bot's log at \(nodes(stuck.map(\.home), evidence)).")
@@ -111,7 +94,7 @@ enum ConnectionProblems {
             !pool.holders.contains { $0.shard == loop.shard && [.connected, .held].contains($0.shardState) }
         }
         return Problem(
-            .crashLoop, pool.name, isDark ? .down : .warning,
+            .crashLoop, pool.name, isDark ? .down : .warning, shards: loops.map(\.shard),
             "\(Evidence.shards(loops.map(\.shard), of: pool)) \(loops.count == 1 ? "identifies" : "identify") again and again",
             why:
                 "The bot at \(nodes(loops.map(\.node), evidence)) crashes or is disconnected after each start. Its identifies are slowed down, to keep enough for the others.",

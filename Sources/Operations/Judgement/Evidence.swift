@@ -21,6 +21,9 @@ struct Evidence {
     private(set) var partlyConnected: [FleetPicture.Cluster] = []
     /// Clusters for which two bots send heartbeats.
     private(set) var shared: [FleetPicture.Cluster] = []
+    /// What the judge remembers.
+    var meshOnsets = OnsetLog()
+    var watches: [ApplicationID: PoolWatch] = [:]
 
     init(_ picture: FleetPicture) {
         self.picture = picture
@@ -69,6 +72,11 @@ struct Evidence {
 
     /// The pools with a known size that were used at least once.
     var usedPools: [ShardPool] { picture.pools.filter { $0.size != nil && $0.wasUsed } }
+
+    /// Whether the picture shows a pool as its coordinator knows it.
+    func isInView(_ pool: ShardPool) -> Bool {
+        picture.status.hasMajority && findings.pools[pool.application] ?? .present == .present
+    }
 
     /// Whether the node of a bot is gone. The coordinator may say so some seconds later.
     func isLost(_ holder: ShardPool.Holder) -> Bool {

@@ -7,7 +7,7 @@ enum Headline {
     typealias Answer = (bots: Judgement.Bots, text: Phrase)
 
     /// - Parameters:
-    ///   - isStarting: whether shards have been without a bot for less than 20 s.
+    ///   - isStarting: whether shards have been without a bot for less than 13 s.
     ///   - former: the last answer, if it may be repeated while the coordinator changes.
     static func of(_ evidence: Evidence, _ problems: [Problem], isStarting: Bool, former: Answer?) -> Answer {
         let (status, findings) = (evidence.picture.status, evidence.findings)
@@ -26,7 +26,7 @@ enum Headline {
             return hasShards || evidence.picture.fleets.isEmpty ? alone : clusters(evidence, problems)
         }
         let pools = evidence.usedPools
-        if findings.lacksShards, !pools.isEmpty || startedAgo < 10 {
+        if !findings.knowsShards, status.hasMajority || !pools.isEmpty || startedAgo < 10 {
             return former ?? noNews
         }
         if evidence.isHandover, let former { return former }

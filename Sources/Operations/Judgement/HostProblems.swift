@@ -1,41 +1,62 @@
 import GossipCore
 import Membership
 
-/// A slow disk, and faults of the network around this node.
+/// What nodes report about their hosts: disk, address, certificate and webhooks. Every node shows these.
 enum HostProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
-        [disk(evidence), unreachable(evidence), narrowPath(evidence), outOfSync(evidence)].compactMap(\.self)
+        let nodes = evidence.picture.members.map(\.record).filter { !$0.state.isGone }
+        var problems: [Problem] = []
+        var failures: [String: [(node: String, reason: String)]] = [:]
+        for case (let node, let host?) in zip(nodes, evidence.picture.nodeNotices.values(of: nodes, \.host)) {
+            problems += [
+                diskError(node.name, host), diskDelay(node.name, host), unreachable(node, host),
+                oldCopy(node.name, host),
+                certificate(node.name, host, evidence),
+            ].compactMap(\.self)
+            for failure in host.webhookFailures {
+                failures[failure.setting, default: []].append((node.name, failure.reason))
+            }
+        }
+        return problems + failures.sorted { $0.key < $1.key }.map(webhook)
     }
 
-    private static func disk(_ evidence: Evidence) -> Problem? {
-        let own = evidence.picture.status.own.name
-        switch evidence.findings.diskDelay {
-        case nil: return nil
+    private static func diskError(_ name: String, _ host: HostReport) -> Problem? {
+        host.diskError.map { error in
+            Problem(
+                .disk, name, .warning, "The disk of node \(node: name) takes no writes", why: "\(error).",
+                remedy:
+                    "Free some space on it, or repair it. Until then new clusters get 503 there, and the node cannot vote."
+            )
+        }
+    }
+
+    private static func diskDelay(_ name: String, _ host: HostReport) -> Problem? {
+        switch host.diskDelay {
+        case nil: nil
         case .slow(let milliseconds):
-            return Problem(
-                .slowDisk, own, .warning, "The disk of node \(node: own) is slow",
+            Problem(
+                .slowDisk, name, .warning, "The disk of node \(node: name) is slow",
                 why:
                     "A write with fsync takes about \(milliseconds) ms. Registrations and votes wait for it.",
                 remedy:
                     "Reduce other load on that disk. Or stop the node, and move its state directory to a faster one."
             )
         case .hung:
-            return Problem(
-                .slowDisk, own, .warning, "The disk of node \(node: own) hangs",
+            Problem(
+                .slowDisk, name, .warning, "The disk of node \(node: name) hangs",
                 why:
-                    "A write has not finished. Until it does, new clusters get 503 here, and the node cannot vote.",
+                    "A write has not finished. Until it does, new clusters get 503 there, and the node cannot vote.",
                 remedy:
                     "Check the volume of the state directory, and \(command: "dmesg"). The node continues when the disk does."
             )
         }
     }
 
-    private static func unreachable(_ evidence: Evidence) -> Problem? {
-        guard evidence.findings.network.isUnreachable else { return nil }
-        let own = evidence.picture.status.own
+    private static func unreachable(_ node: MemberRecord, _ host: HostReport) -> Problem? {
+        guard host.isUnreachable else { return nil }
         return Problem(
-            .unreachable, own.name, .warning,
-            "Others cannot reach node \(node: own.name) at \(own.gossip.description)",
+            .unreachable, node.name, .warning,
+            "Others cannot reach node \(node: node.name) at \(node.gossip.description)",
             why: "They answer its probes, but their own probes do not arrive at that address.",
             remedy: """
                 If the address is right, let UDP through to it. Otherwise set \(command: "advertise") to the address that \
@@ -43,27 +64,47 @@ enum HostProblems {
                 """)
     }
 
-    private static func narrowPath(_ evidence: Evidence) -> Problem? {
-        guard let peer = evidence.findings.network.narrowPeer else { return nil }
-        let own = evidence.picture.status.own.name
+    private static func oldCopy(_ name: String, _ host: HostReport) -> Problem? {
+        guard host.isResigned else { return nil }
         return Problem(
-            .pathMTU, own, .warning,
-            "The network between \(node: own) and \(evidence.name(of: peer)) drops large datagrams",
-            why:
-                "Gossip now uses smaller ones. Large votes and reports cannot be split, and may still be lost.",
-            remedy: "Raise the MTU of that path to 1280 bytes or more. Check tunnels and VPNs first.")
+            .oldCopy, name, .warning, "Node \(node: name) no longer votes",
+            why: "Its state directory is an old copy.",
+            remedy: "A host without a voter takes over its vote after a minute. If there is none, add one.")
     }
 
-    private static func outOfSync(_ evidence: Evidence) -> Problem? {
-        guard let peer = evidence.findings.network.stalledPeer else { return nil }
-        let own = evidence.picture.status.own.name
+    private static func certificate(_ name: String, _ host: HostReport, _ evidence: Evidence) -> Problem? {
+        guard let validity = host.certificate else { return nil }
+        let (now, end) = (evidence.picture.agreedTime, validity.upperBound)
+        // Programs that renew certificates do so when a third of the time is left, or a month.
+        guard end.age(of: now) <= min(end.age(of: validity.lowerBound) / 5, 14 * 86_400_000) else {
+            return nil
+        }
+        let hours = Int(end.age(of: now) / 3_600_000) + 1
+        let left: Phrase = hours > 48 ? "\(hours / 24 + 1) days" : .count(hours, "hour", "hours")
+        let state: Phrase = end <= now ? "has expired" : "expires within \(left)"
         return Problem(
-            .outOfSync, own, .warning, "Node \(node: own) stays out of sync with \(evidence.name(of: peer))",
-            why:
-                "They reach each other, but their data stays different. One of them may lack clusters or numbers.",
-            remedy: """
-                Check that the path between them has an MTU of 1280 bytes or more. Run \(command: "member-agent doctor") on \
-                both hosts, and fix its other findings.
-                """)
+            .certificate, name, end <= now ? .down : .warning,
+            "The certificate for HTTPS of node \(node: name) \(state)",
+            why: "Bots and browsers refuse a node with an expired certificate.",
+            remedy: "Renew it. If you have, that node's log says why it does not take the new one.")
+    }
+
+    private static func webhook(_ setting: String, _ failures: [(node: String, reason: String)]) -> Problem {
+        let nodes = Phrase.list(failures.map(\.node).sorted().map { "\(node: $0)" })
+        return Problem(
+            .webhook, setting, .warning,
+            "\(failures.count == 1 ? "Node" : "Nodes") \(nodes) cannot deliver alarms to \(command: setting)",
+            why: "\(failures[0].reason).",
+            remedy:
+                "Check that the webhook exists and that the host can reach it. After you change its URL, restart the node."
+        )
+    }
+}
+
+extension FleetPicture {
+    /// By this node's clock, unless most clocks of the mesh say otherwise.
+    var agreedTime: WallTime {
+        let common = commonTime ?? generatedAt
+        return max(generatedAt.age(of: common), common.age(of: generatedAt)) > 180_000 ? common : generatedAt
     }
 }

@@ -2,142 +2,179 @@ import GossipCore
 package import Membership
 import Sharding
 
-/// Decides what is wrong. It is the only place that does.
+/// Decides what is wrong, and since when. It is the only place that does (docs/problems.md, INV-17).
 package struct Judge: Sendable {
-    private struct Seen {
-        /// When the problem began, or was seen first.
-        var since: WallTime
-        /// Whether it lasted for long enough to be one.
-        var isShown = false
-    }
-
-    private var seen: [Problem.Key: Seen] = [:]
-    /// The problems of each pool, as last known.
-    private var poolProblems: [ApplicationID: [Problem]] = [:]
+    // The onsets of problems, by what this node must see to witness them.
+    private var own = OnsetLog()
+    private var mesh = OnsetLog()
+    private var reports = OnsetLog()
+    private var pools: [ApplicationID: PoolWatch] = [:]
     /// The problems with the setup, and the picture that has them. Comparing all nodes is the most expensive check, and only
     /// a new version of the picture can change its result.
-    private var setupProblems: (version: UInt64, at: WallTime, found: [Problem])?
+    private var setupProblems: (version: UInt64, at: Instant, found: [Problem])?
     private var similarFleets = SimilarFleets()
-    /// Where each shard ran last, to say where to look for a bot that is gone.
-    private var lastHomes: [ApplicationID: [Int: NodeID]] = [:]
     /// The last answer from when this node knew which shards run.
-    private var lastAnswer: (answer: Headline.Answer, at: WallTime)?
-    /// Whether the last judgement had a problem of severity `down`.
-    private var wasDown = false
-    /// A change of coordinator takes up to 8 s. News count as new for the first 5 s of them (`Follower.liveSpan`), and
-    /// then the last answer is repeated for this long.
-    private static let handoverSeconds = 4.0
-    /// What is found after this time without news may be old.
-    private static let newsSeconds = 20.0
-    private static let setupPeriodSeconds = 2.0
-    /// A problem that is found this soon after the start may be older than this run of the node.
-    private static let warmUpSeconds = 10.0
-
+    private var lastAnswer: (answer: Headline.Answer, at: Instant)?
+    private var clock = ClockWatch()
     private var last = Judgement()
     /// How often the judgement has changed.
     private var revision: UInt64 = 0
 
+    /// A change of coordinator takes up to 8 s. News count as new for the first 5 s of them (`Follower.liveSpan`), and
+    /// then the last answer is repeated for this long.
+    private static let handoverSpan = Instant.Span.seconds(4)
+    private static let setupPeriod = Instant.Span.seconds(2)
+    /// A problem that is found this soon after the start may be older than this run of the node.
+    private static let warmUpSeconds = 10.0
+
     package init() {}
 
-    /// Call it with every picture of a node, in order.
+    /// Call it with every picture of a node, at least once a second, and give the roster the testimony.
     package mutating func assess(_ picture: FleetPicture) -> Assessment {
         var assessment = Assessment(picture, judge(picture))
         if assessment.judgement != last { (last, revision) = (assessment.judgement, revision + 1) }
         assessment.picture.version += revision
+        assessment.testimony = testimony(at: picture.now)
         return assessment
     }
 
     private mutating func judge(_ picture: FleetPicture) -> Judgement {
-        let (evidence, findings) = (Evidence(picture), picture.findings)
+        var evidence = Evidence(picture)
+        look(at: &evidence)
         var judgement = Judgement()
+        judgement.margin = Margin(evidence)
         let found =
-            VoterProblems.find(evidence) + findPoolProblems(evidence) + NodeProblems.find(evidence)
-            + ClusterProblems.find(evidence) + OwnProblems.find(evidence) + findSetupProblems(evidence)
-            + ConnectionProblems.unknown(evidence) + similarFleets.find(evidence)
-        let isOld = lastAnswer.map { evidence.age(of: $0.at) > Self.newsSeconds } ?? true
-        let startedAgo = evidence.age(of: picture.status.startedAt)
-        var seen: [Problem.Key: Seen] = [:]
-        for var problem in found {
-            // Only a shard that just lost its bot may get another one within seconds.
-            var known =
-                self.seen[problem.key]
-                ?? Seen(
-                    since: problem.since ?? evidence.now,
-                    isShown: problem.kind == .botDown && (isOld || wasDown))
-            // The clock may have been set back.
-            known.since = min(known.since, evidence.now)
-            if evidence.age(of: known.since) >= problem.kind.patienceSeconds { known.isShown = true }
-            seen[problem.key] = known
-            guard known.isShown else { continue }
-            // It goes on when the last session of a dead bot ends.
-            if problem.kind == .botDown { problem.since = problem.since.map { min($0, known.since) } }
-            if problem.since == nil, startedAgo - evidence.age(of: known.since) >= Self.warmUpSeconds {
-                problem.since = known.since
+            VoterProblems.find(evidence, judgement.margin) + findPoolProblems(evidence)
+            + NodeProblems.find(evidence)
+            + ClusterProblems.find(evidence) + OwnProblems.find(evidence) + HostProblems.find(evidence)
+            + MarginProblems.find(judgement.margin, evidence) + findSetupProblems(evidence)
+            + similarFleets.find(evidence)
+        var isStarting = false
+        for problem in found {
+            if let dated = date(problem, evidence) {
+                judgement.problems.append(dated)
+            } else if problem.kind == .botDown || problem.kind == .shardDisconnected {
+                isStarting = true
             }
-            judgement.problems.append(problem)
         }
-        self.seen = seen
+        let doubt = Doubt(evidence)
+        judgement.isKnown = doubt == nil
+        if let problem = doubt?.problem(evidence, beside: judgement.problems),
+            let dated = date(problem, evidence)
+        {
+            judgement.problems.append(dated)
+        }
         // Stable, so causes stay before their consequences.
-        let ranked = judgement.problems.enumerated().sorted { one, other in
-            one.element.severity == other.element.severity
-                ? one.offset < other.offset : one.element.severity > other.element.severity
-        }
-        judgement.problems = ranked.map(\.element)
-        let isStarting = seen.contains {
-            [.botDown, .shardDisconnected].contains($0.key.kind) && !$0.value.isShown
-        }
-        wasDown = judgement.problems.contains { $0.severity == .down }
-        let former = lastAnswer.flatMap { evidence.age(of: $0.at) < Self.handoverSeconds ? $0.answer : nil }
+        judgement.problems.sort { $0.severity > $1.severity }
+        let former = lastAnswer.flatMap { picture.now - $0.at < Self.handoverSpan ? $0.answer : nil }
         let answer = Headline.of(evidence, judgement.problems, isStarting: isStarting, former: former)
-        if !findings.lacksShards, !evidence.isHandover { lastAnswer = (answer, evidence.now) }
+        if picture.findings.knowsShards, !evidence.isHandover { lastAnswer = (answer, picture.now) }
         (judgement.bots, judgement.headline) = answer
         return judgement
     }
 
-    private mutating func findSetupProblems(_ evidence: Evidence) -> [Problem] {
-        let version = evidence.picture.version
-        // While many bots start, each picture has a new version. The clock may have been set back meanwhile.
-        if let known = setupProblems,
-            known.version == version
-                || known.at <= evidence.now && evidence.age(of: known.at) < Self.setupPeriodSeconds
+    /// Begins a look in each log, and adds what they remember to the evidence.
+    private mutating func look(at evidence: inout Evidence) {
+        let (picture, testimonies) = (evidence.picture, evidence.findings.testimonies)
+        let isWarm = evidence.age(of: picture.status.startedAt) >= Self.warmUpSeconds
+        let seesMesh = isWarm && picture.status.hasMajority
+        clock.step(at: Moment(now: picture.now, wall: picture.generatedAt))
+        own.begin(at: picture.now, isInView: isWarm, [])
+        mesh.begin(at: picture.now, isInView: seesMesh, testimonies)
+        reports.begin(at: picture.now, isInView: seesMesh && picture.freshness.isLive, testimonies)
+        for pool in picture.pools {
+            if evidence.findings.pools[pool.application] == .absent {
+                pools[pool.application] = nil
+            } else if evidence.isInView(pool) {
+                pools[pool.application, default: PoolWatch(pool.application)].look(at: pool, evidence)
+            }
+        }
+        (evidence.meshOnsets, evidence.watches) = (mesh, pools)
+    }
+
+    /// Gives a problem its start.
+    /// - Returns: nil while it has not lasted for long enough to be one.
+    private mutating func date(_ problem: Problem, _ evidence: Evidence) -> Problem? {
+        let (now, onset) = (evidence.picture.now, onset(of: problem, evidence))
+        // Nobody knows how old it is, and the reader may not ask again.
+        let mayBeOld = problem.kind == .botDown && !onset.isWitnessed
+        guard onset.age(at: now) >= problem.kind.patience || mayBeOld else { return nil }
+        var problem = problem
+        let start = WallTime(
+            milliseconds: UInt64(clamping: (clock.origin ?? 0) + onset.start.nanoseconds / 1_000_000))
+        let stated = problem.since.flatMap { problem.kind.hasOwnTime && $0 <= evidence.now ? $0 : nil }
+        // The clusters that began the problem may be back by now.
+        problem.since =
+            onset.isWitnessed ? max(start, problem.shards.isEmpty ? stated ?? start : start) : stated
+        return problem
+    }
+
+    private mutating func onset(of problem: Problem, _ evidence: Evidence) -> Onset {
+        let key = problem.key.onsetKey
+        // The time of a cluster is by the clock of its node, which may be wrong.
+        let age = Instant.Span.seconds(problem.kind.hasOwnTime ? 0 : problem.since.map(evidence.age) ?? 0)
+        if problem.kind.isOfPool,
+            let pool = evidence.picture.pools.first(where: { $0.name == problem.subject }),
+            let watch = pools[pool.application]
         {
+            let outage = problem.shards.compactMap(watch.outage).min { $0.start < $1.start }
+            return outage ?? pools[pool.application, default: watch].log.note(key, age: age)
+        }
+        if problem.kind.isLocal || problem.kind == .noMajority { return own.note(key, age: age) }
+        return problem.kind == .clusterDisconnected ? reports.note(key, age: age) : mesh.note(key, age: age)
+    }
+
+    private func testimony(at now: Instant) -> Testimony {
+        var testimony = Testimony()
+        let logs = [mesh, reports] + pools.values.map(\.log)
+        testimony.isComplete = last.isKnown && logs.allSatisfy { $0.isCurrent(at: now) }
+        for log in logs where log.isCurrent(at: now) {
+            testimony.onsets.merge(log.onsets) { first, _ in first }
+        }
+        return testimony
+    }
+
+    private mutating func findSetupProblems(_ evidence: Evidence) -> [Problem] {
+        let (version, now) = (evidence.picture.version, evidence.picture.now)
+        // While many bots start, each picture has a new version.
+        if let known = setupProblems, known.version == version || now - known.at < Self.setupPeriod {
             return known.found
         }
         let found = SetupProblems.find(evidence) + PrometheusProblems.find(evidence)
-        setupProblems = (version, evidence.now, found)
+        setupProblems = (version, now, found)
         return found
     }
 
     private mutating func findPoolProblems(_ evidence: Evidence) -> [Problem] {
-        var problems: [ApplicationID: [Problem]] = [:]
-        for pool in evidence.picture.pools {
-            switch evidence.findings.pools[pool.application] ?? .present {
-            case .present where evidence.picture.status.hasMajority:
-                // A new coordinator does not know the node of a bot that it has not heard.
-                for holder in pool.holders where holder.lastBeat.milliseconds > 0 {
-                    lastHomes[pool.application, default: [:]][holder.shard] = holder.home
-                }
-                problems[pool.application] = PoolProblems.find(
-                    pool, lastHomes: lastHomes[pool.application] ?? [:], evidence)
-            case .present, .former: problems[pool.application] = poolProblems[pool.application]
-            case .absent: break
-            }
+        for pool in evidence.picture.pools where evidence.isInView(pool) {
+            let spares =
+                pools[pool.application]?.hasLostSpares == true ? [MarginProblems.lostSpares(of: pool)] : []
+            pools[pool.application]?.problems = PoolProblems.find(pool, evidence) + spares
         }
-        poolProblems = problems
-        return evidence.picture.pools.flatMap { problems[$0.application] ?? [] }
+        return evidence.picture.pools.flatMap { pool in
+            let problems = pools[pool.application]?.problems ?? []
+            // Out of view, nothing new is concluded from an old copy.
+            return evidence.isInView(pool)
+                ? problems : problems.filter { old in last.problems.contains { $0.key == old.key } }
+        }
     }
 }
 
 extension Problem.Kind {
-    /// How long it must last before it is reported. A bot that restarts needs some seconds for its shards.
-    fileprivate var patienceSeconds: Double {
+    /// How long it must last before it is reported.
+    fileprivate var patience: Instant.Span {
         switch self {
-        case .botDown: 20
-        case .clusterDisconnected, .shardDisconnected: 15
-        case .notKnown: 60
+        // A restart takes some seconds. Every node shows the rest within 15 s, since news takes up to 2 s.
+        case .botDown, .shardDisconnected, .clusterDisconnected, .margin: .seconds(13)
+        // The coordinator misses a spare after 5 s.
+        case .spares: .seconds(8)
+        case .notKnown: .seconds(15)
         // A new mesh gets its level within seconds.
-        case .upgrade: 5
-        default: 0
+        case .upgrade: .seconds(5)
+        default: .zero
         }
     }
+
+    /// Whether its rule reads the start from the map or a register, so that it needs no witness.
+    fileprivate var hasOwnTime: Bool { self == .clusterDown || self == .clusterPending || self == .botDown }
 }

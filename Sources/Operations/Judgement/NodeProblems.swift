@@ -3,8 +3,10 @@ import Membership
 
 /// Nodes that are dead, suspect or gone, and what that does to their bots.
 enum NodeProblems {
-    /// A node that leaves and comes back within this was restarted, and nothing is wrong.
+    /// A node that leaves and comes back within this was restarted.
     private static let restartSeconds = 120.0
+    /// Until then its bots are not heard, which is worth a warning after this time.
+    private static let quickRestartSeconds = 13.0
     /// A suspect member is dead or alive again within seconds.
     private static let suspicionSeconds = 5.0
 
@@ -63,9 +65,12 @@ enum NodeProblems {
                 consequences: losses)
         case .left:
             guard !losses.isEmpty else { return nil }
-            let isRestart = evidence.age(of: since) < restartSeconds
+            let onset = evidence.meshOnsets.known(Problem.Key(kind: .nodeLeft, subject: name).onsetKey)
+            let age = max(evidence.age(of: since), onset?.age(at: evidence.picture.now).seconds ?? 0)
+            let isRestart = age < restartSeconds
             return Problem(
-                .nodeLeft, name, isRestart ? .notice : .down, since: since,
+                .nodeLeft, name, age < quickRestartSeconds ? .notice : isRestart ? .warning : .down,
+                since: since,
                 isRestart
                     ? "Node \(node: name) was stopped"
                     : "Node \(node: name) was stopped, and has not come back",

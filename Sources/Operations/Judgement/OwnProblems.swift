@@ -1,11 +1,11 @@
 import GossipCore
 import Membership
 
-/// What is wrong with this node and its host, and clocks that are wrong.
+/// Problems that only this node shows, and clocks that are wrong.
 enum OwnProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
-        refusals(evidence) + secrets(evidence) + host(evidence) + webhooks(evidence) + clocks(evidence)
-            + HostProblems.find(evidence)
+        refusals(evidence) + secrets(evidence) + host(evidence) + clocks(evidence)
+            + [narrowPath(evidence), outOfSync(evidence)].compactMap(\.self)
     }
 
     private static func refusals(_ evidence: Evidence) -> [Problem] {
@@ -40,14 +40,6 @@ enum OwnProblems {
     private static func host(_ evidence: Evidence) -> [Problem] {
         let own = evidence.picture.status.own.name
         var problems: [Problem] = []
-        if let error = evidence.findings.diskError {
-            problems.append(
-                Problem(
-                    .disk, own, .warning, "The disk of node \(node: own) takes no writes", why: "\(error).",
-                    remedy:
-                        "Free some space on it, or repair it. Until then new clusters get 503 here, and the node cannot vote."
-                ))
-        }
         if let address = evidence.findings.clone {
             problems.append(
                 Problem(
@@ -74,16 +66,28 @@ enum OwnProblems {
         return problems
     }
 
-    private static func webhooks(_ evidence: Evidence) -> [Problem] {
-        evidence.findings.webhookFailures.map { failure in
-            Problem(
-                .webhook, failure.setting, .warning, since: failure.since,
-                "Node \(node: evidence.picture.status.own.name) cannot deliver alarms to \(command: failure.setting)",
-                why: "\(failure.reason).",
-                remedy:
-                    "Check that the webhook exists and that this host can reach it. After you change its URL, restart the node."
-            )
-        }
+    private static func narrowPath(_ evidence: Evidence) -> Problem? {
+        guard let peer = evidence.findings.network.narrowPeer else { return nil }
+        let own = evidence.picture.status.own.name
+        return Problem(
+            .pathMTU, own, .warning,
+            "The network between \(node: own) and \(evidence.name(of: peer)) drops large datagrams",
+            why:
+                "Gossip now uses smaller ones. Large votes and reports cannot be split, and may still be lost.",
+            remedy: "Raise the MTU of that path to 1280 bytes or more. Check tunnels and VPNs first.")
+    }
+
+    private static func outOfSync(_ evidence: Evidence) -> Problem? {
+        guard let peer = evidence.findings.network.stalledPeer else { return nil }
+        let own = evidence.picture.status.own.name
+        return Problem(
+            .outOfSync, own, .warning, "Node \(node: own) stays out of sync with \(evidence.name(of: peer))",
+            why:
+                "They reach each other, but their data stays different. One of them may lack clusters or numbers.",
+            remedy: """
+                Check that the path between them has an MTU of 1280 bytes or more. Run \(command: "member-agent doctor") on \
+                both hosts, and fix its other findings.
+                """)
     }
 
     private static func clocks(_ evidence: Evidence) -> [Problem] {

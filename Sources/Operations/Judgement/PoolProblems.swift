@@ -4,12 +4,11 @@ import Sharding
 
 /// Shards without a bot, and pools that run out of shards or identifies.
 enum PoolProblems {
-    /// - Parameter lastHomes: the node at which each shard's bot beat last, where this node knows it.
-    static func find(_ pool: ShardPool, lastHomes: [Int: NodeID], _ evidence: Evidence) -> [Problem] {
+    static func find(_ pool: ShardPool, _ evidence: Evidence) -> [Problem] {
         let connections = ConnectionProblems.find(pool, evidence)
         guard let size = pool.size else { return connections + unknownSize(pool, evidence) }
         // Refused bots exit, so their shards are free. That is no further problem.
-        let missing = pool.health.fatalCode == nil ? bots(pool, size, lastHomes, evidence) : []
+        let missing = pool.health.fatalCode == nil ? bots(pool, size, evidence) : []
         return connections + missing + limits(pool, size)
     }
 
@@ -40,9 +39,9 @@ enum PoolProblems {
 
     /// Shards without a bot, in one problem. Those that a dead node took along are told with that node.
     private static func bots(
-        _ pool: ShardPool, _ size: PoolSize, _ lastHomes: [Int: NodeID], _ evidence: Evidence
+        _ pool: ShardPool, _ size: PoolSize, _ evidence: Evidence
     ) -> [Problem] {
-        let silent = pool.holders.filter { evidence.isSilent($0) }
+        let silent = pool.holders.filter { evidence.isSilent($0, in: pool) }
         let held = Set(pool.holders.filter { $0.state != .grace }.map(\.shard))
         // Shards are free for a moment while they move. Those below both counts always need a bot.
         let expected =
@@ -55,7 +54,7 @@ enum PoolProblems {
             let what = size.shards == 1 ? "its shard" : "any of its \(size.shards) shards"
             return [
                 Problem(
-                    .botDown, pool.name, .down, since: pool.idleSince,
+                    .botDown, pool.name, .down, since: pool.idleSince, shards: missing,
                     "The bot\(suffix(pool)) is down: no process reports for \(shards: what, of: pool)",
                     why: "Either no process runs, or none reaches its node. Both are offline in Discord.",
                     remedy: """
@@ -77,7 +76,7 @@ enum PoolProblems {
         var homes: [NodeID] = []
         var unknown = 0
         for shard in silent.map(\.shard) + missing {
-            guard let home = lastHomes[shard] else {
+            guard let home = evidence.watches[pool.application]?.outage(of: shard)?.node else {
                 unknown += 1
                 continue
             }
@@ -89,7 +88,7 @@ enum PoolProblems {
         let start: Phrase = "Start \(.count(unknown, "more process", "more processes")) of the bot."
         return [
             Problem(
-                .botDown, pool.name, .down, since: silent.map(\.lastBeat).min(), .list(what),
+                .botDown, pool.name, .down, shards: silent.map(\.shard) + missing, .list(what),
                 why:
                     "\(trace)The bot \(free == 0 ? "may be" : "is") offline in \(count == 1 ? "its" : "their") guilds.",
                 remedy: unknown == 0 ? restart : homes.isEmpty ? start : "\(restart) \(start)"
@@ -194,10 +193,16 @@ extension Evidence {
     /// The shard of a bot that is not heard is free after this time.
     var takeoverSeconds: Int { Int((settings.shardTerms.promise + settings.shardTerms.grace).seconds) }
 
-    func isSilent(_ holder: ShardPool.Holder) -> Bool {
-        // A new coordinator has not heard the bot yet.
-        holder.state == .held && !isLost(holder) && holder.lastBeat.milliseconds > 0
-            && holder.shardState == .silent && !holder.isHung
+    func isSilent(_ holder: ShardPool.Holder, in pool: ShardPool) -> Bool {
+        holder.state == .held && !isLost(holder) && holder.shardState == .silent && !holder.isHung
+            && !isAwaited(holder, in: pool)
+    }
+
+    /// Whether a new coordinator has not heard a bot yet, and the bot's next beat may still come.
+    private func isAwaited(_ holder: ShardPool.Holder, in pool: ShardPool) -> Bool {
+        holder.state == .held && !holder.wasHeard
+            && watches[pool.application]?.outage(of: holder.shard)?.age(at: picture.now) ?? .zero
+                < .seconds(45)
     }
 
     /// The shards of a pool, by what is known of their bots.
@@ -233,6 +238,6 @@ extension Evidence {
 
     /// Whether a coordinator took over, and has not heard all bots yet.
     var isHandover: Bool {
-        picture.pools.contains { $0.holders.contains { $0.state == .held && $0.lastBeat.milliseconds == 0 } }
+        picture.pools.contains { pool in pool.holders.contains { isAwaited($0, in: pool) } }
     }
 }

@@ -44,8 +44,8 @@ extension Problem {
         case .groupKey where subject.isEmpty: "The change of the group key has ended"
         case .groupKey: "No node lacks the group key \(subject) any more"
         case .otherGroupKey: "\(subject) no longer sends with another group key"
-        case .disk: "The disk of node \(node) takes writes again"
-        case .slowDisk: "The disk of node \(node) is no longer slow"
+        case .disk: "Node \(node) no longer reports a disk that takes no writes"
+        case .slowDisk: "Node \(node) no longer reports a slow disk"
         case .unreachable: "Node \(node) is no longer unreachable"
         case .pathMTU: "The network of node \(node) no longer drops large datagrams"
         case .outOfSync: "Node \(node) is no longer out of sync"
@@ -63,6 +63,10 @@ extension Problem {
         case .upgrade: "The upgrade has ended"
         case .outdatedNode: "Node \(node) no longer runs an outdated release"
         case .webhook: "Delivery to \(command: subject) no longer fails"
+        case .certificate: "Node \(node) no longer serves a certificate that is expired or about to be"
+        case .margin where subject == "alerts": "The mesh no longer lacks a node that sends alerts"
+        case .margin: "No voter is missing any more"
+        case .spares: "The loss of the last spare\(ofPool) is no longer a problem"
         }
     }
 }

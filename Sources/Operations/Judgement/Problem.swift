@@ -69,6 +69,9 @@ package struct Problem: Hashable, Sendable {
         case upgrade
         case outdatedNode = "outdated node"
         case webhook
+        case certificate
+        case margin
+        case spares
     }
 
     /// Names a problem while it lasts, whatever becomes of it.
@@ -87,8 +90,10 @@ package struct Problem: Hashable, Sendable {
     /// The name of the node, cluster, fleet or application that it is about; empty for the whole mesh.
     package var subject: String
     package var severity: Severity
-    /// nil if this node does not know.
+    /// nil if no node saw it begin.
     package var since: WallTime?
+    /// The shards that are offline because of it. It began with the first of their outages.
+    var shards: [Int]
     package var what: Phrase
     package var why: Phrase
     package var remedy: Phrase
@@ -96,13 +101,15 @@ package struct Problem: Hashable, Sendable {
     package var consequences: [Phrase] = []
 
     package init(
-        _ kind: Kind, _ subject: String = "", _ severity: Severity, since: WallTime? = nil, _ what: Phrase,
+        _ kind: Kind, _ subject: String = "", _ severity: Severity, since: WallTime? = nil,
+        shards: [Int] = [], _ what: Phrase,
         why: Phrase, remedy: Phrase, consequences: [Phrase] = []
     ) {
         self.kind = kind
         self.subject = subject
         self.severity = severity
         self.since = since
+        self.shards = shards
         self.what = what
         self.why = why
         self.remedy = remedy
@@ -128,6 +135,9 @@ package struct Judgement: Hashable, Sendable {
     package var headline: Phrase = ""
     /// The worst ones first.
     package var problems: [Problem] = []
+    package var margin = Margin()
+    /// False while this node lacks the news to tell whether the bots run. After 15 s, that is a problem.
+    package var isKnown = true
 
     package init() {}
 
@@ -147,18 +157,18 @@ extension Problem.Kind {
     /// Whether only the node with this problem knows of it. All nodes see the others.
     package var isLocal: Bool {
         switch self {
-        case .notKnown, .refusedRequests, .weakSecret, .otherGroupKey, .disk, .clone, .oldCopy, .maxShards,
-            .drained, .slowDisk, .unreachable, .pathMTU, .outOfSync,
-            .nodeAlone, .sharedIdentity, .webhook:
+        case .notKnown, .refusedRequests, .weakSecret, .otherGroupKey, .clone, .maxShards, .drained, .pathMTU,
+            .outOfSync,
+            .nodeAlone, .sharedIdentity:
             true
         default: false
         }
     }
 
-    fileprivate var isOfPool: Bool {
+    var isOfPool: Bool {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
-            .crashLoop, .botToken:
+            .crashLoop, .botToken, .spares:
             true
         default: false
         }

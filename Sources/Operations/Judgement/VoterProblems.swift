@@ -4,14 +4,16 @@ import Sharding
 
 /// What keeps the voters from deciding, and what that means for the bots.
 enum VoterProblems {
-    static func find(_ evidence: Evidence) -> [Problem] {
+    static func find(_ evidence: Evidence, _ margin: Margin) -> [Problem] {
         let status = evidence.picture.status
         var problems =
             quarrel(evidence) + admission(evidence) + NearLimit.all(evidence.findings.usage).map(\.problem)
+        let unable = unable(evidence, margin)
+        if let unable { problems.append(unable) }
         switch status.pendingReason {
         case .noFounder: problems.append(noVoters(evidence))
         case .noMajority, .quarrel:
-            guard !status.hasMajority else { break }
+            guard !status.hasMajority, unable == nil else { break }
             var problem = noMajority(evidence)
             // Halfway through a recovery, a second `recover-voters` would found a third mesh.
             if let other = status.voting.quarrel?.lineage { problem.remedy = adoption(of: other) }
@@ -45,14 +47,28 @@ enum VoterProblems {
                         \(command: "member-agent drain")
                         """))
         }
-        if status.voting.isResigned {
-            problems.append(
-                Problem(
-                    .oldCopy, status.own.name, .warning, "This node no longer votes",
-                    why: "Its state directory is an old copy.",
-                    remedy: "There is nothing to do: another node votes instead."))
-        }
         return problems
+    }
+
+    /// Enough voters run, but too few of them can vote.
+    private static func unable(_ evidence: Evidence, _ margin: Margin) -> Problem? {
+        let total = margin.voters.count
+        let able = margin.voters.count { $0.state == .voting || $0.state == .catchingUp }
+        guard able * 2 <= total, margin.voters.count(where: { $0.state != .off }) * 2 > total else {
+            return nil
+        }
+        let isUsed = !evidence.usedPools.isEmpty || evidence.findings.isAskedForShards
+        let stops = isUsed && !evidence.settings.shardTerms.runsWithoutMajority
+        let effect =
+            stops
+            ? "The bots are stopping" : isUsed ? "Two bots may run one shard" : "New clusters get no number"
+        return Problem(
+            .noMajority, "", isUsed ? .down : .warning,
+            "\(effect): \(able) of \(.count(total, "voter", "voters")) can vote",
+            why: "\(Margin.reasons(margin.voters)).",
+            remedy:
+                "Repair the disks that failed, and start the voters that are off. The voters need \(total / 2 + 1) to decide."
+        )
     }
 
     private static func adoption(of lineage: Lineage) -> Phrase {

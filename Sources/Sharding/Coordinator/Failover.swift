@@ -37,7 +37,12 @@ struct Failover: Sendable {
         return rest
     }
 
-    func spareCount(at now: Instant) -> Int { spares.values.count { now - $0 < Self.eagerSpareLife } }
+    /// How many spares wait at each node.
+    func spareCounts(at now: Instant) -> [NodeID: Int] {
+        spares.reduce(into: [:]) {
+            if now - $1.value < Self.eagerSpareLife { $0[$1.key.place.node, default: 0] += 1 }
+        }
+    }
 
     func wasVacated(_ shard: Int) -> Bool { vacated[shard] != nil }
 

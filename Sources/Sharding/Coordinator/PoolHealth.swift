@@ -22,6 +22,12 @@ package struct PoolHealth: Hashable, Sendable {
         package var node: NodeID
     }
 
+    /// A node at which spares wait.
+    package struct SparePlace: Hashable, Sendable {
+        package var node: NodeID
+        package var count: Int
+    }
+
     package var assumedBudget: IdentifyBudget?
     package var fatalCode: CloseCode?
     package var isMassFailure = false
@@ -31,15 +37,20 @@ package struct PoolHealth: Hashable, Sendable {
     /// The first `loopsMax`.
     package var loops: [Loop] = []
     package var spares = 0
+    /// The first `sparePlacesMax`. A coordinator below feature level 3 names none.
+    package var sparePlaces: [SparePlace] = []
 
     static let loopsMax = 8
+    /// With 8 loops, the longest row stays below 700 bytes.
+    static let sparePlacesMax = 16
 }
 
 extension PoolHealth {
     package static let unknown = PoolHealth()
 }
 
-/// The fields in their order. Each optional one begins with a byte 0 or 1, and the loops with their count.
+/// The fields in their order. Each optional one begins with a byte 0 or 1, and the loops with their count. The places of
+/// spares are left out if there are none.
 extension PoolHealth {
     func write(to writer: inout PayloadWriter) {
         writer.optional(assumedBudget) { writer, budget in
@@ -58,6 +69,12 @@ extension PoolHealth {
             writer.node(loop.node)
         }
         writer.varint(UInt64(spares))
+        guard !sparePlaces.isEmpty else { return }
+        writer.byte(UInt8(sparePlaces.count))
+        for place in sparePlaces {
+            writer.node(place.node)
+            writer.varint(UInt64(place.count))
+        }
     }
 
     init(from reader: inout PayloadReader) {
@@ -77,5 +94,9 @@ extension PoolHealth {
             loops.append(Loop(shard: Int(shard), node: node))
         }
         spares = Int(reader.varint() ?? 0)
+        for _ in 0..<(reader.byte() ?? 0) {
+            guard let node = reader.node(), let count = reader.varint() else { return }
+            sparePlaces.append(SparePlace(node: node, count: Int(count)))
+        }
     }
 }

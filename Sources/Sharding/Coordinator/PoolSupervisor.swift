@@ -46,12 +46,15 @@ struct PoolSupervisor: Sendable {
         resizeWatch.review(
             resize, leases, identifies: pacer.available, patience: terms.promise + terms.grace + .seconds(50),
             at: now)
-        let former = health
+        let (former, spares) = (health, failover.spareCounts(at: now))
         health = PoolHealth(
             assumedBudget: budget.shown(pacer), fatalCode: failover.fatalCode,
             isMassFailure: failover.isMassFailure,
             refusedToken: discord.refused.min(), stall: resizeWatch.stall,
-            loops: Array(backoff.loops.prefix(PoolHealth.loopsMax)), spares: failover.spareCount(at: now))
+            loops: Array(backoff.loops.prefix(PoolHealth.loopsMax)), spares: spares.values.reduce(0, +),
+            sparePlaces: spares.sorted { $0.key < $1.key }.prefix(PoolHealth.sparePlacesMax).map {
+                PoolHealth.SparePlace(node: $0.key, count: $0.value)
+            })
         return health == former ? ended : ended + [ShardRow.poolKey]
     }
 }

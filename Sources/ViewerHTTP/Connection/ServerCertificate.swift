@@ -1,4 +1,4 @@
-import GossipCore
+package import GossipCore
 import NIOCore
 import NIOSSL
 import Synchronization
@@ -33,7 +33,7 @@ package final class ServerCertificate: Sendable {
     }
 
     /// When clients accept it.
-    var validity: Range<WallTime> { content.withLock { $0.validity } }
+    package var validity: Range<WallTime> { content.withLock { $0.validity } }
 
     /// The handler that decrypts a new connection.
     func handler() -> any ChannelHandler {

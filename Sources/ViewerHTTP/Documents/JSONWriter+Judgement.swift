@@ -6,7 +6,7 @@ extension JSONWriter {
     /// The most listed problems; further ones are only counted.
     private static let problemsMax = 100
 
-    /// The members `bots`, `headline`, `problems` and `problem_count` of an object.
+    /// The members `bots`, `headline`, `is_known`, `problems`, `problem_count` and `margin` of an object.
     mutating func judgement(_ judgement: Judgement) {
         field("bots", judgement.bots.rawValue)
         key("headline")
@@ -14,6 +14,47 @@ extension JSONWriter {
         field("problem_count", judgement.problems.count)
         key("problems")
         problems(judgement.problems)
+        field("is_known", judgement.isKnown)
+        margin(judgement.margin)
+    }
+
+    /// The member `margin` of an object.
+    mutating func margin(_ margin: Margin) {
+        key("margin")
+        object { json in
+            json.field("hosts_that_may_fail", margin.hostsThatMayFail)
+            json.objects("voters", margin.voters) { json, voter in
+                json.field("name", voter.name)
+                json.field("state", voter.state.rawValue)
+            }
+            json.objects("pools", margin.pools) { json, pool in
+                json.field("application", pool.application)
+                json.field("spares", pool.spares)
+                json.objects("spares_at", pool.places) { json, place in
+                    json.field("node", place.node)
+                    json.field("spares", place.spares)
+                }
+                json.key("identifies_left")
+                if let left = pool.identifiesLeft { json.number(left) } else { json.null() }
+            }
+            json.key("alerting_nodes")
+            json.array { json in
+                for node in margin.alertingNodes { json.string(node) }
+            }
+            json.key("summary")
+            json.array { json in
+                for sentence in margin.summary { json.phrase(sentence) }
+            }
+        }
+    }
+
+    private mutating func objects<Item>(
+        _ name: StaticString, _ items: [Item], fields: (inout JSONWriter, Item) -> Void
+    ) {
+        key(name)
+        array { json in
+            for item in items { json.object { fields(&$0, item) } }
+        }
     }
 
     mutating func problems(_ problems: [Problem]) {

@@ -26,6 +26,7 @@ enum NodeMetrics {
             "rollcall_has_majority", .gauge, "Whether this node can reach a majority of the voters.")
         text.sample("rollcall_has_majority", [], status.hasMajority ? 1 : 0)
         voters(status.voting, &text)
+        margin(assessment.judgement.margin, &text)
         shards(picture.pools, &text)
         text.family(
             "rollcall_synchronised", .gauge, "Whether this node has synchronised its map with another node.")
@@ -97,6 +98,24 @@ enum NodeMetrics {
         text.family(
             "rollcall_quarrel", .gauge, "Whether a node of another mesh with the same group key was found.")
         text.sample("rollcall_quarrel", [], voting.quarrel == nil ? 0 : 1)
+    }
+
+    private static func margin(_ margin: Margin, _ text: inout PrometheusText) {
+        for (name, help, value) in [
+            ("rollcall_voters_voting", "Voters that run and can vote.", margin.votingCount),
+            (
+                "rollcall_hosts_that_may_fail", "Hosts that may fail at once before the majority is lost.",
+                margin.hostsThatMayFail
+            ),
+            ("rollcall_alerting_nodes", "Running nodes whose webhooks work.", margin.alertingNodes.count),
+        ] {
+            text.family(name, .gauge, help)
+            text.sample(name, [mesh], value)
+        }
+        text.family("rollcall_spares", .gauge, "Bots that wait for a shard.")
+        for pool in margin.pools {
+            text.sample("rollcall_spares", [("application", pool.application), mesh], pool.spares)
+        }
     }
 
     private static func traffic(_ traffic: Traffic, _ text: inout PrometheusText) {

@@ -1,11 +1,13 @@
 import GossipCore
 import Membership
+import Operations
 
 /// `GET /v1/status`: the state of this node.
 enum StatusDocument {
     static func render(
-        _ picture: FleetPicture, _ configuration: ViewerConfiguration, _ refusals: [Findings.Refusal]
+        _ assessment: Assessment, _ configuration: ViewerConfiguration, _ refusals: [Findings.Refusal]
     ) -> JSONWriter {
+        let (picture, margin) = (assessment.picture, assessment.judgement.margin)
         let status = picture.status
         var document = JSONWriter(capacity: 1_024)
         document.object { json in
@@ -33,6 +35,8 @@ enum StatusDocument {
                 json.field("left", picture.count(of: .left))
             }
             voters(status, in: picture, configuration, &json)
+            json.field("hosts_that_may_fail", margin.hostsThatMayFail)
+            json.margin(margin)
             json.field("synchronised", status.isSynchronised)
             json.key("map")
             json.object { json in
@@ -81,7 +85,6 @@ enum StatusDocument {
         json.field("lineage", voting.lineage?.description)
         json.field("is_voter", voting.isVoter)
         json.field("is_resigned", voting.isResigned)
-        json.field("hosts_that_may_fail", picture.hostsThatMayFail)
         json.field("is_closed", voting.admitted != nil)
         json.founding(voting, configuration)
         json.quarrel(picture)

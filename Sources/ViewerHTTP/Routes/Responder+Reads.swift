@@ -83,7 +83,7 @@ extension Responder {
 
     func status(_ call: Call) -> Reply {
         let document = StatusDocument.render(
-            service.picture, configuration, refusals.recent(at: Clocks.nanoseconds()))
+            service.assessment, configuration, refusals.recent(at: Clocks.nanoseconds()))
         return .json(document, more: gate.corsHeaders(call.head))
     }
 

@@ -5,8 +5,6 @@ struct StatusAnswer: Decodable {
     var version: String
     var region: String
     var startedAt: String? = nil
-    /// nil for plain HTTP.
-    var certificate: CertificateAnswer? = nil
     /// Number of members by state.
     var members: [String: Int]
     var hasMajority: Bool?
@@ -22,7 +20,6 @@ struct StatusAnswer: Decodable {
     var isFounding: Bool? = nil
     var founder: String? = nil
     var isResigned: Bool? = nil
-    var hostsThatMayFail: Int? = nil
     var quarrel: QuarrelAnswer? = nil
     var traffic: TrafficAnswer
     var upgrade: UpgradeAnswer? = nil
@@ -36,11 +33,6 @@ struct UpgradeAnswer: Decodable {
 
     var meshLevel: Int
     var waiting: [Waiting]
-}
-
-struct CertificateAnswer: Decodable {
-    var startsAt: String
-    var endsAt: String
 }
 
 struct QuarrelAnswer: Decodable {

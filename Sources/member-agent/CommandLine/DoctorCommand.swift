@@ -9,7 +9,8 @@ struct DoctorCommand: AsyncParsableCommand {
         abstract: "Say whether the bot is up, and what to do if not.",
         discussion: """
             Each problem comes with what to do. Run it on two hosts to find out which one is cut off. Exits with 1 if there is \
-            a problem, and with 3 if it could not ask the node.
+            a problem, and with 3 if it could not ask the node. If the node does not know yet whether the bot is up, this waits \
+            for up to 15 s.
             """)
 
     @OptionGroup var client: ClientOptions

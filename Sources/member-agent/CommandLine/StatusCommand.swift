@@ -13,7 +13,9 @@ struct StatusCommand: AsyncParsableCommand {
     func run() async throws {
         let client = try client.client()
         try await options.show { () async throws(Failure) in
-            try await client.get("/v1/status")
+            // The margin has the pools only while the node follows them.
+            _ = try await client.get("/v1/overview")
+            return try await client.get("/v1/status")
         } screen: { _ async throws(Failure) in
             let overview = try await client.get("/v1/overview")
             let status = try await client.get("/v1/status")
@@ -33,6 +35,7 @@ struct StatusCommand: AsyncParsableCommand {
                 "This is \(status.name) in region \(status.region). It has run version \(status.version) for \(age)."
             ),
         ]
+        lines += judgement.marginLines.map { TerminalText($0) }
         if !problems.isEmpty {
             let count = Figures.plural(problems.count, "problem", "problems")
             lines.append(TerminalText("\(count) found: run `member-agent doctor`.", .strong))

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GossipCore
 import GossipRuntime
 import Membership
 import Operations
@@ -26,6 +27,7 @@ struct Checkup {
             [note.what.text + ".", note.why.text, note.remedy.text].filter { !$0.isEmpty }.joined(
                 separator: " ")
         }
+        notes += judgement.marginLines
         compareClocks(judgement.generatedAt, own)
     }
 
@@ -35,13 +37,23 @@ struct Checkup {
             throw .failed(
                 "The node at \(client.endpoint) is stuck: its gossip loop does not run. Restart it.")
         }
-        let overview = try await client.get("/v1/overview")
-        var checkup = Checkup(try NodeClient.decode(JudgementAnswer.self, from: overview))
+        var checkup = Checkup(try await verdict(of: client))
         let status = try NodeClient.decode(StatusAnswer.self, from: try await client.get("/v1/status"))
         let members = try NodeClient.decode([MemberAnswer].self, from: try await client.get("/v1/members"))
         checkup.describe(status, members, at: client.endpoint)
-        checkup.checkCertificate(status)
         return checkup
+    }
+
+    /// Waits while the node does not know whether the bot is up. After 15 s, the node calls that a problem.
+    private static func verdict(of client: NodeClient) async throws(Failure) -> JudgementAnswer {
+        let deadline = Clocks.monotonic() + .seconds(20)
+        while true {
+            let answer = try NodeClient.decode(
+                JudgementAnswer.self, from: try await client.get("/v1/overview"))
+            guard answer.isPending, Clocks.monotonic() < deadline,
+                (try? await Task.sleep(for: .milliseconds(500))) != nil
+            else { return answer }
+        }
     }
 
     private mutating func describe(_ status: StatusAnswer, _ members: [MemberAnswer], at endpoint: Endpoint) {
@@ -52,35 +64,9 @@ struct Checkup {
         if let voters = status.voters, !voters.isEmpty {
             notes.append("Voters: \(voters.joined(separator: ", ")).")
         }
-        if let count = status.hostsThatMayFail, status.hasMajority == true {
-            notes.append(
-                count == 0
-                    ? "No host with a voter may fail: bots would lose their shards. With voters on three hosts, one may."
-                    : "\(Figures.plural(count, "host", "hosts")) may fail without stopping the bots of the others."
-            )
-        }
         let versions = RunningVersions(members)
         // Different versions work together.
         if versions.areSeveral { notes.append(versions.advice) }
-    }
-
-    private mutating func checkCertificate(_ status: StatusAnswer, at now: Date = Date()) {
-        guard let certificate = status.certificate, let start = Self.time(certificate.startsAt),
-            let end = Self.time(certificate.endsAt)
-        else { return }
-        // Programs that renew certificates do so when a third of the time is left, or a month.
-        let left = end.timeIntervalSince(now)
-        guard left < min(end.timeIntervalSince(start) / 5, 14 * 86_400) else { return }
-        problems.append(
-            ProblemAnswer(
-                severity: left < 0 ? "down" : "warning",
-                what: PhraseAnswer(
-                    left < 0
-                        ? "The certificate for HTTPS has expired"
-                        : "The certificate for HTTPS expires in \(Figures.age(left))"),
-                why: PhraseAnswer("Bots and browsers refuse a node with an expired certificate."),
-                remedy: PhraseAnswer(
-                    "Renew it. If you have, the log says why the node does not take the new one.")))
     }
 
     private static func time(_ text: String) -> Date? {

@@ -24,8 +24,9 @@ enum Letter: DriverLetter {
     case weakSecrets([Findings.WeakSecret])
     case diskError(String?)
     case diskDelay(DiskDelay?)
+    case certificate(Range<WallTime>)
     case advertise(Address)
-    case webhookFailures([Findings.WebhookFailure])
+    case webhookFailures([HostReport.WebhookFailure])
     case drain
     case undrain
     case leadRestart(ApplicationID, RestartState)
@@ -57,7 +58,7 @@ extension Letter {
         case .scraped, .prometheus, .persisted, .seeds, .leave, .discord, .tokenRefused, .refusals,
             .weakSecrets, .diskError, .drain, .undrain, .leadRestart, .clusterIdle, .history,
             .keyring,
-            .webhookFailures, .diskDelay, .advertise:
+            .webhookFailures, .diskDelay, .certificate, .advertise:
             break
         }
     }

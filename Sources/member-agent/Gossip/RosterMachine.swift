@@ -131,6 +131,8 @@ final class RosterMachine: StateMachine {
             handle(.diskError(error))
         case .diskDelay(let delay):
             handle(.diskDelay(delay))
+        case .certificate(let validity):
+            handle(.certificate(validity))
         case .advertise(let gossip):
             handle(.advertise(gossip, http: services.http.advertised(beside: gossip)))
         case .webhookFailures(let failures):
@@ -258,6 +260,7 @@ extension RosterMachine {
         let (start, hadNews) = (Clocks.threadTime(), Self.hasNews(&roster))
         services.pictures.assessment = judge.assess(
             roster.picture(at: Clocks.monotonic(), wall: Clocks.wall()))
+        roster.keep(services.pictures.assessment.testimony)
         pictureAt = Clocks.monotonic()
         // The first news after a quiet time is shown at once.
         pictureCost = hadNews ? Clocks.threadTime() - start : .zero

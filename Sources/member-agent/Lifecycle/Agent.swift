@@ -77,6 +77,7 @@ struct Agent: Sendable {
                 plan, channel: channel, store: writer, directory: directory.path, loops: loops, web: web,
                 log: log)
             gossip.mailbox.post(.weakSecrets(exposure.weakSecrets(settings)))
+            certificate?.reportValidity { [mailbox = gossip.mailbox] in mailbox.post(.certificate($0)) }
             log.notice(
                 "gossip is up",
                 metadata: [

@@ -1,3 +1,4 @@
+import GossipCore
 import GossipRuntime
 import Logging
 import ServiceLifecycle
@@ -43,6 +44,7 @@ final class CertificateService: Service {
     let certificate: ServerCertificate
     private let state: Mutex<(files: CertificateFiles, content: CertificateFiles.Content)>
     private let log: Logger
+    private let report = Mutex<@Sendable (Range<WallTime>) -> Void>({ _ in })
 
     /// How often it reads the files.
     private static let period = Duration.seconds(5)
@@ -56,6 +58,12 @@ final class CertificateService: Service {
         }
         state = Mutex((files, content))
         self.log = log
+    }
+
+    /// Tells when clients accept the certificate: now, and whenever there is a new one.
+    func reportValidity(to report: @escaping @Sendable (Range<WallTime>) -> Void) {
+        self.report.withLock { $0 = report }
+        report(certificate.validity)
     }
 
     func run() async throws {
@@ -89,6 +97,7 @@ final class CertificateService: Service {
                 } catch {
                     throw files.failure(error)
                 }
+                report.withLock { $0(certificate.validity) }
                 log.notice("HTTPS has a new certificate", metadata: ["path": "\(files.certificate)"])
             }
             state = (files, content)

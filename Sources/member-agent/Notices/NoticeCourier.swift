@@ -20,7 +20,7 @@ final class NoticeCourier: Sendable {
         var queue = NoticeQueue()
         var sending: Task<Void, Never>?
         var throttle = LogThrottle()
-        var failure: Findings.WebhookFailure?
+        var failure: HostReport.WebhookFailure?
         var failuresInARow = 0
     }
 
@@ -53,7 +53,7 @@ final class NoticeCourier: Sendable {
     var isIdle: Bool { state.withLock { $0.queue.isEmpty } }
 
     /// Why the webhook does not accept messages; nil again after the next delivery.
-    var failure: Findings.WebhookFailure? { state.withLock { $0.failure } }
+    var failure: HostReport.WebhookFailure? { state.withLock { $0.failure } }
 
     /// Queues changes, and sends a batch if one is due.
     func look(_ notices: [Notice], changes: [DeprecatedChanges.Item] = [], at now: Instant) {
@@ -144,8 +144,8 @@ final class NoticeCourier: Sendable {
             } else if outcome == .rejected || outcome == .refused
                 || state.failuresInARow > Self.transientFailuresMax
             {
-                state.failure = Findings.WebhookFailure(
-                    setting: hook.origin, reason: summary, since: state.failure?.since ?? Clocks.wall())
+                state.failure = HostReport.WebhookFailure(
+                    setting: hook.origin, reason: summary)
             }
             return state.throttle.allows("\(outcome)", at: now)
         }

@@ -24,7 +24,7 @@ struct NoticeService: Service {
     private struct State {
         var watch: ProblemWatch
         var open: OpenAlarms
-        var failures: [Findings.WebhookFailure] = []
+        var failures: [HostReport.WebhookFailure] = []
         var duty: NoticeDuty<Notice>
         var changes = DeprecatedChanges()
         var changeDuty: NoticeDuty<DeprecatedChanges.Item>

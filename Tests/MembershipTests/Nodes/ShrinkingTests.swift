@@ -25,7 +25,7 @@ struct ShrinkingTests {
         world.options.commitMilliseconds = commitMilliseconds...commitMilliseconds
         var tolerated: [Int?] = []
         for host in 0..<4 {
-            tolerated.append(world.picture(4)?.hostsThatMayFail)
+            tolerated.append(world.assessment(4)?.judgement.margin.hostsThatMayFail)
             #expect(stop(&world, host, isForGood: true) == .mayStop(true))
             world.perform(.leave(host))
             world.run(for: .seconds(3))

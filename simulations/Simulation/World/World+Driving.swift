@@ -88,8 +88,10 @@ extension World {
     func assessment(_ host: Int) -> Assessment? {
         guard let process = hosts[host].process else { return nil }
         let clock = hosts[host].clock
-        return process.judge.assess(
+        let assessment = process.judge.assess(
             process.roster.picture(at: clock.monotonic(at: time), wall: clock.wall(at: time)))
+        process.roster.keep(assessment.testimony)
+        return assessment
     }
 
     func picture(_ host: Int) -> FleetPicture? { assessment(host)?.picture }

@@ -1,0 +1,82 @@
+package import GossipCore
+
+/// What only a node itself can know about its host. It is part of the node's notice, so every node can judge it. The texts
+/// contain no secret.
+package struct HostReport: Hashable, Sendable {
+    /// A webhook that does not accept the node's messages.
+    package struct WebhookFailure: Hashable, Sendable {
+        /// The flag or variable that sets the webhook.
+        package var setting: String
+        package var reason: String
+
+        package init(setting: String, reason: String) { (self.setting, self.reason) = (setting, reason) }
+    }
+
+    /// Why the disk takes no writes; nil while it does.
+    package var diskError: String?
+    package private(set) var diskDelay: DiskDelay?
+    /// Whether the probes of others do not arrive at its address.
+    package var isUnreachable = false
+    /// `VotingStatus.isResigned`.
+    package var isResigned = false
+    /// When clients accept its certificate for HTTPS.
+    package var certificate: Range<WallTime>?
+    package var webhookFailures: [WebhookFailure] = []
+
+    /// Ignores small changes of a slow disk, because each change is gossiped.
+    mutating func note(_ delay: DiskDelay?) {
+        if case .slow(let former) = diskDelay, case .slow(let new) = delay, new < 2 * former, former < 2 * new
+        {
+            return
+        }
+        diskDelay = delay
+    }
+}
+
+/// ```
+/// flags 1       1 disk error, 2 hung disk, 4 unreachable, 8 resigned
+/// disk          error: varint length, UTF-8 | slow: varint ms, 0 if it is not
+/// certificate   start, end: varint ms, 0 without one
+/// webhooks      count 1, each: setting, reason: varint length, UTF-8
+/// ```
+extension HostReport {
+    static let textBytesMax = 100
+    private static let webhooksMax = 2
+
+    /// - Parameter textBytes: to which the texts are cut.
+    func write(to writer: inout PayloadWriter, textBytes: Int) {
+        writer.byte(
+            (diskError == nil ? 0 : 1) | (diskDelay == .hung ? 2 : 0) | (isUnreachable ? 4 : 0)
+                | (isResigned ? 8 : 0))
+        writer.text(diskError ?? "", max: textBytes)
+        if case .slow(let milliseconds) = diskDelay {
+            writer.varint(UInt64(milliseconds))
+        } else {
+            writer.varint(0)
+        }
+        for time in [certificate?.lowerBound, certificate?.upperBound] {
+            writer.varint(time?.milliseconds ?? 0)
+        }
+        writer.byte(UInt8(min(webhookFailures.count, Self.webhooksMax)))
+        for failure in webhookFailures.prefix(Self.webhooksMax) {
+            for text in [failure.setting, failure.reason] { writer.text(text, max: textBytes) }
+        }
+    }
+
+    init?(from reader: inout PayloadReader) {
+        guard let flags = reader.byte(), let error = reader.text(max: Self.textBytesMax),
+            let slow = reader.varint(),
+            let start = reader.varint(), let end = reader.varint(), start <= end, let count = reader.byte()
+        else { return nil }
+        diskError = flags & 1 == 0 ? nil : error
+        diskDelay = flags & 2 != 0 ? .hung : slow > 0 ? .slow(milliseconds: Int(slow)) : nil
+        (isUnreachable, isResigned) = (flags & 4 != 0, flags & 8 != 0)
+        if end > 0 { certificate = WallTime(milliseconds: start)..<WallTime(milliseconds: end) }
+        for _ in 0..<count {
+            guard let setting = reader.text(max: Self.textBytesMax),
+                let reason = reader.text(max: Self.textBytesMax)
+            else { return nil }
+            webhookFailures.append(WebhookFailure(setting: setting, reason: reason))
+        }
+    }
+}

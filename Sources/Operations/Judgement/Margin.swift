@@ -1,0 +1,137 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// What may still fail before bots stop, or before nobody is told (docs/problems.md).
+package struct Margin: Hashable, Sendable {
+    package struct Voter: Hashable, Sendable {
+        /// The raw values are those of `/v1/status`.
+        package enum State: String, Sendable {
+            case voting
+            /// Its node is stopped, dead or suspect.
+            case off
+            /// Its disk takes no writes, or hangs.
+            case diskFailed = "disk failed"
+            /// Its state directory is an old copy.
+            case restored
+            /// It does not have all registers yet.
+            case catchingUp = "catching up"
+        }
+
+        var id: NodeID
+        package var name: String
+        package var state: State
+    }
+
+    package struct Pool: Hashable, Sendable {
+        package struct Place: Hashable, Sendable {
+            package var node: String
+            package var spares: Int
+        }
+
+        package var application: String
+        package var spares: Int
+        /// The first 16, by name.
+        package var places: [Place]
+        package var identifiesLeft: UInt64?
+    }
+
+    package var voters: [Voter] = []
+    /// How many hosts may fail at once, whichever they are, before the voters lose their majority. Nodes with one IP address
+    /// are one host.
+    package var hostsThatMayFail = 0
+    /// The pools that bots use, as far as this node has them in view.
+    package var pools: [Pool] = []
+    /// The running nodes whose webhooks work.
+    package var alertingNodes: [String] = []
+
+    package init() {}
+
+    package var votingCount: Int { voters.count { $0.state == .voting } }
+
+    init(_ evidence: Evidence) {
+        let status = evidence.picture.status
+        var votes: [Address: Int] = [:]
+        for id in status.voting.voters {
+            let node = evidence.living.first { $0.id == id }
+            let state = node.map { Self.state(of: $0, evidence) } ?? .off
+            voters.append(Voter(id: id, name: evidence.name(of: id).plain, state: state))
+            if let node, state == .voting { votes[node.gossip.host, default: 0] += 1 }
+        }
+        voters.sort { $0.name < $1.name }
+        let byHost = status.hasMajority ? votes.values.sorted(by: >) : []
+        hostsThatMayFail = byHost.indices.count {
+            byHost.dropFirst($0 + 1).reduce(0, +) * 2 > status.voting.voters.count
+        }
+        pools = evidence.usedPools.filter(evidence.isInView).map { pool in
+            let places = pool.health.sparePlaces.map {
+                Pool.Place(node: evidence.name(of: $0.node).plain, spares: $0.count)
+            }
+            return Pool(
+                application: pool.name, spares: pool.spares, places: places.sorted { $0.node < $1.node },
+                identifiesLeft: pool.budget?.left)
+        }
+        let works = evidence.picture.nodeNotices.values(of: evidence.living) {
+            $0.notifies && $0.host.webhookFailures.isEmpty
+        }
+        alertingNodes = zip(evidence.living, works).filter { $1 == true }.map(\.0.name).sorted()
+    }
+
+    private static func state(of voter: MemberRecord, _ evidence: Evidence) -> Voter.State {
+        if let host = evidence.picture.nodeNotices.notice(of: voter)?.host {
+            if host.diskError != nil || host.diskDelay == .hung { return .diskFailed }
+            if host.isResigned { return .restored }
+        }
+        return evidence.findings.activeVoters.contains(voter.id) ? .voting : .catchingUp
+    }
+}
+
+// In words.
+extension Margin {
+    /// Sentences without their full stops.
+    package var summary: [Phrase] {
+        let alerts: Phrase =
+            alertingNodes.isEmpty ? "No node sends alerts" : "\(Self.nodes(alertingNodes)) can send alerts"
+        return (voters.isEmpty ? [] : [hosts]) + pools.map(Self.text) + [alerts]
+    }
+
+    /// `n2 is off and n3 has a failed disk`
+    static func reasons(_ voters: [Voter]) -> Phrase {
+        .list(
+            voters.compactMap { voter in
+                switch voter.state {
+                case .voting: nil
+                case .off: "\(node: voter.name) is off"
+                case .diskFailed: "\(node: voter.name) has a failed disk"
+                case .restored: "\(node: voter.name) was restored from a backup"
+                case .catchingUp: "\(node: voter.name) is catching up"
+                }
+            })
+    }
+
+    var hosts: Phrase {
+        let tolerance: Phrase =
+            hostsThatMayFail == 0
+            ? "No host with a voter may fail" : "\(.count(hostsThatMayFail, "host", "hosts")) may fail"
+        guard votingCount == voters.count else {
+            return
+                "\(tolerance): \(votingCount) of \(.count(voters.count, "voter", "voters")) can vote, since \(Self.reasons(voters))"
+        }
+        let hint = hostsThatMayFail == 0 ? ". With voters on three hosts, one may" : ""
+        let count: String = voters.count == 1 ? "there is one voter" : "all \(voters.count) voters vote"
+        return "\(tolerance): \(count)\(hint)"
+    }
+
+    private static func text(_ pool: Pool) -> Phrase {
+        let name = pool.application == ShardApplication.defaultName ? "" : " of \(pool.application)"
+        let places: Phrase = pool.places.isEmpty ? "" : " at \(nodes(pool.places.map(\.node)))"
+        let spares: Phrase =
+            pool.spares == 0
+            ? "No spare\(name) waits"
+            : "\(.count(pool.spares, "spare\(name) waits", "spares\(name) wait"))\(places)"
+        guard let left = pool.identifiesLeft else { return spares }
+        return "\(spares), and \(.count(Int(clamping: left), "identify is", "identifies are")) left today"
+    }
+
+    private static func nodes(_ names: [String]) -> Phrase { .list(names.map { "\(node: $0)" }) }
+}

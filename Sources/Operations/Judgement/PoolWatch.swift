@@ -1,0 +1,66 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// What the judge remembers of one pool: since when each shard has been without a connected bot, and whether there were spares.
+struct PoolWatch: Sendable {
+    var log = OnsetLog()
+    /// As of the last look at which the pool was in view. A problem does not end because the coordinator is out of reach.
+    var problems: [Problem] = []
+    private(set) var hasLostSpares = false
+    /// Where each shard ran last, to say where to look for a bot that is gone.
+    private var homes: [Int: NodeID] = [:]
+    private let application: ApplicationID
+
+    /// Bots also wait while a pool starts or grows. Only one that has waited this long beside a running pool is margin.
+    private static let spareAge = Instant.Span.seconds(60)
+    /// After this time without a spare, the pool counts as one that has none.
+    private static let spareMemory = Instant.Span.seconds(3_600)
+
+    init(_ application: ApplicationID) { self.application = application }
+
+    func outage(of shard: Int) -> Onset? { log.onsets[key(shard)] }
+
+    /// Takes a pool that is in view.
+    mutating func look(at pool: ShardPool, _ evidence: Evidence) {
+        let now = evidence.picture.now
+        log.begin(at: now, isInView: true, evidence.findings.testimonies)
+        var held: Set<Int> = []
+        var isWhole = pool.wasUsed
+        for holder in pool.holders where holder.state != .grace {
+            held.insert(holder.shard)
+            if holder.wasHeard { homes[holder.shard] = holder.home }
+            guard !holder.isRunning || evidence.isLost(holder) else { continue }
+            let isSilent = holder.wasHeard && (holder.shardState == .silent || evidence.isLost(holder))
+            let since = holder.darkSince ?? (isSilent ? holder.lastBeat : evidence.now)
+            log.note(key(holder.shard), age: .seconds(evidence.age(of: since)), node: homes[holder.shard])
+            isWhole = false
+        }
+        for shard in 0..<(pool.wasUsed ? pool.size?.shards ?? 0 : 0) where !held.contains(shard) {
+            log.note(key(shard), node: homes[shard])
+            isWhole = false
+        }
+        watchSpares(of: pool, isWhole: isWhole, at: now)
+    }
+
+    private mutating func watchSpares(of pool: ShardPool, isWhole: Bool, at now: Instant) {
+        let (waiting, loss) = (
+            log.known(key(-1)), log.known(Problem.Key(kind: .spares, subject: pool.name).onsetKey)
+        )
+        hasLostSpares = false
+        guard pool.resize == nil else { return }
+        if pool.spares == 0, let waiting {
+            hasLostSpares =
+                loss.map { $0.age(at: now) < Self.spareMemory } ?? (waiting.age(at: now) >= Self.spareAge)
+        }
+        if hasLostSpares || pool.spares > 0 && (isWhole || waiting != nil) { log.note(key(-1)) }
+    }
+
+    /// - Parameter shard: -1 for "spares wait".
+    private func key(_ shard: Int) -> UInt64 { application.number &+ UInt64(truncatingIfNeeded: shard) }
+}
+
+extension ShardPool.Holder {
+    /// False for a session that a new coordinator has inherited, until its bot beats.
+    var wasHeard: Bool { lastBeat.milliseconds > 0 }
+}
