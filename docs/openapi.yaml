@@ -717,6 +717,9 @@ paths:
         - `picture`: the documents have changed, or 5 s have passed. The data is a `PictureChange`. It has no id, and comes
           only if `kinds` names it.
 
+        A node tells only what it has watched. It has `shard` events while it coordinates or follows the pool, and none for
+        the time before its start.
+
         A comment comes after 10 s without an event. The node drops a reader that takes nothing for 20 s.
       parameters:
         - name: kinds

@@ -45,6 +45,8 @@ package protocol NodeService: Sendable {
     func takeRefusals(_ refusals: [Findings.Refusal])
     /// The newest picture and its judgement, without waiting for the gossip loop.
     var assessment: Assessment { get }
+    /// Where the changes between its assessments are recorded. A server reads it once.
+    var chronicle: Chronicle { get }
     /// Calls `wake` once, on any thread, when there may be a newer picture. It replaces an earlier `wake`.
     func onNextPicture(_ wake: @escaping @Sendable () -> Void)
     /// Read on an event loop, so it must not block.
@@ -53,6 +55,9 @@ package protocol NodeService: Sendable {
 
 extension NodeService {
     package var picture: FleetPicture { assessment.picture }
+
+    /// For a node whose changes only the server reads.
+    package var chronicle: Chronicle { Chronicle(assessment) }
 
     package var vitals: NodeVitals { NodeVitals() }
 

@@ -20,14 +20,16 @@ struct ProblemWatchTests {
             remedy: "")
     }
 
-    private func picture(_ problems: [Problem], isSynchronised: Bool = true) -> Assessment {
-        let picture = FleetPicture(
+    private func picture(_ problems: [Problem], at second: Int, isSynchronised: Bool = true) -> Assessment {
+        var picture = FleetPicture(
             version: 1, generatedAt: WallTime(milliseconds: Self.start), global: Metrics(), fleets: [],
             members: [],
             status: FleetPicture.Status(
                 own: Sample.member(1), startedAt: WallTime(milliseconds: Self.start),
                 isSynchronised: isSynchronised, hasMajority: true, entries: 0, fingerprint: 0,
                 traffic: Traffic()))
+        picture.generatedAt.milliseconds += UInt64(second) * 1_000
+        picture.now = .zero + .seconds(second)
         var assessment = Assessment(picture)
         assessment.judgement.problems = problems
         assessment.judgement.bots = problems.contains { $0.severity == .down } ? .down : .up
@@ -37,18 +39,20 @@ struct ProblemWatchTests {
     /// What is told of problems that change at these seconds, with a look each second.
     private func told(
         _ changes: [Int: [Problem]], until end: Int, unknown: Range<Int> = 0..<0,
-        restoring open: OpenAlarms = OpenAlarms()
+        restoring open: OpenAlarms = OpenAlarms(), step: (at: Int, milliseconds: Int64) = (0, 0)
     ) -> [String] {
         var watch = ProblemWatch(restoring: open)
+        var stream = ChangeStream(picture([], at: 0))
         var problems: [Problem] = []
         var told: [String] = []
         for second in 0...end {
             problems = changes[second] ?? problems
-            let now = Instant.zero + .seconds(Double(second))
-            let wall = WallTime(milliseconds: Self.start + UInt64(second) * 1_000)
-            var current = picture(problems)
+            var current = picture(problems, at: second)
+            if second >= step.at {
+                current.picture.generatedAt = current.picture.generatedAt.shifted(by: step.milliseconds)
+            }
             if unknown.contains(second) { current.judgement.bots = .unknown }
-            for notice in watch.look(at: current, now: now, wall: wall) {
+            for notice in watch.look(at: stream.batch(upTo: current), now: current.picture.now) {
                 let end = notice.secondsLasted.map { " over after \(Int($0))" } ?? ""
                 told.append("\(second): \(notice.problem.what.plain)\(end)")
             }
@@ -60,6 +64,17 @@ struct ProblemWatchTests {
     func lasting() {
         #expect(
             told([40: [problem(since: 40)], 100: []], until: 200) == ["50: down", "110: down over after 60"])
+    }
+
+    @Test(
+        "A step of the clock does not change how long it lasted",
+        arguments: [10_800_000, -10_800_000] as [Int64])
+    func clockStep(milliseconds: Int64) {
+        let changes = [40: [problem(since: 40)], 80: [problem("more", since: 40)], 100: []]
+        #expect(
+            told(changes, until: 200, step: (70, milliseconds)) == [
+                "50: down", "90: more", "110: more over after 60",
+            ])
     }
 
     @Test("A restart of some seconds tells nothing, neither does a moment without the problem")
@@ -101,7 +116,9 @@ struct ProblemWatchTests {
             .nodeDead, "n2", .down, "dead", why: "", remedy: "",
             consequences: ["\(shards: "Shard 0", of: pool)"])
         let empty = Problem(.nodeDead, "n2", .warning, "still dead", why: "", remedy: "")
-        let dark = Problem(.botDown, "default", .down, "\(shards: "no bot", of: pool)", why: "", remedy: "")
+        let death = WallTime(milliseconds: Self.start + 40_000)
+        let dark = Problem(
+            .botDown, "default", .down, since: death, "\(shards: "no bot", of: pool)", why: "", remedy: "")
         let news = told([40: [dead], 99: [empty, dark], 110: [empty]], until: 300)
         #expect(news == ["50: dead", "109: no bot", "109: still dead", "120: no bot over after 70"])
     }
@@ -144,10 +161,10 @@ struct ProblemWatchTests {
     @Test("Nothing is told before the node is synchronised")
     func unsynchronised() {
         var watch = ProblemWatch()
-        for second in 0...60 {
-            let now = Instant.zero + .seconds(Double(second))
-            let picture = picture([problem()], isSynchronised: false)
-            #expect(watch.look(at: picture, now: now, wall: WallTime(milliseconds: 0)).isEmpty)
+        var stream = ChangeStream(picture([], at: 0, isSynchronised: false))
+        for second in 0..<30 {
+            let seen = picture([problem()], at: second, isSynchronised: false)
+            #expect(watch.look(at: stream.batch(upTo: seen), now: seen.picture.now).isEmpty)
         }
     }
 
@@ -156,13 +173,14 @@ struct ProblemWatchTests {
     )
     func alone() {
         var watch = ProblemWatch()
+        var stream = ChangeStream(picture([], at: 0, isSynchronised: false))
         var notices: [Notice] = []
         for second in 0...130 {
             var seen = picture(
-                [problem("dead", second < 100 ? .down : .warning, since: 20)], isSynchronised: false)
-            seen.picture.generatedAt = WallTime(milliseconds: Self.start + UInt64(second) * 1_000)
+                [problem("dead", second < 100 ? .down : .warning, since: 20)], at: second,
+                isSynchronised: false)
             seen.judgement.bots = second < 100 ? .down : .up
-            notices += watch.look(at: seen, now: .zero + .seconds(second), wall: seen.picture.generatedAt)
+            notices += watch.look(at: stream.batch(upTo: seen), now: seen.picture.now)
         }
         #expect(
             notices.map { $0.problem.consequences.map(\.plain) } == [[], ["The outage was over after 80 s"]])

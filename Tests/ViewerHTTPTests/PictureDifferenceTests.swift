@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import Testing
 
+@testable import Operations
 @testable import ViewerHTTP
 
 @Suite("The changes between two pictures")
@@ -12,13 +13,14 @@ struct PictureDifferenceTests {
         new.version += 1
         change(&new)
         let rows = old.fleets.map { RowAges(all: $0.clusters.count, changedIn: old.version) }
-        return PictureDifference(from: old, rows: rows, pools: [], to: new)
+        return PictureDifference(from: old, rows: rows, to: new)
     }
 
     private func told(_ difference: PictureDifference) -> [String] {
-        difference.news.map { news in
+        difference.news.compactMap { news in
+            guard let event = PageEvent(FleetEvent(news, in: .sample()), sequence: 1) else { return nil }
             var json = JSONWriter()
-            json.event(FleetEvent(sequence: 1, at: FleetPicture.instant, news: news))
+            json.event(event)
             let text = String(decoding: json.bytes, as: UTF8.self)
             return text.replacing(#""at":"2026-11-21T08:58:12.238Z","#, with: "")
         }

@@ -3,26 +3,31 @@ import Sharding
 import Testing
 
 @testable import GossipCore
-@testable import ViewerHTTP
+@testable import Operations
 
 @Suite("The changes of a pool between two pictures")
 struct PoolDifferenceTests {
     private static let elsewhere = NodeID(high: 0, low: 1)
 
+    private typealias Difference = (news: [FleetEvent.News], ages: PoolAges)
+
     /// Shards 0 and 2 of four held, 1 in its grace.
     private func difference(
         from old: ShardPool = .sample(), _ change: (inout ShardPool) -> Void
-    ) -> PoolDifference {
+    ) -> Difference {
         var picture = FleetPicture.sample()
-        let ages = PoolAges(old, at: picture.generatedAt, version: picture.version)
+        let ages = PoolAges(old, after: nil, isWatched: false, in: Assessment(picture))
         picture.version += 1
         picture.generatedAt.milliseconds += 1_000
         var new = old
         change(&new)
-        return PoolDifference(from: old, ages, to: new, in: picture)
+        return (
+            PoolDifference(from: old, to: new).news,
+            PoolAges(new, after: (old, ages), isWatched: true, in: Assessment(picture))
+        )
     }
 
-    private func told(_ difference: PoolDifference) -> [String] {
+    private func told(_ difference: Difference) -> [String] {
         difference.news.compactMap { news in
             guard case .shard(let shard, let change) = news else { return nil }
             return "\(shard.shard) \(change.label) \(shard.homeName ?? "")"
@@ -100,10 +105,20 @@ struct PoolDifferenceTests {
         #expect(gone.ages.changedIn.count == 2)
     }
 
-    @Test("A new pool has events for held shards, not for free ones")
-    func arrival() {
-        let difference = PoolDifference(from: nil, nil, to: .sample(), in: .sample())
-        #expect(told(difference) == ["0 held node-a", "1 ended node-a", "2 held node-a"])
-        #expect(difference.ages.changedIn.count == 4)
+    @Test("At a first look only a session of the last seconds is an event, and the rows have their own times")
+    func firstLook() {
+        var (picture, pool) = (FleetPicture.sample(), ShardPool.sample(shards: 3))
+        picture.generatedAt.milliseconds += 65_000
+        pool.holders[2].since = picture.generatedAt.earlier(by: 500)
+        let ages = PoolAges(pool, after: nil, isWatched: false, in: Assessment(picture))
+        #expect(told((PoolDifference(firstLookAt: pool, in: picture).news, ages)) == ["2 held node-a"])
+        #expect(ages.stateSince.map { picture.generatedAt.age(of: $0) } == [65_000, 5_000, 500])
+    }
+
+    @Test("A new coordinator that learns the node of a bot has seen no move")
+    func inherited() {
+        var old = ShardPool.sample()
+        (old.holders[0].home, old.holders[0].homeName) = (NodeID(high: 0, low: 0), nil)
+        #expect(told(difference(from: old) { $0 = .sample() }).isEmpty)
     }
 }

@@ -24,12 +24,15 @@ package struct Logbook: Sendable {
     private var places: [UInt64: Int] = [:]
     private let capacity: Int
     package private(set) var newest: UInt64 = 0
+    /// The start of the latest record.
+    private var latest: WallTime
     /// All records that ended by then were dropped.
     package private(set) var droppedUntil = WallTime(milliseconds: 0)
 
     /// - Parameter stored: ascending by position.
     package init(_ stored: [Entry] = [], capacity: Int = Logbook.recordsMax) {
         self.capacity = capacity
+        latest = stored.lazy.map(\.record.start).max() ?? WallTime(milliseconds: 0)
         keep(stored)
         newest = stored.last?.position ?? 0
     }
@@ -46,14 +49,22 @@ package struct Logbook: Sendable {
     }
 
     mutating func merge(_ record: HistoryRecord, at now: WallTime) {
-        let oldest = max(now.earlier(by: Self.keptMilliseconds), horizon)
-        // One wrong clock must not hide the history.
-        let lead = record.kind == .horizon ? 0 : HistoryRecord.dayMilliseconds
-        guard record.lastAt > oldest, record.start.earlier(by: lead) <= now else { return }
+        let monthAgo = now.earlier(by: Self.keptMilliseconds)
+        // One wrong clock must not hide the history, whether it is the record's or this node's.
+        let isPossible =
+            record.kind == .horizon
+            ? record.start <= now
+            : record.start.earlier(by: HistoryRecord.dayMilliseconds) <= max(now, latest)
+        guard isPossible, record.lastAt > max(min(droppedUntil, monthAgo), horizon) else { return }
         if let place = places[record.id] {
-            guard record.replaces(entries[place].record) else { return }
+            let known = entries[place].record
+            // An observer whose clock is years behind is not the earlier one.
+            guard record.replaces(known), record.revision > known.revision || record.lastAt > monthAgo else {
+                return
+            }
             entries[place].isReplaced = true
         }
+        latest = max(latest, record.start)
         newest = max(newest + 1, min(now.milliseconds, 1 << 42) << 10)
         places[record.id] = entries.count
         entries.append(Entry(position: newest, record: record))
@@ -64,7 +75,16 @@ package struct Logbook: Sendable {
         }
     }
 
-    mutating func expire(at now: WallTime) { drop(until: now.earlier(by: Self.keptMilliseconds)) }
+    /// Drops the records that are older than a month. A time without records counts as one day at most, because the clock may
+    /// have jumped over it. So a clock that is years ahead costs only the day that is kept beyond the promised 30.
+    mutating func expire(at now: WallTime) {
+        var (later, age) = (now, UInt64(0))
+        for time in entries(after: 0).map(\.record.lastAt).filter({ $0 <= now }).sorted(by: >) {
+            age += min(later.age(of: time), HistoryRecord.dayMilliseconds)
+            if age >= Self.keptMilliseconds { return drop(until: time) }
+            later = time
+        }
+    }
 
     /// Drops the oldest tenth.
     private mutating func makeRoom(at now: WallTime) {

@@ -30,6 +30,8 @@ package struct PoolHistory: Sendable {
     /// By shard, ascending. All have an end.
     private var spans: [Int: [Outage]] = [:]
     private let horizon: WallTime
+    /// The present number of shards, or the larger one during a resize.
+    package let shardCount: Int
 
     /// A watch that was extended so recently is still going on: the news of it takes some seconds.
     private static let liveMilliseconds: UInt64 = 6_000
@@ -47,9 +49,12 @@ package struct PoolHistory: Sendable {
     package init(_ application: String, in book: Logbook, at now: WallTime) {
         horizon = book.horizon
         let entries = book.entries().lazy.filter { $0.record.application == application }
-        watches = entries.filter { $0.record.kind == .watch }.map(\.record).sorted { $0.start < $1.start }
-        let live = watches.last.flatMap { now.age(of: $0.lastAt) <= Self.liveMilliseconds ? $0 : nil }
-        if let live { watches[watches.count - 1].end = max(now, live.lastAt) }
+        let observed = Array(entries.filter { $0.record.kind == .watch }.map(\.record))
+        // The one that changed last. After a clock was set back, it is not the one with the latest start.
+        let live = observed.last.flatMap { now.age(of: $0.lastAt) <= Self.liveMilliseconds ? $0 : nil }
+        shardCount = observed.last?.shard ?? 0
+        watches = observed.sorted { $0.start < $1.start }
+        if let live, let place = watches.firstIndex(of: live) { watches[place].end = max(now, live.lastAt) }
         let ends = Dictionary(watches.map { ($0.id, $0.lastAt) }) { $1 }
         for entry in entries where entry.record.isSpan {
             guard let shard = entry.record.shard, let end = ends[entry.record.watch] else { continue }
@@ -62,9 +67,6 @@ package struct PoolHistory: Sendable {
         }
         spans = spans.mapValues { $0.sorted { $0.record.start < $1.record.start } }
     }
-
-    /// The present number of shards, or the larger one during a resize.
-    package var shardCount: Int { watches.last?.shard ?? 0 }
 
     package var outages: [Outage] {
         let takeovers = takeovers

@@ -34,7 +34,6 @@ struct PoolRecorder: Sendable {
     private var firstLook: WallTime?
     private var spans: [Int: Span] = [:]
     private var bots: [Int: Bot] = [:]
-    private var resize: ResizeProgress?
 
     /// After a longer time between two pictures, the node stood still and has missed what happened.
     private static let gapMilliseconds: UInt64 = 5_000
@@ -43,7 +42,6 @@ struct PoolRecorder: Sendable {
 
     /// A new coordinator learns where the bots run from their beats, or from the logbook if they never beat again.
     init(_ pool: ShardPool, _ book: Logbook) {
-        resize = pool.resize
         let grants = book.entries().map(\.record).filter { $0.kind == .shard && $0.application == pool.name }
         for grant in grants.sorted(by: { $0.start < $1.start }) {
             guard let shard = grant.shard, let since = UInt64(grant.detail) else { continue }
@@ -51,12 +49,16 @@ struct PoolRecorder: Sendable {
         }
     }
 
-    mutating func look(at pool: ShardPool, _ picture: FleetPicture, into records: inout [HistoryRecord]) {
+    /// The times before and after a step cannot be compared, so the next look begins a new watch.
+    mutating func onClockStep() { watch = nil }
+
+    mutating func look(at pool: ShardPool, _ batch: ChangeStream.Batch, into records: inout [HistoryRecord]) {
+        let picture = batch.assessment.picture
         let now = picture.generatedAt
+        records += events(of: pool, batch)
         guard now != watch?.end, let size = pool.size?.shards else { return }
         let count = max(size, pool.resize?.formerShards ?? 0)
         extendWatch(of: pool, shards: count, picture, into: &records)
-        noteResize(of: pool, to: size, at: now, into: &records)
         let holders = Dictionary(pool.holders.lazy.filter { $0.state != .grace }.map { ($0.shard, $0) }) {
             $1
         }
@@ -64,7 +66,8 @@ struct PoolRecorder: Sendable {
             .subtracting(picture.members.lazy.filter { $0.record.state < .dead }.map(\.record.name))
         for shard in 0..<count {
             let holder = Self.server(of: shard, holders, pool)
-            var finding = judge(shard, holder, pool, downNodes: down, at: now)
+            let isServed = holder.map { $0.isRunning || Self.isTakingOver($0, holders, pool) } ?? false
+            var finding = judge(shard, holder, isServed: isServed, pool, downNodes: down, at: now)
             if finding?.kind == .outage, pool.health.loops.contains(where: { $0.shard == shard }) {
                 finding?.cause = .crashLoop
             }
@@ -72,7 +75,7 @@ struct PoolRecorder: Sendable {
             let isOnTrial =
                 holder?.shardState == .starting && holder?.connectedAt != nil && holder?.darkSince == nil
             if !isOnTrial { update(shard, finding, holder, at: now, into: &records) }
-            noteBot(holder, on: shard, of: pool, at: now, into: &records)
+            noteBot(holder, on: shard)
         }
     }
 
@@ -96,16 +99,52 @@ struct PoolRecorder: Sendable {
         if let watch { records.append(watch) }
     }
 
-    private mutating func noteResize(
-        of pool: ShardPool, to size: Int, at now: WallTime, into records: inout [HistoryRecord]
-    ) {
-        defer { resize = pool.resize }
-        guard pool.resize?.formerShards != resize?.formerShards else { return }
-        let change: HistoryChange = pool.resize == nil ? .resizeEnded : .resizeBegan
-        var record = HistoryRecord(.pool, key: "\(now.milliseconds) \(pool.name)", at: now, change.rawValue)
-        record.application = pool.name
-        record.detail = pool.resize.map { "\($0.formerShards) to \(size)" } ?? "\(size)"
-        records.append(record)
+    /// Grants and resizes.
+    private func events(of pool: ShardPool, _ batch: ChangeStream.Batch) -> [HistoryRecord] {
+        let picture = batch.assessment.picture
+        // A session has the time of the bot's node, whose clock may differ. That is the best there is for an inherited one.
+        func inherited(_ shard: FleetEvent.ShardNews) -> HistoryRecord? {
+            Self.grant(shard, at: min(shard.since, picture.generatedAt))
+        }
+        var all: [HistoryRecord?] {
+            pool.holders.filter { $0.state != .grace }.map { inherited(FleetEvent.ShardNews($0, of: pool)) }
+        }
+        // The events before the first look were a former coordinator's.
+        if firstLook == nil { return all.compactMap { $0 } }
+        var records: [HistoryRecord?] = []
+        for event in batch.events {
+            let time = picture.wall(at: event.at.now)
+            switch event.news {
+            case .poolSeen(let seen) where seen.application == pool.application: records += all
+            case .shard(let shard, .held) where shard.application == pool.name && shard.isNewSession:
+                records.append(Self.grant(shard, at: time))
+            case .shardDetails(let shard) where shard.application == pool.name:
+                records.append(inherited(shard))
+            case .resize(pool.name, let former, let size):
+                let change: HistoryChange = former == nil ? .resizeEnded : .resizeBegan
+                var record = HistoryRecord(
+                    .pool, key: "\(time.milliseconds) \(pool.name)", at: time, change.rawValue)
+                (record.application, record.detail) = (
+                    pool.name, former.map { "\($0) to \(size)" } ?? "\(size)"
+                )
+                records.append(record)
+            default: break
+            }
+        }
+        return records.compactMap { $0 }
+    }
+
+    /// - Returns: nil while the bot's node is not known.
+    private static func grant(_ shard: FleetEvent.ShardNews, at time: WallTime) -> HistoryRecord? {
+        guard let node = shard.homeName else { return nil }
+        var record = HistoryRecord(
+            .shard, key: "\(shard.shard) \(shard.since.milliseconds) \(shard.application)", at: time,
+            HistoryChange.granted.rawValue)
+        (record.application, record.shard, record.detail) = (
+            shard.application, shard.shard, "\(shard.since.milliseconds)"
+        )
+        (record.node, record.cluster) = (node, shard.cluster?.identity ?? "")
+        return record
     }
 
     /// The bot that answers a shard's guilds, or will. During a resize it may run under either number of shards.
@@ -122,11 +161,24 @@ struct PoolRecorder: Sendable {
         return candidates.first(where: \.isRunning) ?? candidates.first
     }
 
+    /// Whether the former bot of a live resize has chosen when to leave these guilds to this standby. The standby hears of it
+    /// with its next beat, and keeps the events until then.
+    private static func isTakingOver(
+        _ standby: ShardPool.Holder, _ holders: [Int: ShardPool.Holder], _ pool: ShardPool
+    ) -> Bool {
+        guard standby.report.switching?.isStandby == true, [.connected, .held].contains(standby.shardState),
+            let former = pool.resize?.formerShards, former > 0,
+            let change = holders[standby.shard % former]?.report.switching
+        else { return false }
+        return change.shards == standby.count && change.since > 0
+    }
+
     private func judge(
-        _ shard: Int, _ holder: ShardPool.Holder?, _ pool: ShardPool, downNodes: Set<String>, at now: WallTime
+        _ shard: Int, _ holder: ShardPool.Holder?, isServed: Bool, _ pool: ShardPool, downNodes: Set<String>,
+        at now: WallTime
     ) -> Finding? {
         let (last, firstLook) = (bots[shard], firstLook ?? now)
-        if let holder, holder.isRunning {
+        if let holder, isServed {
             return holder.shardState == .held ? Finding(kind: .held, since: now) : nil
         }
         let isNodeDown = last.map { downNodes.contains($0.node) } ?? false
@@ -221,30 +273,15 @@ struct PoolRecorder: Sendable {
         return Span(record: record, silentSession: finding.cause?.isSilence == true ? holder?.since : nil)
     }
 
-    private mutating func noteBot(
-        _ holder: ShardPool.Holder?, on shard: Int, of pool: ShardPool, at now: WallTime,
-        into records: inout [HistoryRecord]
-    ) {
+    private mutating func noteBot(_ holder: ShardPool.Holder?, on shard: Int) {
         guard let holder else {
             bots[shard]?.isPresent = false
             return
         }
         let known = bots[shard].flatMap { $0.since == holder.since ? $0 : nil }
-        let bot = Bot(
+        bots[shard] = Bot(
             since: holder.since, node: holder.homeName ?? known?.node ?? "",
             cluster: holder.cluster?.identity ?? known?.cluster ?? "",
             wasHeard: holder.lastBeat.milliseconds > 0, isPresent: true)
-        bots[shard] = bot
-        guard known?.node.isEmpty ?? true, !bot.node.isEmpty else { return }
-        // A session has the time of the bot's node, whose clock may differ. That is the best there is for an inherited one.
-        let time = known != nil || now == firstLook ? min(holder.since, now) : now
-        var record = HistoryRecord(
-            .shard, key: "\(holder.shard) \(holder.since.milliseconds) \(pool.name)", at: time,
-            HistoryChange.granted.rawValue)
-        record.detail = "\(holder.since.milliseconds)"
-        (record.application, record.shard, record.node, record.cluster) = (
-            pool.name, holder.shard, bot.node, bot.cluster
-        )
-        records.append(record)
     }
 }

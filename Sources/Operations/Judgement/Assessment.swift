@@ -25,10 +25,3 @@ package struct Assessment: Sendable {
             }
     }
 }
-
-extension FleetPicture {
-    /// A node first catches up with its peers. One that reaches none, as after `recover-voters`, must still report.
-    var isReadyToReport: Bool {
-        status.isSynchronised || generatedAt.milliseconds >= status.startedAt.milliseconds + 30_000
-    }
-}

@@ -1,8 +1,8 @@
 package import GossipCore
-package import Membership
+import Membership
 import Sharding
 
-/// Finds the `changes` of the JSON webhook, which `notices` has superseded (docs/deprecated.md). A change is reported once it
+/// Makes the `changes` of the JSON webhook, which `notices` has superseded (docs/deprecated.md). A change is reported once it
 /// has lasted for `ProblemWatch.patience`, so a quick restart sends nothing.
 package struct DeprecatedChanges {
     package struct Item: Hashable, Sendable {
@@ -20,90 +20,102 @@ package struct DeprecatedChanges {
         package var home: String?
     }
 
-    private enum Subject: Hashable {
-        case number(String)
-        case health(String)
+    private enum Subject: Hashable, Comparable {
+        case cluster(String, Aspect)
         case shard(String, Int)
+
+        enum Aspect: Comparable { case number, health }
     }
 
-    private struct Sighting {
-        var subject: Subject
-        /// nil while the state is not known.
-        var item: Item?
-        var since: WallTime?
-    }
-
+    /// What the webhook has been told, or is taken to know.
     private var reported: [Subject: Item] = [:]
-    private var pending: [Subject: (item: Item, at: Instant, wall: WallTime)] = [:]
-    private var steadyAt: Instant?
+    /// The subjects that changed, and when they last did.
+    private var pending: [Subject: Instant] = [:]
     private var nextLook = Instant.zero
 
     package init() {}
 
-    package mutating func look(at picture: FleetPicture, now: Instant, wall: WallTime) -> [Item] {
-        guard now >= nextLook, picture.isReadyToReport || steadyAt != nil else { return [] }
+    package mutating func look(at batch: ChangeStream.Batch, now: Instant) -> [Item] {
+        let picture = batch.assessment.picture
+        for event in batch.events { note(event, start: picture.status.startedAt) }
+        guard now >= nextLook else { return [] }
         nextLook = now + NoticeQueue.gather
-        let steadyAt = steadyAt ?? now + ProblemWatch.warmUp
-        self.steadyAt = steadyAt
-        let former = (reported: reported, pending: pending)
-        (reported, pending) = ([:], [:])
-        var due: [Item] = []
-        for sighting in Self.clusters(picture) + picture.pools.flatMap(Self.shards) {
-            let (subject, before) = (sighting.subject, former.reported[sighting.subject])
-            reported[subject] = before
-            guard var item = sighting.item, item != before else { continue }
-            let isOld = now < steadyAt && sighting.since.map { $0 < picture.status.startedAt } ?? false
+        let due = pending.filter { now - $0.value >= ProblemWatch.patience }
+        guard !due.isEmpty else { return [] }
+        let clusters = Dictionary(picture.fleets.flatMap(\.clusters).map { ($0.identity, $0) }) { $1 }
+        var items: [Item] = []
+        for (subject, changedAt) in due.sorted(by: { $0.key < $1.key }) {
+            var (item, isOld): (Item?, Bool) = (nil, false)
+            switch subject {
+            case .cluster(let identity, let aspect):
+                item = clusters[identity].flatMap { Self.item(aspect, of: $0) }
+            case .shard(let name, let shard):
+                guard let pool = picture.pools.first(where: { $0.name == name }), picture.isFresh(pool) else {
+                    continue
+                }
+                let place = pool.holders.position { $0.shard < shard }
+                let holder = pool.holders.dropFirst(place).first.flatMap { $0.shard == shard ? $0 : nil }
+                item = Self.item(shard, holder, of: pool)
+                isOld = holder.map { $0.since < picture.status.startedAt } ?? false
+            }
+            pending[subject] = nil
+            guard var item, item != reported[subject] else { continue }
+            let before = reported.updateValue(item, forKey: subject)
             let isResting =
                 ["up", "free"].contains(item.change) && before?.change ?? item.change == item.change
-            let seen =
-                former.pending[subject].flatMap { $0.item == item ? $0 : nil } ?? (
-                    item: item, at: now, wall: wall
-                )
-            if isOld || isResting {
-                reported[subject] = item
-            } else if now - seen.at < ProblemWatch.patience {
-                pending[subject] = seen
-            } else {
-                reported[subject] = item
-                item.at = seen.wall
-                due.append(item)
+            if isResting || isOld && before == nil { continue }
+            item.at = picture.wall(at: changedAt)
+            items.append(item)
+        }
+        return items
+    }
+
+    private mutating func note(_ event: FleetEvent, start: WallTime) {
+        switch event.news {
+        case .meshSeen(let assessment):
+            for cluster in assessment.picture.fleets.flatMap(\.clusters) {
+                for aspect in [Subject.Aspect.number, .health]
+                where pending[.cluster(cluster.identity, aspect)] == nil {
+                    reported[.cluster(cluster.identity, aspect)] = Self.item(aspect, of: cluster)
+                }
             }
-        }
-        return due
-    }
-
-    private static func clusters(_ picture: FleetPicture) -> [Sighting] {
-        picture.fleets.flatMap(\.clusters).flatMap { cluster in
-            let numbered = Item(
-                kind: "cluster", change: "numbered", identity: cluster.identity, fleet: cluster.fleet,
-                number: cluster.number?.value)
-            var health = numbered
-            (health.change, health.reason) = (cluster.isUp ? "up" : "down", cluster.down?.label)
-            return [
-                Sighting(
-                    subject: .number(cluster.identity), item: cluster.number == nil ? nil : numbered,
-                    since: cluster.since),
-                Sighting(
-                    subject: .health(cluster.identity),
-                    item: cluster.isKnown && !cluster.isRetired ? health : nil,
-                    since: cluster.since),
-            ]
+        case .poolSeen(let pool):
+            for holder in pool.holders
+            where holder.since < start && reported[.shard(pool.name, holder.shard)] == nil {
+                reported[.shard(pool.name, holder.shard)] = Self.item(holder.shard, holder, of: pool)
+            }
+            for shard in 0..<(pool.size?.shards ?? 0) { pending[.shard(pool.name, shard)] = event.at.now }
+        case .cluster(let cluster, .forgotten):
+            for aspect in [Subject.Aspect.number, .health] {
+                reported[.cluster(cluster.identity.text, aspect)] = nil
+            }
+        case .cluster(let cluster, _): pending[.cluster(cluster.identity.text, .health)] = event.at.now
+        case .number(let cluster): pending[.cluster(cluster.identity.text, .number)] = event.at.now
+        case .shard(let shard, _), .shardDetails(let shard):
+            pending[.shard(shard.application, shard.shard)] = event.at.now
+        case .clockStep, .member, .drain, .restart, .voters, .majority, .resize, .problem, .problemEnded:
+            break
         }
     }
 
-    private static func shards(_ pool: ShardPool) -> [Sighting] {
-        let holders = Dictionary(pool.holders.map { ($0.shard, $0) }) { first, _ in first }
-        return (0..<(pool.size?.shards ?? 0)).map { shard in
-            let holder = holders[shard]
-            let cluster = holder?.state == .held ? holder?.cluster : nil
-            let item = Item(
-                kind: "shard", change: holder?.state.rawValue ?? "free", identity: cluster?.identity,
-                fleet: cluster?.fleet, number: cluster?.number?.value, application: pool.name, shard: shard,
-                home: holder.map { $0.homeName ?? $0.home.description })
-            // A new coordinator learns a bot's node from its next beat.
-            let isKnown = holder.map { $0.state != .grace && $0.lastBeat.milliseconds > 0 } ?? true
-            return Sighting(
-                subject: .shard(pool.name, shard), item: isKnown ? item : nil, since: holder?.since)
+    /// - Returns: nil while the state is not known.
+    private static func item(_ aspect: Subject.Aspect, of cluster: FleetPicture.Cluster) -> Item? {
+        var item = Item(
+            kind: "cluster", change: "numbered", identity: cluster.identity, fleet: cluster.fleet,
+            number: cluster.number?.value)
+        if aspect == .number { return cluster.number == nil ? nil : item }
+        (item.change, item.reason) = (cluster.isUp ? "up" : "down", cluster.down?.label)
+        return cluster.isKnown && !cluster.isRetired ? item : nil
+    }
+
+    private static func item(_ shard: Int, _ holder: ShardPool.Holder?, of pool: ShardPool) -> Item? {
+        guard shard < pool.size?.shards ?? 0, holder.map({ $0.state != .grace && $0.isHeard }) ?? true else {
+            return nil
         }
+        let cluster = holder?.state == .held ? holder?.cluster : nil
+        return Item(
+            kind: "shard", change: holder?.state.rawValue ?? "free", identity: cluster?.identity,
+            fleet: cluster?.fleet, number: cluster?.number?.value, application: pool.name, shard: shard,
+            home: holder.map { $0.homeName ?? $0.home.description })
     }
 }

@@ -8,10 +8,14 @@ package struct ProblemWatch {
         var problem: Problem
         /// Whether bots were down because of it. Then it is told soon, also if others have their shards by now.
         var wasDown = false
+        /// Whether the judgement has it. If not, it may only be hidden.
+        var isPresent = false
         var isOver = false
         /// When it was seen first, was over, came back, or changed after it was told.
         var changedAt: Instant
         var begun: WallTime
+        /// Whether the clock has stepped since it began. The judgement may then have its start by the former clock.
+        var hasStepped = false
         /// What the last message said of it; nil if there was none.
         var told: Statement?
         /// Whether it is from before a restart, and has not been seen since.
@@ -33,8 +37,8 @@ package struct ProblemWatch {
     }
 
     private var known: [Problem.Key: Known] = [:]
+    /// nil until the first look at the mesh.
     private var steadyAt: Instant?
-    private var outages = OutageStarts()
     /// The last notice, unless its headline said that the bots are up.
     private var lastBadNews: Notice?
     /// Whether that headline said that all shards are held. Only "up" is better news.
@@ -61,21 +65,11 @@ package struct ProblemWatch {
         }
     }
 
-    package mutating func look(at assessment: Assessment, now: Instant, wall: WallTime) -> [Notice] {
-        let picture = assessment.picture
-        guard picture.isReadyToReport || steadyAt != nil else { return [] }
-        let steadyAt = steadyAt ?? now + Self.warmUp
-        self.steadyAt = steadyAt
-        let problems = assessment.judgement.problems.filter { $0.severity > .notice }
-        outages.update(assessment, now: now, wall: wall)
-        for problem in problems {
-            let isOld =
-                now < steadyAt && !problem.kind.isLocal
-                && problem.since.map { $0 < picture.status.startedAt } ?? false
-            take(problem, isOld: isOld, now, wall)
-        }
-        let present = Set(problems.map(\.key))
-        for (key, entry) in known where !entry.isOver && !present.contains(key) {
+    package mutating func look(at batch: ChangeStream.Batch, now: Instant) -> [Notice] {
+        let (assessment, wall) = (batch.assessment, batch.assessment.picture.wall(at: now))
+        for event in batch.events { note(event, start: assessment.picture.status.startedAt) }
+        guard let steadyAt else { return [] }
+        for (key, entry) in known where !entry.isOver && !entry.isPresent {
             if entry.isRestored && now + Self.patience < steadyAt || isHidden(entry, in: assessment) {
                 continue
             }
@@ -95,6 +89,25 @@ package struct ProblemWatch {
             hasToldHeld = isUp
         }
         return notices
+    }
+
+    private mutating func note(_ event: FleetEvent, start: WallTime) {
+        switch event.news {
+        case .meshSeen(let assessment):
+            steadyAt = event.at.now + Self.warmUp
+            for problem in assessment.judgement.problems { take(problem, start: start, at: event.at) }
+        case .problem(let problem): take(problem, start: start, at: event.at)
+        case .problemEnded(let key): known[key]?.isPresent = false
+        case .clockStep(let step):
+            for (key, entry) in known where !entry.isRestored {
+                known[key]?.begun = entry.begun.shifted(by: step)
+                known[key]?.problem.since = entry.begun.shifted(by: step)
+                known[key]?.hasStepped = true
+            }
+        case .poolSeen, .member, .drain, .restart, .voters, .majority, .cluster, .number, .shard,
+            .shardDetails, .resize:
+            break
+        }
     }
 
     /// Whether a problem may be missing only because it is part of another, or this node has no majority to judge it.
@@ -128,7 +141,16 @@ package struct ProblemWatch {
         return notice
     }
 
-    private mutating func take(_ problem: Problem, isOld: Bool, _ now: Instant, _ wall: WallTime) {
+    /// - Parameter start: of this node.
+    private mutating func take(_ problem: Problem, start: WallTime, at moment: Moment) {
+        guard problem.severity > .notice else {
+            known[problem.key]?.isPresent = false
+            return
+        }
+        let (now, wall) = (moment.now, moment.wall)
+        let isOld =
+            steadyAt.map { now < $0 } == true && !problem.kind.isLocal
+            && problem.since.map { $0 < start } == true
         var entry =
             known[problem.key]
             ?? Known(
@@ -136,10 +158,10 @@ package struct ProblemWatch {
                 told: isOld ? Statement(problem) : nil)
         let hasChanged = entry.told != nil && Statement(entry.problem) != Statement(problem)
         if entry.isOver || entry.isRestored || hasChanged { entry.changedAt = now }
-        entry.isOver = false
+        (entry.isPresent, entry.isOver) = (true, false)
         entry.wasDown = entry.wasDown || problem.severity == .down
         entry.isRestored = false
-        entry.begun = min(entry.begun, problem.since ?? wall, outages.start(of: problem) ?? wall)
+        if !entry.hasStepped { entry.begun = min(entry.begun, problem.since ?? wall, wall) }
         entry.problem = problem
         entry.problem.since = entry.begun
         known[problem.key] = entry

@@ -59,8 +59,10 @@ enum HistoryDocument {
     private typealias Item = (record: HistoryRecord, state: PoolHistory.Outage.State?, position: UInt64)
 
     static func render(_ book: Logbook, isComplete: Bool, _ query: HistoryQuery) -> JSONWriter {
-        // Another node's clock may be ahead of the present.
-        let until = query.window.upperBound >= query.now.milliseconds ? UInt64.max : query.window.upperBound
+        // Another node's clock may be ahead of the present, but what lies days ahead would stay the newest event for ever.
+        let until =
+            query.window.upperBound >= query.now.milliseconds
+            ? query.window.upperBound + HistoryQuery.dayMilliseconds : query.window.upperBound
         var items: [Item] = book.entries(after: query.after).filter { $0.record.kind.eventLabel != nil }
             .map { ($0.record, nil, $0.position) }
         for name in PoolHistory.applications(in: book) {

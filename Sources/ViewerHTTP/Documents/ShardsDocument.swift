@@ -93,7 +93,7 @@ enum ShardsDocument {
     }
 
     /// The cells of a shard that is not free.
-    /// - Parameter since: when this node saw it enter its state. For a held shard the start of its session is used instead,
+    /// - Parameter since: when it entered its state. For a held shard the start of its session is used instead,
     ///   which is the same at all nodes.
     private static func taken(
         _ holder: ShardPool.Holder, since: WallTime, _ now: WallTime, _ json: inout JSONWriter

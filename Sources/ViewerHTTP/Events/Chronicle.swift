@@ -1,32 +1,30 @@
 import GossipCore
 import Membership
 import NIOCore
-import Operations
+package import Operations
 import Synchronization
 
-/// Records the events of this node. Four times a second it compares the newest picture with the one before, and stores the
-/// events and when each row changed. All readers use these records, so they cost the gossip loop nothing.
-final class Chronicle: Sendable {
+/// Shares the node's `ChangeStream` between threads. It stores the events of the page, and hands all events to the history and
+/// the webhooks. Its readers do the comparing, so they cost the gossip loop nothing.
+package final class Chronicle: Sendable {
+    typealias Observation = ChangeStream.Observation
+
+    /// Names a reader that gets every event.
+    package struct Subscription: Sendable {
+        fileprivate var index: Int
+    }
+
     /// The most stored events: some hours of a large mesh, at most 2 MB.
     static let eventsMax = 8_192
     static let period = TimeAmount.milliseconds(250)
 
-    /// A picture, with the times at which its parts changed.
-    struct Observation: Sendable {
-        var picture: FleetPicture
-        var judgement: Judgement
-        /// Aligned with the picture's fleets.
-        var rows: [RowAges]
-        /// Aligned with the picture's pools.
-        var pools: [PoolAges]
-        /// When the voters last gained or lost their majority.
-        var majoritySince: WallTime
-    }
-
-    fileprivate struct State {
-        var observation: Observation
+    private struct State {
+        var stream: ChangeStream
+        var assessment: Assessment
+        /// For each subscription the events that it has not read.
+        var unread: [[FleetEvent]] = []
         /// Oldest first; the last one has the sequence number `newest`.
-        var events = CircularBuffer<FleetEvent>()
+        var events = CircularBuffer<PageEvent>()
         var newest: UInt64 = 0
         var readers = 0
     }
@@ -36,52 +34,53 @@ final class Chronicle: Sendable {
     let startedAt: WallTime
     private let state: Mutex<State>
 
-    init(_ assessment: Assessment) {
-        let picture = assessment.picture
-        startedAt = picture.generatedAt
-        state = Mutex(
-            State(
-                observation: Observation(
-                    picture: picture, judgement: assessment.judgement,
-                    rows: picture.fleets.map { RowAges(all: $0.clusters.count, changedIn: picture.version) },
-                    pools: picture.pools.map {
-                        PoolAges($0, at: picture.generatedAt, version: picture.version)
-                    }, majoritySince: picture.generatedAt)))
-        observe(assessment)
+    package init(_ first: Assessment) {
+        startedAt = first.picture.generatedAt
+        var stream = ChangeStream(first)
+        // Subscriptions get these events as `firstLooks`.
+        _ = stream.observe(first)
+        state = Mutex(State(stream: stream, assessment: first))
     }
 
-    var observation: Observation { state.withLock { $0.observation } }
+    var observation: Observation { state.withLock { $0.stream.observation } }
 
     /// Records the changes since the last picture. Older pictures are ignored.
     func observe(_ assessment: Assessment) {
         state.withLock { state in
-            let old = state.observation.picture
-            var picture = assessment.picture
-            guard picture.version >= old.version else { return }
-            state.observation.judgement = assessment.judgement
-            // Without a majority this node only sees promises end, and not whether the bots go on elsewhere.
-            if !picture.status.hasMajority, old.pools.count == picture.pools.count {
-                picture.pools = old.pools
-                for pool in picture.pools.indices { picture.pools[pool].silenceHolders() }
+            let (old, new) = (state.assessment.picture, assessment.picture)
+            guard (new.now, new.version) >= (old.now, old.version) else { return }
+            let events = state.stream.observe(assessment)
+            state.assessment = assessment
+            for index in state.unread.indices { state.unread[index] += events }
+            for event in events {
+                guard let shown = PageEvent(event, sequence: state.newest + 1) else { continue }
+                state.newest += 1
+                if state.events.count == Self.eventsMax { state.events.removeFirst() }
+                state.events.append(shown)
             }
-            // Take it also with the same version: traffic and times may have changed.
-            state.observation.picture = picture
-            if picture.status.hasMajority != old.status.hasMajority {
-                state.observation.majoritySince = picture.generatedAt
-            }
-            if picture.version != old.version {
-                let difference = PictureDifference(
-                    from: old, rows: state.observation.rows, pools: state.observation.pools, to: picture)
-                state.observation.rows = difference.rows
-                state.observation.pools = difference.pools
-                for news in difference.news { state.add(news, at: picture.generatedAt) }
-            }
+        }
+    }
+
+    /// The reader must then `read` every few seconds, for as long as the node runs.
+    package func subscribe() -> Subscription {
+        state.withLock { state in
+            state.unread.append(state.stream.firstLooks)
+            return Subscription(index: state.unread.count - 1)
+        }
+    }
+
+    /// The events since the reader's last call.
+    package func read(_ reader: Subscription, upTo newest: Assessment) -> ChangeStream.Batch {
+        observe(newest)
+        return state.withLock { state in
+            defer { state.unread[reader.index] = [] }
+            return ChangeStream.Batch(state.assessment, state.unread[reader.index])
         }
     }
 
     /// The events after a sequence number, oldest first.
     /// - Returns: nil if some of them are no longer stored.
-    func events(after sequence: UInt64, limit: Int) -> [FleetEvent]? {
+    func events(after sequence: UInt64, limit: Int) -> [PageEvent]? {
         state.withLock { state in
             guard sequence < state.newest else { return sequence == state.newest ? [] : nil }
             let missing = Int(clamping: state.newest - sequence)
@@ -93,12 +92,12 @@ final class Chronicle: Sendable {
     var newestEvent: UInt64 { state.withLock { $0.newest } }
 
     /// The last events, newest first.
-    func latest(_ count: Int) -> [FleetEvent] {
+    func latest(_ count: Int) -> [PageEvent] {
         state.withLock { Array($0.events.suffix(count).reversed()) }
     }
 
     /// The last events about a cluster, newest first.
-    func latest(_ count: Int, about identity: ClusterIdentity) -> [FleetEvent] {
+    func latest(_ count: Int, about identity: ClusterIdentity) -> [PageEvent] {
         state.withLock { state in
             Array(state.events.reversed().lazy.filter { $0.identity == identity }.prefix(count))
         }
@@ -117,21 +116,4 @@ final class Chronicle: Sendable {
     func dismissReader() { state.withLock { $0.readers -= 1 } }
 
     var readerCount: Int { state.withLock { $0.readers } }
-}
-
-extension Chronicle.State {
-    fileprivate mutating func add(_ news: FleetEvent.News, at time: WallTime) {
-        newest += 1
-        if events.count == Chronicle.eventsMax { events.removeFirst() }
-        events.append(FleetEvent(sequence: newest, at: time, news: news))
-    }
-}
-
-extension ShardPool {
-    /// The holders are the last known ones, so none of them counts as connected.
-    fileprivate mutating func silenceHolders() {
-        for place in holders.indices where ![.free, .silent].contains(holders[place].shardState) {
-            holders[place].shardState = .silent
-        }
-    }
 }

@@ -1,3 +1,4 @@
+import Operations
 import GossipCore
 import Membership
 import NIOCore
@@ -9,7 +10,7 @@ import NIOCore
 final class EventStream {
     /// The parameters of the request.
     struct Order: Sendable {
-        var kinds: Set<FleetEvent.Kind>
+        var kinds: Set<PageEvent.Kind>
         /// Whether to send hints that the picture changed, for the web page.
         var hints: Bool
         /// The id of the last event that the reader has; nil to start with the next one.
@@ -22,13 +23,13 @@ final class EventStream {
             self.kinds = []
             hints = false
             guard let kinds else {
-                self.kinds = Set(FleetEvent.Kind.allCases)
+                self.kinds = Set(PageEvent.Kind.allCases)
                 return
             }
             for name in kinds.split(separator: ",") {
                 if name == "picture" {
                     hints = true
-                } else if let kind = FleetEvent.Kind(rawValue: String(name)) {
+                } else if let kind = PageEvent.Kind(rawValue: String(name)) {
                     self.kinds.insert(kind)
                 } else {
                     return nil

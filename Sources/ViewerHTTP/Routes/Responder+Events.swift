@@ -8,7 +8,7 @@ extension Responder {
             call.head.headers.first(name: "last-event-id") ?? call.target.first("last_event_id")
         guard let order = EventStream.Order(kinds: call.target.first("kinds"), lastEventID: lastEventID)
         else {
-            let known = FleetEvent.Kind.allCases.map(\.rawValue) + ["picture"]
+            let known = PageEvent.Kind.allCases.map(\.rawValue) + ["picture"]
             return .now(
                 .failure(
                     .badRequest, "kinds are " + known.joined(separator: ", "), path: call.target.path))

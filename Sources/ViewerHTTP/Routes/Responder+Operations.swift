@@ -12,7 +12,7 @@ extension Responder {
         return withOperations(call, loop) { [service] operations in
             func query() throws(HistoryQuery.Mistake) -> HistoryQuery {
                 try HistoryQuery(
-                    call.target, now: Clocks.wall(),
+                    call.target, now: service.picture.historyTime(Clocks.wall()),
                     limit: isTimeline ? (100, 500) : (1_000, 100_000))
             }
             do throws(HistoryQuery.Mistake) {

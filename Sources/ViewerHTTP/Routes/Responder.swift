@@ -34,7 +34,7 @@ struct Responder: Sendable {
         shardGate = ShardGate(configuration, secrets)
         registerLimiter = RateLimiter(perMinute: configuration.registerLimit)
         heartbeatLimiter = RateLimiter(perMinute: configuration.beatLimit)
-        chronicle = Chronicle(service.assessment)
+        chronicle = service.chronicle
         documents = Documents(service: service, chronicle: chronicle)
         page = PageAssets()
     }

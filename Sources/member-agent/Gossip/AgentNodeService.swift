@@ -86,6 +86,8 @@ struct AgentNodeService: NodeService {
 
     var assessment: Assessment { gossip.pictures.assessment }
 
+    var chronicle: Chronicle { gossip.chronicle }
+
     func onNextPicture(_ wake: @escaping @Sendable () -> Void) { gossip.pictures.onNext(wake) }
 
     var vitals: NodeVitals { gossip.pulse.vitals }

@@ -1,3 +1,4 @@
+import ViewerHTTP
 import GossipCore
 import GossipRuntime
 import Logging
@@ -28,6 +29,7 @@ final class GossipLoop: Sendable {
 
     let mailbox: Mailbox<Letter>
     let pictures: PictureBox
+    let chronicle: Chronicle
     let known: KnownClusters
     let pulse: Pulse
     let looks = LookClock()
@@ -52,6 +54,7 @@ final class GossipLoop: Sendable {
             now: Clocks.monotonic())
         var judge = Judge()
         let pictures = PictureBox(judge.assess(roster.picture(at: Clocks.monotonic(), wall: Clocks.wall())))
+        chronicle = Chronicle(pictures.assessment)
         let addresses = AddressWatch(
             AddressChoice(plan.bound, advertise: plan.advertise), advertised: plan.configuration.gossip,
             seeds: plan.seeds, founder: plan.founder,
@@ -87,6 +90,11 @@ final class GossipLoop: Sendable {
             mailbox, pictures, known, history.stream
         )
         pulse = Pulse(on: loop, store: store, mailbox: mailbox)
+    }
+
+    /// The newest assessment, and the changes since the reader's last call.
+    func changes(for reader: Chronicle.Subscription) -> ChangeStream.Batch {
+        chronicle.read(reader, upTo: pictures.assessment)
     }
 
     /// Closes the socket and ends all open requests.

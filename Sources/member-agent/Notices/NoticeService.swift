@@ -1,3 +1,4 @@
+import ViewerHTTP
 import GossipCore
 import GossipRuntime
 import Logging
@@ -10,6 +11,7 @@ import ServiceLifecycle
 /// Tells the webhooks what is wrong. One node tells what all know, the notifier. Each node tells what only it knows.
 struct NoticeService: Service {
     let gossip: GossipLoop
+    let subscription: Chronicle.Subscription
     let id: NodeID
     let timing: Timing
     let couriers: [NoticeCourier]
@@ -78,16 +80,16 @@ struct NoticeService: Service {
     }
 
     private func look(_ state: inout State) {
-        let assessment = gossip.pictures.assessment
-        let picture = assessment.picture
+        let batch = gossip.changes(for: subscription)
+        let picture = batch.assessment.picture
         let now = Clocks.monotonic()
-        let news = state.watch.look(at: assessment, now: now, wall: Clocks.wall())
+        let news = state.watch.look(at: batch, now: now)
         let told = state.duty.look(
             news.filter { !$0.problem.kind.isLocal }, isNotifier: picture.status.isNotifier,
             members: picture.members.lazy.map(\.record), at: now)
         let found =
             couriers.contains(where: \.sendsJSON)
-            ? state.changes.look(at: picture, now: now, wall: Clocks.wall()) : []
+            ? state.changes.look(at: batch, now: now) : []
         let changes = state.changeDuty.look(
             found, isNotifier: picture.status.isNotifier, members: picture.members.lazy.map(\.record), at: now
         )
@@ -122,7 +124,8 @@ extension Agent {
         }
         guard !couriers.isEmpty else { return nil }
         return NoticeService(
-            gossip: gossip, id: id, timing: settings.profile.timing, couriers: couriers,
+            gossip: gossip, subscription: gossip.chronicle.subscribe(), id: id,
+            timing: settings.profile.timing, couriers: couriers,
             loop: loops.http.next(), alarmsPath: directory.path + "/" + OpenAlarms.fileName, disk: loops.disk,
             log: log)
     }

@@ -1,3 +1,4 @@
+import ViewerHTTP
 import GossipCore
 import GossipRuntime
 import Logging
@@ -5,9 +6,10 @@ import Membership
 import Operations
 import ServiceLifecycle
 
-/// Drives the node's `Historian`: gives it pictures and messages, and saves its logbook.
+/// Drives the node's `Historian`: gives it changes and messages, and saves its logbook.
 actor HistoryService: Service {
     private let gossip: GossipLoop
+    private let subscription: Chronicle.Subscription
     private let disk: HistoryDisk
     /// nil until this node keeps the history or somebody reads it. Most nodes of a large mesh never load it.
     private var historian: Historian?
@@ -23,6 +25,7 @@ actor HistoryService: Service {
 
     init(gossip: GossipLoop, directory: String, log: Logger) {
         self.gossip = gossip
+        subscription = gossip.chronicle.subscribe()
         disk = HistoryDisk(directory: directory, log: log)
     }
 
@@ -87,7 +90,11 @@ actor HistoryService: Service {
         }
     }
 
-    private func look() { send(historian?.look(at: gossip.pictures.current, now: Clocks.monotonic())) }
+    private func look() {
+        // Also without a historian, or the changes would pile up.
+        let batch = gossip.changes(for: subscription)
+        send(historian?.look(at: batch, now: Clocks.monotonic()))
+    }
 
     private func send(_ messages: [HistorySync.Message]?) {
         for message in messages ?? [] { gossip.mailbox.post(.history(to: message.to, message.bytes)) }

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 import Testing
 
 @testable import Membership
@@ -95,6 +96,18 @@ struct HistoryStoryTests {
         let outages = stage.outages(at: other, since: since)
         #expect(outages.map(\.state) == [.ongoing] && outages.first?.record.what == "disconnected")
         #expect(outages.first.map { $0.record.start.age(of: since) < 2_000 } == true)
+    }
+
+    @Test("A live resize has no outage")
+    func liveResize() {
+        var stage = OperationsStage(bots: [0, 1, 2, 3])
+        let since = stage.wall
+        stage.world.resize(to: 4, .live)
+        stage.run(seconds: 90)
+        #expect(stage.outages(at: 0, since: since).map(\.record.sentence) == [])
+        let events = stage.read(at: 0).entries().map(\.record).filter { $0.start > since }
+        #expect(events.filter { $0.kind == .pool }.map(\.detail) == ["2 to 4", "4"])
+        #expect(events.filter { $0.kind == .shard }.compactMap(\.shard).sorted() == [2, 3])
     }
 
     @Test("A node that is no keeper copies nothing until somebody reads there")

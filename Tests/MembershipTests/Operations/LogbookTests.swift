@@ -37,6 +37,32 @@ struct LogbookTests {
         #expect(book.count == 31)
     }
 
+    @Test("A clock that is years ahead costs none of the last 30 days, and new records are kept afterwards")
+    func clockAhead() {
+        var book = Logbook()
+        for number in 0...30 {
+            book.merge(event(number, at: later(UInt64(number) * day)), at: later(30 * day))
+        }
+        for hour: UInt64 in 0..<3 {
+            let wrong = later(3_000 * day + hour * 3_600_000)
+            book.expire(at: wrong)
+            book.merge(event(100 + Int(hour), at: wrong), at: wrong)
+        }
+        book.expire(at: later(30 * day + 1))
+        book.merge(event(31, at: later(30 * day + 1)), at: later(30 * day + 1))
+        #expect((1...31).allSatisfy { book[event($0, at: start).id] != nil })
+    }
+
+    @Test("A clock that is years behind neither redates an event, nor makes its node refuse new ones")
+    func clockBehind() {
+        var book = Logbook()
+        let wrong = start.earlier(by: 3_000 * day)
+        book.merge(event(1, at: start), at: start)
+        book.merge(event(1, at: wrong), at: start)
+        book.merge(event(2, at: later(1_000)), at: wrong)
+        #expect(book.entries().map(\.record.start) == [start, later(1_000)])
+    }
+
     @Test("A full logbook drops its oldest outages, and their time becomes unknown instead of available")
     func full() throws {
         var book = Logbook(capacity: 100)

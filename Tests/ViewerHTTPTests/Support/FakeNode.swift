@@ -56,6 +56,7 @@ final class FakeNode: NodeService {
         shown.withLock { picture in
             picture.version += 1
             picture.generatedAt.milliseconds += 1_000
+            picture.now = picture.now + .seconds(1)
             change(&picture)
         }
     }

@@ -7,6 +7,7 @@ import Sharding
 struct NodeOperations {
     /// What a reader would get now. It is at most a second old, and nil while the node is down.
     private(set) var assessment: Assessment?
+    private var changes: ChangeStream?
     var historian = Historian()
     private(set) var rollout: Rollout?
     /// The history in the host's backup.
@@ -21,7 +22,9 @@ struct NodeOperations {
         if assessment == nil || steps.isMultiple(of: 2) || isLeading { assessment = mesh.assessment(host) }
         guard let assessment else { return }
         let now = mesh.monotonic(at: host)
-        send(historian.look(at: assessment.picture, now: now), from: host, in: &mesh)
+        var stream = changes.take() ?? ChangeStream(assessment)
+        send(historian.look(at: stream.batch(upTo: assessment), now: now), from: host, in: &mesh)
+        changes = stream
         if isLeading { advanceRollout(assessment.picture, at: host, in: &mesh) }
     }
 
@@ -39,7 +42,7 @@ struct NodeOperations {
     }
 
     /// The process has ended. Only the logbook and the cursors are on the disk.
-    mutating func onExit() { (assessment, rollout, historian) = (nil, nil, stored) }
+    mutating func onExit() { (assessment, changes, rollout, historian) = (nil, nil, nil, stored) }
 
     mutating func takeBackup() { backup = stored }
     mutating func restoreBackup() { historian = backup }

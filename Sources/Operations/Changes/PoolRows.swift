@@ -1,8 +1,8 @@
-import Membership
+package import Membership
 import Sharding
 
 /// Access to the rows of a pool by position (see `PoolAges`).
-struct PoolRows {
+package struct PoolRows {
     private let holders: [ShardPool.Holder]
     private let size: Int
     /// For each shard of the pool the index of its holder.
@@ -10,7 +10,7 @@ struct PoolRows {
     /// The index of the first holder beyond the end of the pool.
     private var beyond: Int
 
-    init(_ pool: ShardPool) {
+    package init(_ pool: ShardPool) {
         holders = pool.holders
         size = pool.size?.shards ?? 0
         places = Array(repeating: nil, count: size)
@@ -24,12 +24,12 @@ struct PoolRows {
         }
     }
 
-    var count: Int { size + holders.count - beyond }
+    package var count: Int { size + holders.count - beyond }
 
-    func shard(_ row: Int) -> Int { row < size ? row : holders[beyond + row - size].shard }
+    package func shard(_ row: Int) -> Int { row < size ? row : holders[beyond + row - size].shard }
 
     /// nil if the shard is free.
-    func holder(_ row: Int) -> ShardPool.Holder? {
+    package func holder(_ row: Int) -> ShardPool.Holder? {
         if row >= size { return holders[beyond + row - size] }
         return places[row].map { holders[$0] }
     }

@@ -1,9 +1,9 @@
 /// For each row of a fleet the version of the picture in which it last changed, so that readers get only changed rows.
-struct RowAges: Sendable {
+package struct RowAges: Sendable {
     /// Aligned with the fleet's clusters.
-    var changedIn: [UInt64]
+    package var changedIn: [UInt64]
     /// The version in which rows were last added, removed or reordered. Readers with an older one need all rows.
-    let reshapedIn: UInt64
+    package let reshapedIn: UInt64
 
     init(all count: Int, changedIn version: UInt64) {
         changedIn = Array(repeating: version, count: count)

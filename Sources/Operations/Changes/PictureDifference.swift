@@ -1,7 +1,7 @@
 import GossipCore
 import Membership
 
-/// The changes between two pictures of a node.
+/// The changes of members, clusters and voters between two pictures of a node.
 ///
 /// Pictures share the objects of unchanged rows. So rows are compared by identity, and 5,000 clusters with 80 changes take
 /// only microseconds.
@@ -9,21 +9,22 @@ struct PictureDifference {
     private(set) var news: [FleetEvent.News] = []
     /// Aligned with the newer picture.
     private(set) var rows: [RowAges] = []
-    /// Aligned with the newer picture.
-    private(set) var pools: [PoolAges] = []
-    /// Of both pictures.
-    private let members: [Member]
-    /// Made when the first name is needed: most pictures have no news of clusters.
-    private lazy var names = Dictionary(
-        members.map { ($0.record.id, $0.record.name) }, uniquingKeysWith: { _, last in last })
+    /// The last known state of each cluster that is neither up nor down in the newer picture.
+    private(set) var unknown: [ClusterIdentity: FleetEvent.ClusterState]
+    private let members: (old: [Member], new: [Member])
+    /// Made when the first one is needed: most pictures have no news of clusters.
+    private lazy var homes = Dictionary((members.old + members.new).map { ($0.record.id, $0.record) }) { $1 }
     private var departed: [ClusterIdentity: FleetPicture.Cluster] = [:]
     private var arrived: [FleetPicture.Cluster] = []
 
-    /// - Parameters:
-    ///   - rows: aligned with `old`, as are `pools`.
-    init(from old: FleetPicture, rows: [RowAges], pools: [PoolAges], to new: FleetPicture) {
-        members = old.members + new.members
+    /// - Parameter rows: of `old`, as is `unknown`.
+    init(
+        from old: FleetPicture, rows: [RowAges], unknown: [ClusterIdentity: FleetEvent.ClusterState] = [:],
+        to new: FleetPicture
+    ) {
+        (members, self.unknown) = ((old.members, new.members), unknown)
         compareMembers(old, new)
+        compareNotices(old, new)
         var position = 0
         for fleet in new.fleets {
             while position < old.fleets.count, old.fleets[position].name.precedes(fleet.name) {
@@ -40,39 +41,54 @@ struct PictureDifference {
         }
         for fleet in old.fleets[position...] { depart(fleet.clusters) }
         reportArrivals()
-        if old.status.hasMajority != new.status.hasMajority { news.append(.majority(new.status.hasMajority)) }
-        comparePools(old, pools, new)
-    }
-
-    private mutating func comparePools(_ old: FleetPicture, _ ages: [PoolAges], _ new: FleetPicture) {
-        for pool in new.pools {
-            let place = old.pools.firstIndex { $0.application == pool.application }
-            let difference = PoolDifference(
-                from: place.map { old.pools[$0] }, place.map { ages[$0] }, to: pool, in: new)
-            news += difference.news
-            pools.append(difference.ages)
+        let voting = new.status.voting
+        if let epoch = old.status.voting.epoch, voting.epoch ?? epoch != epoch {
+            let voters = new.members.map(\.record).filter { voting.voters.contains($0.id) }
+            news.append(.voters(voting, names: voters.map(\.name).sorted()))
         }
     }
 
     private mutating func compareMembers(_ old: FleetPicture, _ new: FleetPicture) {
-        let isSame = old.members.elementsEqual(new.members) { old, new in
-            old.record.id == new.record.id && old.record.state == new.record.state
-                && old.record.incarnation == new.record.incarnation
+        func isSame(_ old: MemberRecord, _ new: MemberRecord) -> Bool {
+            old.id == new.id && old.state == new.state && old.incarnation == new.incarnation
+                && old.bootTag == new.bootTag
         }
-        if isSame { return }
+        if old.members.elementsEqual(new.members, by: { isSame($0.record, $1.record) }) { return }
         var former = Dictionary(
             old.members.map { ($0.record.id, $0.record) }, uniquingKeysWith: { first, _ in first })
         for member in new.members {
             let previous = former.removeValue(forKey: member.record.id)
-            guard
-                previous?.state != member.record.state || previous?.incarnation != member.record.incarnation
-            else { continue }
-            news.append(.member(Self.news(of: member.record), previous: previous?.state))
+            if let previous, isSame(previous, member.record) { continue }
+            news.append(.member(member.record, previous: previous))
         }
         for member in old.members {
             guard var gone = former[member.record.id] else { continue }
             gone.state = .forgotten
-            news.append(.member(Self.news(of: gone), previous: member.record.state))
+            news.append(.member(gone, previous: member.record))
+        }
+    }
+
+    private mutating func compareNotices(_ old: FleetPicture, _ new: FleetPicture) {
+        for place in new.members.indices {
+            let id = new.members[place].record.id
+            guard let stamp = new.nodeNotices.stamp(of: id), stamp != old.nodeNotices.stamp(of: id) else {
+                continue
+            }
+            let node = new.members[place].record
+            guard let notice = new.nodeNotices.notice(of: node) else { continue }
+            let former = old.nodeNotices.notice(of: node)
+            // What a member says when this node first hears of it may be old.
+            guard
+                former != nil
+                    || old.members.contains(where: { $0.record.id == id && $0.record.bootTag == node.bootTag }
+                    )
+            else { continue }
+            if notice.isDrained != former?.isDrained ?? false {
+                news.append(.drain(node, isDrained: notice.isDrained, stamp))
+            }
+            if let order = notice.restart, order != former?.restart {
+                news.append(.restart(node, order, isNew: order.serial != former?.restart?.serial))
+            }
         }
     }
 
@@ -85,6 +101,7 @@ struct PictureDifference {
     private mutating func compare(
         _ old: FleetPicture.Fleet, _ ages: RowAges, _ new: FleetPicture.Fleet, _ version: UInt64
     ) {
+        if old.clusters.isShared(with: new.clusters) { return rows.append(ages) }
         guard Self.isAligned(old.clusters, new.clusters) else {
             return compareAnew(old, new, version)
         }
@@ -125,48 +142,57 @@ struct PictureDifference {
     }
 
     private mutating func compare(_ old: FleetPicture.Cluster, _ new: FleetPicture.Cluster) {
-        if old === new { return }
-        guard let about = about(new) else { return }
-        if old.home != new.home { news.append(.cluster(about, .moved(from: names[old.home]))) }
+        guard
+            old.home != new.home || old.number != new.number
+                || FleetEvent.ClusterState(old) != FleetEvent.ClusterState(new),
+            let about = about(new, after: old)
+        else { return }
+        if old.home != new.home { news.append(.cluster(about, .moved(from: homes[old.home]?.name))) }
         if old.number != new.number, new.number != nil { news.append(.number(about)) }
         // A restart of its node is no change of a cluster that is up again in time.
-        if old.down != new.down, new.isKnown {
+        guard new.isKnown else { return }
+        if about.previous?.down != new.down {
             news.append(.cluster(about, new.down.map { .down($0, isRetired: new.isRetired) } ?? .up))
+        } else if FleetEvent.ClusterState(old) != about.state {
+            news.append(.cluster(about, .revised))
         }
     }
 
     private mutating func reportArrivals() {
         for cluster in arrived {
-            guard let about = about(cluster) else { continue }
-            if let former = departed[about.identity] {
-                news.append(.cluster(about, .joined(from: former.fleet)))
-            } else {
-                news.append(.cluster(about, .registered))
-            }
+            let former = ClusterIdentity(cluster.identity).flatMap { departed.removeValue(forKey: $0) }
+            guard let about = about(cluster, after: former) else { continue }
+            news.append(.cluster(about, former.map { .joined(from: $0.fleet) } ?? .registered))
             if cluster.number != nil { news.append(.number(about)) }
             if let reason = cluster.down {
                 news.append(.cluster(about, .down(reason, isRetired: cluster.isRetired)))
             }
         }
+        for cluster in departed.values.sorted(by: { $0.identity.precedes($1.identity) }) {
+            guard let about = about(cluster, after: cluster) else { continue }
+            unknown[about.identity] = nil
+            news.append(.cluster(about, .forgotten))
+        }
     }
 
-    private mutating func about(_ cluster: FleetPicture.Cluster) -> FleetEvent.ClusterNews? {
+    /// Also keeps `unknown` up to date.
+    private mutating func about(_ cluster: FleetPicture.Cluster, after old: FleetPicture.Cluster?)
+        -> FleetEvent.ClusterNews?
+    {
         guard let identity = ClusterIdentity(cluster.identity) else { return nil }
+        let previous = old.map { unknown[identity] ?? FleetEvent.ClusterState($0) }
+        unknown[identity] = cluster.isKnown ? nil : previous
+        let home = homes[cluster.home]
         return FleetEvent.ClusterNews(
             identity: identity, fleet: cluster.fleet, number: cluster.number, home: cluster.home,
-            homeName: names[cluster.home])
-    }
-
-    private static func news(of record: MemberRecord) -> FleetEvent.MemberNews {
-        FleetEvent.MemberNews(
-            name: record.name, id: record.id, region: record.region, state: record.state,
-            incarnation: UInt32(clamping: record.incarnation.number))
+            homeName: home?.name, homeBootTag: home?.bootTag, state: FleetEvent.ClusterState(cluster),
+            previous: previous)
     }
 }
 
 extension String {
     /// Compares bytes. With `==`, NFC and NFD spellings would be equal.
-    func isSpelt(_ other: String) -> Bool { utf8.elementsEqual(other.utf8) }
+    package func isSpelt(_ other: String) -> Bool { utf8.elementsEqual(other.utf8) }
 
     /// Whether it comes first in the order of code points.
     fileprivate func precedes(_ other: String) -> Bool { utf8.lexicographicallyPrecedes(other.utf8) }
