@@ -66,3 +66,13 @@ def test_the_margin_has_a_sentence_for_each_phrase_with_its_links(calm, open_vie
     expect(view.page.locator(".margin li")).to_have_text(["1 host may fail: 3 of 3 voters vote.", "1 spare waits at <b>n1."])
     expect(view.page.locator(".margin a")).to_have_attribute("href", "#/network?node=%3Cb%3En1")
     assert view.accessibility() == [] and not view.is_wider_than_the_window
+
+
+def test_the_margin_of_a_real_mesh_follows_the_loss_of_a_voter(new_mesh, open_view):
+    mesh = new_mesh().grow(3)
+    mesh.wait_voters(3)
+    margin = open_view(mesh.nodes[0]).page.locator(".margin li")
+    # The nodes have one IP address, so they are one host.
+    expect(margin).to_contain_text(["No host with a voter may fail: all 3 voters vote.", "No node sends alerts."])
+    mesh.nodes[2].kill()
+    expect(margin.first).to_contain_text(f"2 of 3 voters can vote, since {mesh.nodes[2].name} is off.")
