@@ -1671,6 +1671,7 @@ components:
         is_voter: {type: boolean}
         is_closed: {type: boolean, description: Whether only admitted nodes can become voters.}
         hosts_that_may_fail: {type: integer, description: How many hosts may fail at once before the majority is lost.}
+        margin: {$ref: "#/components/schemas/Margin"}
         is_resigned: {type: boolean, description: Whether this node gave up voting.}
         is_founding: {type: boolean, description: "Whether there are no voters, and this node may choose the first ones."}
         founder: {$ref: "#/components/schemas/Founder"}
@@ -2210,6 +2211,10 @@ components:
         headline: {$ref: "#/components/schemas/Phrase", description: The same in words.}
         problem_count: {type: integer, description: How many problems there are. At most 100 are listed.}
         problems: {$ref: "#/components/schemas/Problems"}
+        is_known:
+          type: boolean
+          description: False while this node lacks the news to tell whether the bots run. After 15 s, that is a problem.
+        margin: {$ref: "#/components/schemas/Margin"}
         pools: {type: array, items: {$ref: "#/components/schemas/Pool", unevaluatedProperties: false}}
         events: {type: array, maxItems: 12, items: {$ref: "#/components/schemas/Event"}, description: Newest first.}
         upgrade: {$ref: "#/components/schemas/Upgrade"}
@@ -2220,6 +2225,43 @@ components:
         voters: {deprecated: true, type: array, items: {type: object, required: [name, state]}}
         troubles: {deprecated: true, type: object, required: [members, down, pending, shards, pool_shards]}
       unevaluatedProperties: false
+    Margin:
+      type: object
+      description: What may still fail.
+      required: [hosts_that_may_fail, voters, pools, alerting_nodes, summary]
+      properties:
+        hosts_that_may_fail: {type: integer, description: How many hosts may fail at once before the majority is lost.}
+        voters:
+          type: array
+          items:
+            type: object
+            required: [name, state]
+            properties:
+              name: {type: string}
+              state: {enum: [voting, "off", disk failed, restored, catching up]}
+            additionalProperties: false
+        pools:
+          type: array
+          description: The pools that bots use. `/v1/status` has them only while the node follows them.
+          items:
+            type: object
+            required: [application, spares, spares_at, identifies_left]
+            properties:
+              application: {type: string}
+              spares: {type: integer}
+              spares_at:
+                type: array
+                maxItems: 16
+                items:
+                  type: object
+                  required: [node, spares]
+                  properties: {node: {type: string}, spares: {type: integer}}
+                  additionalProperties: false
+              identifies_left: {type: [integer, "null"]}
+            additionalProperties: false
+        alerting_nodes: {type: array, items: {type: string}, description: Running nodes whose webhooks work.}
+        summary: {type: array, items: {$ref: "#/components/schemas/Phrase"}, description: The same in sentences.}
+      additionalProperties: false
     Problems:
       type: array
       maxItems: 100
@@ -2234,14 +2276,14 @@ components:
               prometheus, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync,
-              shard disconnected, shard starting, crash loop, bot token, not known, webhook]
+              shard disconnected, shard starting, crash loop, bot token, not known, webhook, certificate, margin, spares]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.
           severity:
             enum: [down, warning, notice]
             description: "`down`: bots do not run. `notice`: nothing is wrong."
-          since: {type: [string, "null"], format: date-time}
+          since: {type: [string, "null"], format: date-time, description: Null if no running node saw it begin.}
           what: {$ref: "#/components/schemas/Phrase"}
           why: {$ref: "#/components/schemas/Phrase"}
           remedy: {$ref: "#/components/schemas/Phrase", description: What to do.}

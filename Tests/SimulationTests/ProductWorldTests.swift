@@ -63,16 +63,4 @@ struct ProductWorldTests {
             #expect(world.checker.violation?.hasPrefix("INV-16") == (isCutOff ? nil : true))
         }
     }
-
-    @Test("The hook follows each step, and may run the world itself")
-    func hook() {
-        var world = ProductWorld(seed: 1, hosts: 1)
-        var times: [Double] = []
-        world.afterStep = {
-            times.append($0.now)
-            if $0.now == 1 { $0.run(seconds: 1) }
-        }
-        world.run(seconds: 3)
-        #expect(times == [0.5, 1, 2.5, 3])
-    }
 }

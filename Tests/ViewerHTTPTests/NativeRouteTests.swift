@@ -99,7 +99,8 @@ struct NativeRouteTests {
             judgement.problems = [
                 Problem(.nodeDead, "node-c", .down, "dead", why: "", remedy: ""),
                 Problem(.nodeDead, "node-c", .warning, "another one of this name", why: "", remedy: ""),
-                Problem(.clone, "node-a", .warning, "copied", why: "", remedy: ""),
+                Problem(.disk, "node-a", .warning, "\(node: "node-a") is full", why: "", remedy: ""),
+                Problem(.disk, "node-b", .warning, "\(node: "node-b") is full", why: "", remedy: ""),
                 Problem(.drained, "node-a", .notice, "drained", why: "", remedy: ""),
             ]
         }
@@ -108,7 +109,11 @@ struct NativeRouteTests {
             #expect(
                 lines.filter { $0.hasPrefix("rollcall_problem{") } == [
                     #"rollcall_problem{kind="node dead",subject="node-c",severity="down",scope="mesh"} 1"#,
-                    #"rollcall_problem{kind="clone",subject="node-a",severity="warning"} 1"#,
+                    #"rollcall_problem{kind="disk",subject="node-a",severity="warning"} 1"#,
+                ])
+            #expect(
+                lines.filter { $0.hasPrefix("rollcall_peer_problem{") } == [
+                    #"rollcall_peer_problem{kind="disk",subject="node-b",severity="warning"} 1"#
                 ])
             #expect(
                 lines.filter { $0.hasPrefix("rollcall_cluster_down{") } == [

@@ -117,9 +117,10 @@ extension Margin {
             return
                 "\(tolerance): \(votingCount) of \(.count(voters.count, "voter", "voters")) can vote, since \(Self.reasons(voters))"
         }
-        let hint = hostsThatMayFail == 0 ? ". With voters on three hosts, one may" : ""
-        let count: String = voters.count == 1 ? "there is one voter" : "all \(voters.count) voters vote"
-        return "\(tolerance): \(count)\(hint)"
+        guard hostsThatMayFail == 0 else { return "\(tolerance): all \(voters.count) voters vote" }
+        let cause: String =
+            voters.count == 1 ? "there is one voter" : "the \(voters.count) voters share too few hosts"
+        return "\(tolerance): \(cause). With voters on three hosts, one may"
     }
 
     private static func text(_ pool: Pool) -> Phrase {

@@ -93,7 +93,7 @@ package struct Problem: Hashable, Sendable {
     /// nil if no node saw it begin.
     package var since: WallTime?
     /// The shards that are offline because of it. It began with the first of their outages.
-    var shards: [Int]
+    package var shards: [Int]
     package var what: Phrase
     package var why: Phrase
     package var remedy: Phrase
@@ -163,6 +163,11 @@ extension Problem.Kind {
             true
         default: false
         }
+    }
+
+    /// Whether a node reports it about itself (`HostProblems`).
+    package var isOfHost: Bool {
+        [.disk, .slowDisk, .unreachable, .oldCopy, .certificate, .webhook].contains(self)
     }
 
     var isOfPool: Bool {

@@ -20,7 +20,7 @@ enum NodeMetrics {
         for state in MemberState.shown {
             text.sample("rollcall_members", [("state", state.label), mesh], picture.count(of: state))
         }
-        problems(assessment.judgement.problems, &text)
+        problems(assessment.judgement.problems, at: status.own.name, &text)
         clusters(picture.fleets, &text)
         text.family(
             "rollcall_has_majority", .gauge, "Whether this node can reach a majority of the voters.")
@@ -53,16 +53,24 @@ enum NodeMetrics {
         return text.bytes
     }
 
-    private static func problems(_ problems: [Problem], _ text: inout PrometheusText) {
-        text.family("rollcall_problem", .gauge, "1 for each thing that is wrong.")
+    /// Alert rules take a problem of a host to be about the scraped instance, so those of other hosts are a metric of their own.
+    private static func problems(_ problems: [Problem], at node: String, _ text: inout PrometheusText) {
         // Two dead nodes can have one name, but a series must not come twice.
         var shown: Set<Problem.Key> = []
-        for problem in problems where problem.severity > .notice && shown.insert(problem.key).inserted {
-            let labels = [
-                ("kind", problem.kind.rawValue), ("subject", problem.subject),
-                ("severity", problem.severity.rawValue),
-            ]
-            text.sample("rollcall_problem", labels + (problem.kind.isLocal ? [] : [mesh]), 1)
+        let problems = problems.filter { $0.severity > .notice && shown.insert($0.key).inserted }
+        for (name, help, isOfPeer) in [
+            ("rollcall_problem", "1 for each thing that is wrong.", false),
+            ("rollcall_peer_problem", "1 for each thing that another node reports about its host.", true),
+        ] {
+            text.family(name, .gauge, help)
+            for problem in problems
+            where isOfPeer == (problem.kind.isOfHost && !problem.what.parts.contains(.node(node))) {
+                let labels = [
+                    ("kind", problem.kind.rawValue), ("subject", problem.subject),
+                    ("severity", problem.severity.rawValue),
+                ]
+                text.sample(name, labels + (problem.kind.isLocal || problem.kind.isOfHost ? [] : [mesh]), 1)
+            }
         }
     }
 

@@ -20,6 +20,8 @@ enum ProductRun {
         for round in 0..<faults {
             if round == quietBefore, seed % quietEvery == 0 {
                 world.note("quiet hours")
+                // The next reader comes during the fault.
+                world.reader?.dueAt = world.now + 3_620
                 world.run(seconds: 3_600)
             }
             world.suffer()
@@ -46,6 +48,7 @@ enum ProductRun {
         if size > 1 { world.note("seeds with several shards in a process") }
         if isShort { world.note("seeds with short leases") }
         if isCluster { world.note("seeds with clusters") }
+        world.reader = Reader(seed: random.next())
         world.run(seconds: 10)
         var host = random.below(hosts)
         while world.bots.count < shards + spares {
@@ -58,6 +61,7 @@ enum ProductRun {
         world.recover()
         for host in 0..<hosts { world.backUp(host) }
         world.run(seconds: 2)
+        world.reader?.dueAt = world.now
         return world
     }
 }
@@ -82,7 +86,9 @@ extension ProductWorld {
             let fault = faults[random.below(faults.count)]
             guard let repair = begin(fault, at: random.below(hosts.count)) else { continue }
             run(seconds: Double(40 + random.below(161)) * Self.step)
+            let failed = random.below(3) == 0 ? testPromise() : []
             sink?("\(now) repair")
+            for host in failed { startHost(host) }
             return repair(&self)
         }
     }

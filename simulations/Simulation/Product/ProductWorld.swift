@@ -28,8 +28,8 @@ struct ProductWorld {
     var checker = LivenessChecker()
     /// If set, each outage is held to the bound of its cause. A story may set `checker.bound` instead.
     var bounds: LivenessBounds?
-    /// Runs after each step. It is not called for steps that it runs itself.
-    var afterStep: ((inout ProductWorld) -> Void)?
+    /// If set, the nodes' answers are held to the truth.
+    var reader: Reader?
 
     var random: SeededGenerator
     var facts = ShardFacts()
@@ -59,9 +59,9 @@ struct ProductWorld {
         let end = now + seconds
         while now < end, checker.violation == nil {
             advance()
-            if let hook = afterStep.take() {
-                hook(&self)
-                afterStep = hook
+            if var reader = reader.take() {
+                reader.step(&self)
+                self.reader = reader
             }
             if isReached(self) { return }
         }
