@@ -2211,9 +2211,9 @@ components:
         headline: {$ref: "#/components/schemas/Phrase", description: The same in words.}
         problem_count: {type: integer, description: How many problems there are. At most 100 are listed.}
         problems: {$ref: "#/components/schemas/Problems"}
-        is_known:
+        is_pending:
           type: boolean
-          description: False while this node lacks the news to tell whether the bots run. After 15 s, that is a problem.
+          description: This node lacks the news to tell whether the bots run. Within 15 s it has them, or calls that a problem.
         margin: {$ref: "#/components/schemas/Margin"}
         pools: {type: array, items: {$ref: "#/components/schemas/Pool", unevaluatedProperties: false}}
         events: {type: array, maxItems: 12, items: {$ref: "#/components/schemas/Event"}, description: Newest first.}

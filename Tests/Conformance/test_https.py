@@ -89,7 +89,9 @@ def test_a_renewed_certificate_is_used_without_a_restart(node, files, tmp_path):
     def is_served() -> bool:
         return requests.get(f"{node.url}/healthz", verify=str(new.root), timeout=5).ok
     eventually("the new certificate is served", is_served, within=20)
-    assert "The certificate for HTTPS expires in" in said(node, "doctor").stdout
+    eventually("doctor warns", lambda: f"HTTPS of node {node.name} expires within" in said(node, "doctor").stdout)
+    assert 'rollcall_problem{kind="certificate"' in requests.get(
+        f"{node.url}/metrics", verify=str(new.root), headers={"Authorization": f"Bearer {TOKEN}"}, timeout=5).text
     files["tls_key_file"].write_text("no key")
     eventually("the log says what is wrong", lambda: "has no private key" in node.tail(), within=30)
     assert is_served()

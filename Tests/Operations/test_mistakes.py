@@ -53,7 +53,7 @@ def test_the_disk_is_full(company):
             while True:
                 file.write(bytes(4096))
         node.register("newcomer", "asia")
-        company.wait_problem("The disk of node node-3 takes no writes", within=30, nodes=[node])
+        company.wait_problem("The disk of node node-3 takes no writes", within=30, nodes=[node, *company.mesh.nodes])
         filler.unlink()
         # Its registration got 503, but the nodes know its name now. The cluster never sends a heartbeat.
         company.wait_problem("asia #1 is down", within=90)

@@ -14,6 +14,15 @@ struct PoolRulesTests {
             resetAt: hour(hours), askedAt: hour(0))
     }
 
+    @Test("A wall clock that steps ahead brings no assumed identifies back")
+    func clockStep() {
+        var budget = AssumedBudget()
+        budget.advance(to: WallTime(milliseconds: 3_600_000), total: 1_000)
+        budget.spend(900)
+        budget.advance(to: WallTime(milliseconds: 100 * 3_600_000), total: 1_000, elapsed: .seconds(1))
+        #expect(budget.left == 100)
+    }
+
     @Test("Every state of the registers equals its encoding")
     func roundTrip() {
         var random = SeededGenerator(seed: 1)

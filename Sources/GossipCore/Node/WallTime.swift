@@ -20,9 +20,19 @@ extension WallTime {
 
     /// Follows a step of the clock. Zero stays zero, since it stands for "never".
     package mutating func shift(by step: Int64) {
-        guard milliseconds > 0 else { return }
-        milliseconds =
-            step < 0 ? max(1, earlier(by: step.magnitude).milliseconds) : milliseconds &+ step.magnitude
+        if milliseconds > 0 { self = shifted(by: step) }
+    }
+
+    /// In milliseconds; below zero if this is the earlier time.
+    package func distance(from other: WallTime) -> Int64 {
+        Int64(clamping: milliseconds) - Int64(clamping: other.milliseconds)
+    }
+
+    /// Saturates at both ends.
+    package func shifted(by step: Int64) -> WallTime {
+        step < 0
+            ? earlier(by: step.magnitude)
+            : WallTime(milliseconds: min(milliseconds, .max - step.magnitude) + step.magnitude)
     }
 
     /// This time less so many milliseconds, and 1970 at the earliest.

@@ -42,6 +42,9 @@ struct ReportBook: Sendable {
         return !changed.isEmpty
     }
 
+    /// Whether a cluster has registered since its last snapshot, which is then of a former process.
+    func isCarriedOver(_ cluster: ClusterIdentity) -> Bool { known[cluster]?.isCarriedOver ?? false }
+
     /// Takes a voter's history, and adds the newer points of this node.
     mutating func learn(_ points: [FleetPicture.HistoryPoint], of cluster: ClusterIdentity) {
         guard hasRoom(for: cluster) else { return }
@@ -77,6 +80,7 @@ private struct KnownReport: Sendable {
         var index: Int { page.index }
     }
 
+    private(set) var isCarriedOver = false
     /// The newest page of each index, in no order. Most reports have one page.
     private(set) var pages: [Page] = []
     private(set) var report: ClusterReport?
@@ -99,6 +103,7 @@ private struct KnownReport: Sendable {
                 || (page.index == 0 && other.index >= page.count && other.row.version < row.version)
         }
         pages.append(Page(row: row, page: page))
+        isCarriedOver = false
         report = ClusterReport(pages: pages.map(\.page)) ?? report
         if page.index == 0, let report, report.isMeasured {
             history.record(.init(at: report.lastSeen, metrics: report.metrics), interval: interval)
@@ -108,7 +113,7 @@ private struct KnownReport: Sendable {
 
     /// - Parameter row: of the cluster, with the version of the report.
     private mutating func replace(by report: ClusterReport, _ row: ReportRow) -> [Int] {
-        self.report = report
+        (self.report, isCarriedOver) = (report, true)
         pages = report.encode().compactMap { bytes in
             var row = row
             row.page = bytes

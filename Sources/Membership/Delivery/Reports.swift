@@ -138,7 +138,9 @@ struct Reports: Sendable {
             let former = book.report(of: row.identity)
             guard book.take(row, interval: interval) else { continue }
             effects.append(.repaint(row.identity))
-            if book.report(of: row.identity)?.hasPushedStates(after: former) ?? false {
+            if book.report(of: row.identity)?.hasPushedStates(after: former) ?? false,
+                !book.isCarriedOver(row.identity)
+            {
                 effects.append(.reported(row.identity))
             }
         }

@@ -38,6 +38,7 @@ package struct ChangeStream: Sendable {
 
     package private(set) var observation: Observation
     private var phase: Phase
+    private var clock = ClockWatch()
     private var hasHadMajority: Bool
     /// The last known state of each cluster whose home has just restarted.
     private var unknownClusters: [ClusterIdentity: FleetEvent.ClusterState] = [:]
@@ -48,8 +49,6 @@ package struct ChangeStream: Sendable {
     private static let catchUpMax = Instant.Span.seconds(30)
     /// A change of coordinator interrupts the news of a pool for less than this.
     private static let handoverMax = Instant.Span.seconds(20)
-    /// The two clocks are read one after the other, and NTP slews both. A larger difference is a step.
-    private static let stepMillisecondsMin: UInt64 = 1_000
 
     package init(_ first: Assessment) {
         let picture = first.picture
@@ -60,6 +59,7 @@ package struct ChangeStream: Sendable {
             majoritySince: picture.generatedAt)
         phase = .catchingUp(until: picture.now + Self.catchUpMax, [])
         hasHadMajority = picture.status.hasMajority
+        _ = noteClockStep(in: picture)
     }
 
     /// What a reader that begins now has missed: the first looks at the mesh and at its pools.
@@ -76,7 +76,7 @@ package struct ChangeStream: Sendable {
     /// - Returns: the events between the two.
     package mutating func observe(_ assessment: Assessment) -> [FleetEvent] {
         let (old, new) = (observation.picture, assessment.picture)
-        var news = noteClockStep(from: old, to: new)
+        var news = noteClockStep(in: new)
         let difference = PictureDifference(
             from: old, rows: observation.rows, unknown: unknownClusters, to: new)
         (observation.rows, unknownClusters) = (difference.rows, difference.unknown)
@@ -101,9 +101,10 @@ package struct ChangeStream: Sendable {
         Batch(assessment, observe(assessment))
     }
 
-    private mutating func noteClockStep(from old: FleetPicture, to new: FleetPicture) -> [FleetEvent.News] {
-        let step = new.generatedAt.distance(from: old.wall(at: new.now))
-        guard step.magnitude > Self.stepMillisecondsMin else { return [] }
+    private mutating func noteClockStep(in picture: FleetPicture) -> [FleetEvent.News] {
+        guard let step = clock.step(at: Moment(now: picture.now, wall: picture.generatedAt)) else {
+            return []
+        }
         observation.majoritySince = observation.majoritySince.shifted(by: step)
         for pool in observation.pools.indices {
             observation.pools[pool].stateSince = observation.pools[pool].stateSince.map {
@@ -193,20 +194,6 @@ extension FleetPicture {
     /// A reading of the monotonic clock, by the wall clock as it is set in this picture.
     func wall(at instant: Instant) -> WallTime {
         generatedAt.shifted(by: (instant - now).nanoseconds / 1_000_000)
-    }
-}
-
-extension WallTime {
-    /// In milliseconds; below zero if this is the earlier time.
-    func distance(from other: WallTime) -> Int64 {
-        Int64(clamping: milliseconds) - Int64(clamping: other.milliseconds)
-    }
-
-    /// Saturates at both ends.
-    func shifted(by step: Int64) -> WallTime {
-        step < 0
-            ? earlier(by: step.magnitude)
-            : WallTime(milliseconds: min(milliseconds, .max - step.magnitude) + step.magnitude)
     }
 }
 

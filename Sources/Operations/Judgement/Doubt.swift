@@ -32,7 +32,7 @@ enum Doubt {
 
     /// - Returns: nil if another problem explains it.
     func problem(_ evidence: Evidence, beside others: [Problem]) -> Problem? {
-        guard !others.contains(where: { [.noMajority, .noVoters, .nodeAlone, .quarrel].contains($0.kind) })
+        guard !others.contains(where: { [.noMajority, .noVoters, .quarrel].contains($0.kind) })
         else { return nil }
         let (why, remedy): (Phrase, Phrase)
         switch self {
@@ -41,6 +41,7 @@ enum Doubt {
             why = "No coordinator answers it, so bots here may lose their shards."
             remedy =
                 "Run \(command: "member-agent doctor") at a voter, and check the voters' disks and the network to them."
+        case .notSynchronised where others.contains(where: { $0.kind == .nodeAlone }): return nil
         case .notSynchronised:
             why = "It has not heard from the other nodes since its start."
             remedy = "Check that they run, and UDP in both directions."

@@ -74,7 +74,7 @@ enum HostProblems {
 
     private static func certificate(_ name: String, _ host: HostReport, _ evidence: Evidence) -> Problem? {
         guard let validity = host.certificate else { return nil }
-        let (now, end) = (evidence.picture.agreedTime, validity.upperBound)
+        let (now, end) = (evidence.picture.historyTime(evidence.now), validity.upperBound)
         // Programs that renew certificates do so when a third of the time is left, or a month.
         guard end.age(of: now) <= min(end.age(of: validity.lowerBound) / 5, 14 * 86_400_000) else {
             return nil
@@ -98,13 +98,5 @@ enum HostProblems {
             remedy:
                 "Check that the webhook exists and that the host can reach it. After you change its URL, restart the node."
         )
-    }
-}
-
-extension FleetPicture {
-    /// By this node's clock, unless most clocks of the mesh say otherwise.
-    var agreedTime: WallTime {
-        let common = commonTime ?? generatedAt
-        return max(generatedAt.age(of: common), common.age(of: generatedAt)) > 180_000 ? common : generatedAt
     }
 }

@@ -43,6 +43,10 @@ package struct Judge: Sendable {
         look(at: &evidence)
         var judgement = Judgement()
         judgement.margin = Margin(evidence)
+        // The reason may change, as when a restored voter is stopped.
+        if judgement.margin.votingCount < judgement.margin.voters.count {
+            mesh.note(MarginProblems.missingVoters.onsetKey)
+        }
         let found =
             VoterProblems.find(evidence, judgement.margin) + findPoolProblems(evidence)
             + NodeProblems.find(evidence)
@@ -57,12 +61,12 @@ package struct Judge: Sendable {
                 isStarting = true
             }
         }
-        let doubt = Doubt(evidence)
-        judgement.isKnown = doubt == nil
-        if let problem = doubt?.problem(evidence, beside: judgement.problems),
-            let dated = date(problem, evidence)
-        {
-            judgement.problems.append(dated)
+        if let problem = Doubt(evidence)?.problem(evidence, beside: judgement.problems) {
+            if let dated = date(problem, evidence) {
+                judgement.problems.append(dated)
+            } else {
+                judgement.isPending = true
+            }
         }
         // Stable, so causes stay before their consequences.
         judgement.problems.sort { $0.severity > $1.severity }
@@ -105,7 +109,7 @@ package struct Judge: Sendable {
         let stated = problem.since.flatMap { problem.kind.hasOwnTime && $0 <= evidence.now ? $0 : nil }
         // The clusters that began the problem may be back by now.
         problem.since =
-            onset.isWitnessed ? max(start, problem.shards.isEmpty ? stated ?? start : start) : stated
+            onset.isWitnessed ? max(start, stated ?? start) : stated
         return problem
     }
 
@@ -127,7 +131,7 @@ package struct Judge: Sendable {
     private func testimony(at now: Instant) -> Testimony {
         var testimony = Testimony()
         let logs = [mesh, reports] + pools.values.map(\.log)
-        testimony.isComplete = last.isKnown && logs.allSatisfy { $0.isCurrent(at: now) }
+        testimony.isComplete = logs.allSatisfy { $0.isCurrent(at: now) }
         for log in logs where log.isCurrent(at: now) {
             testimony.onsets.merge(log.onsets) { first, _ in first }
         }
@@ -175,6 +179,6 @@ extension Problem.Kind {
         }
     }
 
-    /// Whether its rule reads the start from the map or a register, so that it needs no witness.
-    fileprivate var hasOwnTime: Bool { self == .clusterDown || self == .clusterPending || self == .botDown }
+    /// Whether its rule reads the start from the map, so that it needs no witness.
+    fileprivate var hasOwnTime: Bool { self == .clusterDown || self == .clusterPending }
 }

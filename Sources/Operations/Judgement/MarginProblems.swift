@@ -3,6 +3,8 @@ import Membership
 
 /// Margin that was there, and is lost. A mesh that never had any has no problem.
 enum MarginProblems {
+    static let missingVoters = Problem.Key(kind: .margin, subject: "voters")
+
     static func find(_ margin: Margin, _ evidence: Evidence) -> [Problem] {
         [voters(margin, evidence), alerts(evidence)].compactMap(\.self)
     }
@@ -20,7 +22,7 @@ enum MarginProblems {
         guard !missing.isEmpty, evidence.picture.status.hasMajority else { return nil }
         let one = missing.count == 1
         return Problem(
-            .margin, "voters", .warning,
+            .margin, missingVoters.subject, .warning,
             "\(one ? "Voter" : "Voters") \(.list(missing.map { "\(node: $0.name)" })) \(one ? "does" : "do") not vote",
             why: "\(margin.hosts).",
             remedy: """

@@ -54,7 +54,7 @@ enum PoolProblems {
             let what = size.shards == 1 ? "its shard" : "any of its \(size.shards) shards"
             return [
                 Problem(
-                    .botDown, pool.name, .down, since: pool.idleSince, shards: missing,
+                    .botDown, pool.name, .down, shards: missing,
                     "The bot\(suffix(pool)) is down: no process reports for \(shards: what, of: pool)",
                     why: "Either no process runs, or none reaches its node. Both are offline in Discord.",
                     remedy: """

@@ -136,8 +136,8 @@ package struct Judgement: Hashable, Sendable {
     /// The worst ones first.
     package var problems: [Problem] = []
     package var margin = Margin()
-    /// False while this node lacks the news to tell whether the bots run. After 15 s, that is a problem.
-    package var isKnown = true
+    /// Whether this node lacks the news to tell whether the bots run, and no problem says so yet. That lasts 15 s at most.
+    package var isPending = false
 
     package init() {}
 

@@ -39,9 +39,9 @@ struct Failover: Sendable {
 
     /// How many spares wait at each node.
     func spareCounts(at now: Instant) -> [NodeID: Int] {
-        spares.reduce(into: [:]) {
-            if now - $1.value < Self.eagerSpareLife { $0[$1.key.place.node, default: 0] += 1 }
-        }
+        // A bot is listed again when its abilities change.
+        let waiting = Set(spares.lazy.filter { now - $0.value < Self.eagerSpareLife }.map(\.key.place))
+        return waiting.reduce(into: [:]) { $0[$1.node, default: 0] += 1 }
     }
 
     func wasVacated(_ shard: Int) -> Bool { vacated[shard] != nil }

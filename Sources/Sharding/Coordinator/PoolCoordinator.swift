@@ -181,7 +181,7 @@ struct PoolCoordinator: Sendable {
             record.discord?.identifiesLeft -= min(unused, answer.info.identifiesLeft)
         }
         record.size = wish.size(after: record.size, record.discord)
-        budget.refill(&record, limit: identifyLimit(wish), pacer, at: conditions.time)
+        budget.refill(&record, limit: identifyLimit(wish), pacer, at: conditions.time, now: now)
         if let next = growth.next(record, limit: wish.growsTo, leases, at: now) {
             _ = resize.request(next, leases.canAllSwitch ? .live : .stepwise)
         }

@@ -26,12 +26,15 @@ struct AssumedBudget: Hashable, Sendable {
         return WallTime(milliseconds: (hour + UInt64(oldest) + 1) * Self.hourMilliseconds)
     }
 
-    mutating func advance(to time: WallTime, total: UInt64) {
+    /// - Parameter elapsed: the time since the last call, if the monotonic clock tells it. A wall clock that steps further
+    ///   brings no identifies back.
+    mutating func advance(to time: WallTime, total: UInt64, elapsed: Instant.Span? = nil) {
         self.total = total
         let next = time.milliseconds / Self.hourMilliseconds
         // A clock that wavers around the full hour must not pass it twice.
         guard next + 1 != hour else { return }
-        let passed = min(Int(clamping: next - min(next, hour)), Self.hours)
+        let hoursMax = elapsed.map { min(Int($0.seconds / 3_600) + 1, Self.hours) } ?? Self.hours
+        let passed = min(Int(clamping: next - min(next, hour)), hoursMax)
         spent = Array(spent.dropFirst(passed)) + Array(repeating: 0, count: passed)
         hour = next
     }

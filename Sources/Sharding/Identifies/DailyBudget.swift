@@ -8,6 +8,8 @@ struct DailyBudget: Sendable {
     private var assumed: AssumedBudget?
     /// What the renewal under way leaves, and takes.
     private var asked: (assumed: AssumedBudget?, taken: UInt64) = (nil, 0)
+    /// When the last renewal that was decided had been asked for.
+    private var refilledAt: Instant?
 
     var total: UInt64? { discord?.identifiesTotal ?? assumed?.total }
 
@@ -21,12 +23,12 @@ struct DailyBudget: Sendable {
     /// - Parameter limit: the identifies of a day, unless Discord has told them.
     func refill(
         _ record: inout PoolRecord, limit: @autoclosure () -> UInt64, _ pacer: IdentifyPacer,
-        at time: WallTime
+        at time: WallTime, now: Instant
     ) {
         record.discord?.refill(at: time)
         guard record.discord == nil, record.size != nil else { return record.assumed = nil }
         var budget = assumed ?? AssumedBudget()
-        budget.advance(to: time, total: limit())
+        budget.advance(to: time, total: limit(), elapsed: refilledAt.map { now - $0 })
         if assumed == nil { budget.spend(UInt64(pacer.uncounted(at: .zero))) }
         record.assumed = budget
     }
@@ -47,6 +49,7 @@ struct DailyBudget: Sendable {
         record.assumed = record.assumed ?? asked.assumed
         (discord, assumed) = (record.discord, record.assumed)
         pacer.adopt(record, askedAt: askedAt, taken: asked.taken)
+        if asked.assumed != nil { refilledAt = askedAt }
         asked = (nil, 0)
     }
 }

@@ -6,7 +6,7 @@ extension JSONWriter {
     /// The most listed problems; further ones are only counted.
     private static let problemsMax = 100
 
-    /// The members `bots`, `headline`, `is_known`, `problems`, `problem_count` and `margin` of an object.
+    /// The members `bots`, `headline`, `is_pending`, `problems`, `problem_count` and `margin` of an object.
     mutating func judgement(_ judgement: Judgement) {
         field("bots", judgement.bots.rawValue)
         key("headline")
@@ -14,7 +14,7 @@ extension JSONWriter {
         field("problem_count", judgement.problems.count)
         key("problems")
         problems(judgement.problems)
-        field("is_known", judgement.isKnown)
+        field("is_pending", judgement.isPending)
         margin(judgement.margin)
     }
 

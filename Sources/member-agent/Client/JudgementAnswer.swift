@@ -8,11 +8,8 @@ struct JudgementAnswer: Decodable {
     var headline: PhraseAnswer
     var problems: [ProblemAnswer]
     /// These two are nil for a node below feature level 3.
-    var isKnown: Bool? = nil
+    var isPending: Bool? = nil
     var margin: MarginAnswer? = nil
-
-    /// Whether the node will soon either know more, or call that a problem.
-    var isPending: Bool { isKnown == false && problems.allSatisfy { $0.severity == "notice" } }
 
     var marginLines: [String] { margin?.summary.map { $0.text + "." } ?? [] }
 }

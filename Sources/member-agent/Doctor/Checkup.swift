@@ -50,7 +50,7 @@ struct Checkup {
         while true {
             let answer = try NodeClient.decode(
                 JudgementAnswer.self, from: try await client.get("/v1/overview"))
-            guard answer.isPending, Clocks.monotonic() < deadline,
+            guard answer.isPending == true, Clocks.monotonic() < deadline,
                 (try? await Task.sleep(for: .milliseconds(500))) != nil
             else { return answer }
         }

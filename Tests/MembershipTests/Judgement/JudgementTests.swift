@@ -68,7 +68,10 @@ struct JudgementTests {
             #expect(judgement(&world, host).bots == .up)
             #expect(told(&world, host) == [])
         }
-        world.run(for: .seconds(60))
+        for _ in 0..<60 {
+            world.run(for: .seconds(1))
+            for host in 0..<3 { _ = world.assessment(host) }
+        }
         for host in 0..<3 {
             let judgement = judgement(&world, host)
             #expect(judgement.headline.plain == "The bot is down: none of the 2 shards runs")
@@ -76,8 +79,7 @@ struct JudgementTests {
             #expect(judgement.problems.first?.kind == .botDown)
             let since = try #require(judgement.problems.first?.since)
             let ago = (world.picture(host)?.generatedAt.milliseconds ?? 0) - since.milliseconds
-            #expect(
-                (45_000...50_000).contains(ago), "its promise and the grace ended 12 s after its last beat")
+            #expect((60_000...64_000).contains(ago), "its last beat was 62 s ago")
         }
     }
 

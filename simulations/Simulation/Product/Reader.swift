@@ -36,7 +36,7 @@ struct Reader {
             let assessment = world.mesh.assessment(visit.host)
         else { return }
         let judgement = assessment.judgement
-        if !judgement.isKnown, judgement.isHealthy {
+        if judgement.isPending {
             self.visit?.look = world.mesh.request(at: visit.host) { .look($0, nil) }
             // Its first look takes up to a second, and so does the last.
             guard world.now - visit.beganAt > TruthRecord.tolerance + 2.5 else { return }

@@ -15,7 +15,7 @@ struct TruthChecker {
     private static let tolerance = TruthRecord.tolerance
 
     /// Whether the node says that it cannot speak for the mesh.
-    var isCutOff: Bool { problems.contains { [.noMajority, .notKnown, .nodeAlone].contains($0.kind) } }
+    var isCutOff: Bool { problems.contains { $0.kind == .noMajority || $0.kind == .notKnown } }
 
     var violation: String? {
         let own = truth.hosts[reader].withoutMajority
@@ -99,6 +99,8 @@ struct TruthChecker {
                 truth.shards.contains { $0.dark.isRecent(at: now, plus: 15) } || isClusterTroubled
             case .nodeDead, .nodeSuspect, .nodeLeft:
                 hosts.contains { $0.away.isRecent(at: now) } || problem.kind == .nodeDead && isClusterTroubled
+            case .nodeAlone:
+                truth.hosts.indices.allSatisfy { $0 == reader || truth.hosts[$0].away.isRecent(at: now) }
             case .disk: hosts.contains { $0.failingDisk.isRecent(at: now) }
             case .clock: hosts.contains { $0.wrongClock.isRecent(at: now) }
             case .oldCopy, .margin: hosts.contains { $0.idleVoter.isRecent(at: now) }
@@ -172,7 +174,7 @@ struct TruthChecker {
         else { return nil }
         for (host, state) in truth.hosts.enumerated() where now - state.sparesChangedAt > Self.tolerance {
             let shown = pool.places.first { $0.node == name(host) }?.spares ?? 0
-            if !state.spares.contains(shown) {
+            if shown != state.spares {
                 return "it shows \(shown) spares at \(name(host)), not \(state.spares)"
             }
         }

@@ -53,8 +53,8 @@ struct TruthRecord {
         var notVoting = Spell()
         /// A voter that does not vote.
         var idleVoter = Spell()
-        /// Bots without a name may count as one.
-        var spares = 0...0
+        /// Bots without a name count as one.
+        var spares = 0
         var sparesChangedAt = 0.0
     }
 
@@ -100,7 +100,7 @@ struct TruthRecord {
             hosts[index].notVoting.note(!votes, at: now)
             hosts[index].idleVoter.note(!votes && voters.contains(index), at: now)
             let waiting = world.bots.filter { $0.host == index && $0.run == nil && $0.fault?.kind != .killed }
-            let spares = host.reachesMajority ? Set(waiting.map(\.instance)).count...waiting.count : 0...0
+            let spares = host.reachesMajority ? Set(waiting.map(\.instance)).count : 0
             if spares != hosts[index].spares {
                 (hosts[index].spares, hosts[index].sparesChangedAt) = (spares, now)
             }
@@ -110,7 +110,7 @@ struct TruthRecord {
                 $0.cluster != nil && ($0.fault != nil || world.hosts[$0.host].state != .up)
             }, at: now)
         crashLoop.note(world.bots.contains { [.crashLoops, .refused].contains($0.fault?.kind) }, at: now)
-        spare.note(hosts.contains { $0.spares.lowerBound > 0 }, at: now)
+        spare.note(hosts.contains { $0.spares > 0 }, at: now)
         withoutSpare.note(!spare.holds, at: now)
         withoutCoordinator.note(world.coordinator == nil, at: now)
     }

@@ -1,0 +1,41 @@
+"""What may still fail, on every surface and at every node (docs/problems.md)."""
+
+import json
+
+import pytest
+
+import shards
+from mesh import Mesh
+from waiting import eventually
+
+
+@pytest.fixture
+def world(tmp_path):
+    mesh = Mesh(tmp_path, {"shard_secret": shards.SECRET, "max_shards": 1})
+    yield mesh
+    mesh.close()
+
+
+def test_a_node_that_nobody_asked_shows_the_spares_and_an_old_outage(world):
+    first, second = world.grow(2).nodes
+    world.wait_voters(1)
+    voter, other = (first, second) if first.status()["is_voter"] else (second, first)
+    session = shards.take(voter, "holder")["session_id"]
+
+    def spare_is_counted() -> bool:
+        assert shards.connect(voter, "spare").status_code == 401
+        return 'rollcall_spares{application="default",scope="mesh"} 1' in voter.get("/metrics").text
+    eventually("the spare is counted", spare_is_counted)
+    assert shards.disconnect(voter, session).ok
+    problem = eventually("the outage is a problem", lambda: voter.native("/v1/overview")["problems"], within=40)[0]
+
+    said = shards.operate(other, "doctor", "--json")
+    assert said.returncode == 1
+    (seen,) = json.loads(said.stdout)["problems"]
+    assert seen["what"] == "The bot is down: no process reports for its shard"
+    assert seen["since"] is not None and problem["since"] is not None
+    for command in ("status", "doctor"):
+        assert "No spare waits" in shards.operate(other, command).stdout
+    margin = json.loads(shards.operate(other, "status", "--json").stdout)["margin"]
+    assert margin["voters"] == [{"name": voter.name, "state": "voting"}]
+    assert (margin["hosts_that_may_fail"], margin["pools"][0]["spares"], margin["alerting_nodes"]) == (0, 0, [])
