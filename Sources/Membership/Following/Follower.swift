@@ -37,7 +37,7 @@ struct Follower: Sendable {
     /// When this node last had everything that the source had.
     private var completeAt: Instant?
     /// Whether what is here, if anything, is from before a time in which nobody was interested.
-    private(set) var isLapsed = true
+    var isLapsed = true
 
     init(_ topic: Topic) { self.topic = topic }
 

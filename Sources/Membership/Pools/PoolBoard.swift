@@ -38,6 +38,9 @@ struct PoolBoard: Sendable {
 
     var nextDeadline: Instant? { followers.values.compactMap(\.nextDeadline).min() }
 
+    /// A node went or came back, which changes how its shards are shown.
+    mutating func touch() { hasNews = true }
+
     mutating func onClockStep(milliseconds step: Int64) {
         tables = tables.mapValues { $0.shifted(by: step) }
         hasNews = true
@@ -143,6 +146,8 @@ extension PoolBoard {
             let sources = sources(application, shards, voters)
             followers[application, default: Follower(.pool(application))]
                 .follow(until: end, sources, at: now, into: &effects)
+            // This node was the coordinator until just now.
+            if feeds[application] != nil { followers[application]?.isLapsed = false }
         }
     }
 

@@ -48,7 +48,9 @@ enum ConnectionProblems {
     }
 
     private static func disconnected(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
-        let dark = pool.holders.filter { $0.shardState == .disconnected || $0.state == .held && $0.isHung }
+        let dark = pool.holders.filter {
+            $0.state == .held && $0.isHung || $0.shardState == .disconnected || isRetrying($0, pool, evidence)
+        }
         guard !dark.isEmpty else { return nil }
         let codes = Set(dark.compactMap { $0.closeCode?.number }).sorted()
         let closed: Phrase = codes.isEmpty ? "" : " Close code: \(.list(codes.map { "\(Int($0))" }))."
@@ -68,9 +70,16 @@ enum ConnectionProblems {
                 : "Read the bot's log.\(move)")
     }
 
+    /// An attempt to connect again does not end the problem.
+    private static func isRetrying(_ holder: ShardPool.Holder, _ pool: ShardPool, _ evidence: Evidence)
+        -> Bool
+    {
+        holder.shardState == .starting && evidence.watches[pool.application]?.isCut(holder.shard) == true
+    }
+
     private static func starting(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
         let stuck = pool.holders.filter {
-            $0.shardState == .starting
+            $0.shardState == .starting && !isRetrying($0, pool, evidence)
                 && evidence.age(of: max($0.turnAt, $0.darkSince ?? $0.since)) >= startSeconds
         }
         guard !stuck.isEmpty else { return nil }

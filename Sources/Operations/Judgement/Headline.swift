@@ -26,9 +26,7 @@ enum Headline {
             return hasShards || evidence.picture.fleets.isEmpty ? alone : clusters(evidence, problems)
         }
         let pools = evidence.usedPools
-        if !findings.knowsShards, status.hasMajority || !pools.isEmpty || startedAgo < 10 {
-            return former ?? noNews
-        }
+        if !findings.knowsShards { return former ?? noNews }
         if evidence.isHandover, let former { return former }
         return pools.isEmpty
             ? clusters(evidence, problems) : shards(pools, evidence, problems, isStarting: isStarting)
@@ -125,8 +123,7 @@ enum Headline {
         let total = evidence.picture.fleets.reduce(0) { $0 + $1.clusters.count { !$0.isRetired } }
         guard total > 0 else {
             guard evidence.picture.fleets.isEmpty else { return (.unknown, "All clusters are retired") }
-            let isKnown = evidence.picture.status.hasMajority && evidence.findings.knowsShards
-            return isKnown ? (.none, "No bot has connected yet") : noNews
+            return evidence.picture.status.hasMajority ? (.none, "No bot has connected yet") : noNews
         }
         let down = evidence.silent.count
         let unheard = evidence.orphans.values.reduce(0) { $0 + $1.count }

@@ -131,7 +131,7 @@ package struct Judge: Sendable {
     private func testimony(at now: Instant) -> Testimony {
         var testimony = Testimony()
         let logs = [mesh, reports] + pools.values.map(\.log)
-        testimony.isComplete = logs.allSatisfy { $0.isCurrent(at: now) }
+        testimony.isComplete = logs.allSatisfy { $0.isComplete(at: now) }
         for log in logs where log.isCurrent(at: now) {
             testimony.onsets.merge(log.onsets) { first, _ in first }
         }
@@ -170,6 +170,8 @@ extension Problem.Kind {
         switch self {
         // A restart takes some seconds. Every node shows the rest within 15 s, since news takes up to 2 s.
         case .botDown, .shardDisconnected, .clusterDisconnected, .margin: .seconds(13)
+        // After a partition, nodes probe so seldom that one may get no probe for a while.
+        case .unreachable: .seconds(13)
         // The coordinator misses a spare after 5 s.
         case .spares: .seconds(8)
         case .notKnown: .seconds(15)

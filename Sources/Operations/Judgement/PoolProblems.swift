@@ -200,9 +200,9 @@ extension Evidence {
 
     /// Whether a new coordinator has not heard a bot yet, and the bot's next beat may still come.
     private func isAwaited(_ holder: ShardPool.Holder, in pool: ShardPool) -> Bool {
-        holder.state == .held && !holder.wasHeard
-            && watches[pool.application]?.outage(of: holder.shard)?.age(at: picture.now) ?? .zero
-                < .seconds(45)
+        guard holder.state == .held, holder.shardState == .silent else { return false }
+        guard let outage = watches[pool.application]?.outage(of: holder.shard) else { return true }
+        return !holder.wasHeard && outage.age(at: picture.now) < .seconds(45)
     }
 
     /// The shards of a pool, by what is known of their bots.

@@ -10,8 +10,11 @@ struct PoolWatch: Sendable {
     private(set) var hasLostSpares = false
     /// Where each shard ran last, to say where to look for a bot that is gone.
     private var homes: [Int: NodeID] = [:]
+    private var term: (number: UInt64?, since: Instant?)?
     private let application: ApplicationID
 
+    /// Bots could not beat while the coordinator changed, and try again within this time.
+    private static let retrySpan = Instant.Span.seconds(6)
     /// Bots also wait while a pool starts or grows. Only one that has waited this long beside a running pool is margin.
     private static let spareAge = Instant.Span.seconds(60)
     /// After this time without a spare, the pool counts as one that has none.
@@ -21,17 +24,24 @@ struct PoolWatch: Sendable {
 
     func outage(of shard: Int) -> Onset? { log.onsets[key(shard)] }
 
+    /// Whether the bot of a shard has lost its connection, and has not got it back by trying again.
+    func isCut(_ shard: Int) -> Bool { log.onsets[key(-2 - shard)] != nil }
+
     /// Takes a pool that is in view.
     mutating func look(at pool: ShardPool, _ evidence: Evidence) {
         let now = evidence.picture.now
         log.begin(at: now, isInView: true, evidence.findings.testimonies)
+        if term?.number != pool.term { term = (pool.term, term == nil ? nil : now) }
+        let isNewTerm = term?.since.map { now - $0 < Self.retrySpan } ?? false
         var held: Set<Int> = []
         var isWhole = pool.wasUsed
         for holder in pool.holders where holder.state != .grace {
             held.insert(holder.shard)
             if holder.wasHeard { homes[holder.shard] = holder.home }
             guard !holder.isRunning || evidence.isLost(holder) else { continue }
+            watchRetries(of: holder, evidence)
             let isSilent = holder.wasHeard && (holder.shardState == .silent || evidence.isLost(holder))
+            if isSilent, isNewTerm, !evidence.isLost(holder), log.known(key(holder.shard)) == nil { continue }
             let since = holder.darkSince ?? (isSilent ? holder.lastBeat : evidence.now)
             log.note(key(holder.shard), age: .seconds(evidence.age(of: since)), node: homes[holder.shard])
             isWhole = false
@@ -41,6 +51,14 @@ struct PoolWatch: Sendable {
             isWhole = false
         }
         watchSpares(of: pool, isWhole: isWhole, at: now)
+    }
+
+    private mutating func watchRetries(of holder: ShardPool.Holder, _ evidence: Evidence) {
+        let cut = log.known(key(-2 - holder.shard))?.age(at: evidence.picture.now)
+        let isSameBot = cut.map { $0.seconds < evidence.age(of: holder.since) } ?? false
+        if holder.shardState == .disconnected || holder.shardState == .starting && isSameBot {
+            log.note(key(-2 - holder.shard))
+        }
     }
 
     private mutating func watchSpares(of pool: ShardPool, isWhole: Bool, at now: Instant) {
@@ -56,7 +74,7 @@ struct PoolWatch: Sendable {
         if hasLostSpares || pool.spares > 0 && (isWhole || waiting != nil) { log.note(key(-1)) }
     }
 
-    /// - Parameter shard: -1 for "spares wait".
+    /// - Parameter shard: -1 for "spares wait", and `-2 - shard` for "its connection was cut".
     private func key(_ shard: Int) -> UInt64 { application.number &+ UInt64(truncatingIfNeeded: shard) }
 }
 

@@ -66,6 +66,7 @@ struct TruthRecord {
     private(set) var spare = Spell()
     private(set) var withoutSpare = Spell()
     private(set) var withoutCoordinator = Spell()
+    private var coordinator: Int?
 
     mutating func observe(_ world: ProductWorld) {
         let (now, voters, hasMajority) = (world.now, world.voters, world.hasMajority)
@@ -80,13 +81,15 @@ struct TruthRecord {
             let isExcused = holders.contains { bot in
                 if let fault = bot.fault, fault.kind == .hangs { return now - fault.since < 10 }
                 // A start counts as stuck a minute after its turn to identify.
-                return bot.run?.gateway == .starting
-                    && now - (bot.run?.grantedAt ?? 0) < 60 + 6 * Double(shards.count)
+                let isStuck =
+                    bot.fault != nil && now - (bot.run?.grantedAt ?? 0) >= 60 + 6 * Double(shards.count)
+                return bot.run?.gateway == .starting && !isStuck
             }
             shards[shard].dark.note(isDark, at: now)
             shards[shard].failed.note(isDark && !isExcused, at: now)
             shards[shard].troubled.note(
-                isDark || holders.contains { !world.hosts[$0.host].reachesMajority }, at: now)
+                isDark || holders.contains { $0.serves != nil && !world.hosts[$0.host].reachesMajority },
+                at: now)
         }
         for (index, host) in world.hosts.enumerated() {
             let isAway = host.state != .up || host.partitionedSince != nil && !host.reachesMajority
@@ -112,6 +115,7 @@ struct TruthRecord {
         crashLoop.note(world.bots.contains { [.crashLoops, .refused].contains($0.fault?.kind) }, at: now)
         spare.note(hosts.contains { $0.spares > 0 }, at: now)
         withoutSpare.note(!spare.holds, at: now)
-        withoutCoordinator.note(world.coordinator == nil, at: now)
+        withoutCoordinator.note(world.coordinator == nil || world.coordinator != coordinator, at: now)
+        coordinator = world.coordinator
     }
 }
