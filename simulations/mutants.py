@@ -1,4 +1,4 @@
-"""The rules of voting and of shards, and for each one a mutant: the code without the rule. `scripts/mutants` runs them."""
+"""The rules of voting, shards and the judge, each with a mutant: the code without it. `scripts/mutants` runs them."""
 
 from typing import NamedTuple
 
@@ -19,6 +19,8 @@ class Mutant(NamedTuple):
 VOTING = "Sources/GossipCore/Voting/"
 SHARDS = "Sources/Sharding/"
 NODE = "Sources/GossipCore/Node/"
+MEMBERSHIP = "Sources/Membership/"
+JUDGEMENT = "Sources/Operations/Judgement/"
 
 MUTANTS = [
     # docs/protocol.md, Suspicion and Refutation
@@ -406,5 +408,94 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "freeTries = 5_000",
         "--shards --story liveness --seed 1000",
         "budget",
+    ),
+    # docs/problems.md
+    Mutant(
+        "asksNoWitness",
+        JUDGEMENT + "OnsetLog.swift",
+        "testimonies.compactMap { $0.onsets[key] }",
+        "testimonies.prefix(0).compactMap { $0.onsets[key] }",
+        "--shards --story product --seed 24",
+        "INV-17",
+    ),
+    Mutant(
+        "datesFromFirstLook",
+        JUDGEMENT + "OnsetLog.swift",
+        "isWitnessed: isContinuous",
+        "isWitnessed: true",
+        "--shards --story product --seed 11",
+        "INV-17",
+    ),
+    Mutant(
+        "votersDoNotWatch",
+        MEMBERSHIP + "Roster+Routing.swift",
+        "noticeBoard.notifies || hearsHomes",
+        "noticeBoard.notifies",
+        "--shards --story product --seed 1",
+        "INV-17",
+    ),
+    Mutant(
+        "ignoresClockSteps",
+        MEMBERSHIP + "Roster.swift",
+        "poolBoard.onClockStep(milliseconds: step)",
+        "poolBoard.onClockStep(milliseconds: 0)",
+        "--shards --story product --seed 64",
+        "INV-17",
+    ),
+    Mutant(
+        "keepsHostProblemsToItself",
+        MEMBERSHIP + "Nodes/NodeNotice.swift",
+        "host != HostReport() && level >=",
+        "host != HostReport() && level <",
+        "--shards --story product --seed 7",
+        "INV-17",
+    ),
+    Mutant(
+        "countsFullDisks",
+        JUDGEMENT + "Margin.swift",
+        "host.diskError != nil || host.diskDelay == .hung",
+        "host.diskDelay == .hung",
+        "--shards --story product --seed 7",
+        "INV-17",
+    ),
+    Mutant(
+        "countsLivingVoters",
+        JUDGEMENT + "Margin.swift",
+        "let node, state == .voting {",
+        "let node, state != .off {",
+        "--shards --story product --seed 12",
+        "INV-17",
+    ),
+    Mutant(
+        "overlooksStoppedVoters",
+        JUDGEMENT + "MarginProblems.swift",
+        "member.record.state == .left ||",
+        "member.record.state == .forgotten ||",
+        "--shards --story product --seed 68",
+        "INV-17",
+    ),
+    Mutant(
+        "overlooksLostSpares",
+        JUDGEMENT + "PoolWatch.swift",
+        "spareAge = Instant.Span.seconds(60)",
+        "spareAge = Instant.Span.seconds(60_000)",
+        "--shards --story product --seed 59",
+        "INV-17",
+    ),
+    Mutant(
+        "neverCallsDoubtAProblem",
+        JUDGEMENT + "Judge.swift",
+        "case .notKnown: .seconds(15)",
+        "case .notKnown: .seconds(15_000)",
+        "--shards --story product --seed 11",
+        "INV-17",
+    ),
+    Mutant(
+        "waitsTooLongForBots",
+        JUDGEMENT + "Judge.swift",
+        ".margin: .seconds(13)",
+        ".margin: .seconds(20)",
+        "--shards --story product --seed 3",
+        "INV-17",
     ),
 ]
