@@ -131,7 +131,7 @@ package struct Judge: Sendable {
     private func testimony(at now: Instant) -> Testimony {
         var testimony = Testimony()
         let logs = [mesh, reports] + pools.values.map(\.log)
-        testimony.isComplete = logs.allSatisfy { $0.isComplete(at: now) }
+        testimony.isComplete = logs.allSatisfy { $0.isCurrent(at: now) }
         for log in logs where log.isCurrent(at: now) {
             testimony.onsets.merge(log.onsets) { first, _ in first }
         }

@@ -15,8 +15,6 @@ struct OnsetLog: Sendable {
     private var seenAt: Instant?
     /// Whether this look closely follows another that saw the field.
     private var isContinuous = false
-    /// The first looks after a gap may still show the field as it was before.
-    private var trustedFrom = Instant.zero
 
     /// A change of coordinator interrupts the view of a pool for less than this.
     static let gapMax = Instant.Span.seconds(10)
@@ -24,18 +22,14 @@ struct OnsetLog: Sendable {
     /// Whether the field was seen so recently that others may rely on the onsets.
     func isCurrent(at now: Instant) -> Bool { seenAt.map { now - $0 <= Self.gapMax } ?? false }
 
-    /// Whether something that is not noted has not begun.
-    func isComplete(at now: Instant) -> Bool { isCurrent(at: now) && now >= trustedFrom }
-
     /// Begins a look.
     /// - Parameter isInView: whether the picture shows the field as it is.
     mutating func begin(at now: Instant, isInView: Bool, _ testimonies: [Testimony]) {
-        (former, onsets, isContinuous) = (onsets, [:], isComplete(at: now))
+        (former, onsets, isContinuous) = (onsets, [:], isCurrent(at: now))
         (self.now, self.testimonies) = (now, testimonies)
         guard isInView else { return }
         // Anything may have ended and begun again in the gap.
-        if !isCurrent(at: now) {
-            if seenAt != nil { trustedFrom = now + .seconds(3) }
+        if !isContinuous {
             former = former.mapValues { Onset(start: $0.start, isWitnessed: false, node: $0.node) }
         }
         seenAt = now

@@ -30,10 +30,8 @@ struct PoolWatch: Sendable {
     /// Takes a pool that is in view.
     mutating func look(at pool: ShardPool, _ evidence: Evidence) {
         let now = evidence.picture.now
+        if term?.number != pool.term { term = (pool.term, log.isCurrent(at: now) ? now : nil) }
         log.begin(at: now, isInView: true, evidence.findings.testimonies)
-        if term?.number != pool.term {
-            term = (pool.term, term != nil && log.isComplete(at: now) ? now : nil)
-        }
         let isNewTerm = term?.since.map { now - $0 < Self.retrySpan } ?? false
         var held: Set<Int> = []
         var isWhole = pool.wasUsed

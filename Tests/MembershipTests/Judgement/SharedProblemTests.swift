@@ -61,6 +61,16 @@ struct SharedProblemTests {
         #expect(Set(judgements(&world).map(\.margin.alertingNodes)) == [["host-2"]])
     }
 
+    @Test("A voter that runs and cannot write is no majority")
+    func onlyVoterWithoutDisk() throws {
+        var world = world(1)
+        world.input(.diskError("disk full"), to: 0)
+        watch(&world, seconds: 3)
+        let judgement = try #require(judgements(&world).first)
+        #expect(!judgement.isHealthy && judgement.margin.votingCount == 0)
+        #expect(judgement.problems.contains { $0.what.plain.hasSuffix(": 0 of 1 voter can vote") })
+    }
+
     @Test("Losing the last node with a webhook is a problem")
     func lastAlertingNode() {
         var world = world(3)

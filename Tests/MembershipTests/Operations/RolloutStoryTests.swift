@@ -90,7 +90,7 @@ struct RolloutStoryTests {
         stage.run(seconds: 20)
         #expect(
             stage.mesh.assessment(0)?.judgement.problems.map(\.what.plain) == [
-                "Node host-1 was drained and switched off"
+                "Voter host-1 does not vote", "Node host-1 was drained and switched off",
             ])
     }
 

@@ -36,7 +36,11 @@ struct NetworkStoryTests {
         // Probes to a wrong address are lost, so the others rightly call the node dead.
         world.checkers.faulted()
         world.input(.advertise(World.address(2, move: 1), http: nil), to: 2)
-        world.run(for: .seconds(45))
+        // As in the agent, the judge looks once a second.
+        for _ in 0..<45 {
+            world.run(for: .seconds(1))
+            _ = world.assessment(2)
+        }
         #expect(
             problems(world, 2).map(\.what.plain) == [
                 "Others cannot reach node \(world.hosts[2].name) at 10.0.0.3:9190"

@@ -116,7 +116,8 @@ struct TruthChecker {
         if [.botDown, .shardDisconnected, .shardStarting].contains(problem.kind) {
             let shards = problem.shards.map { truth.shards[$0] }
             earliest = shards.map(\.troubled.roughlyBeganAt).min() ?? now
-            latest = shards.map(\.troubled.beganAt).min() ?? now
+            // A bot that cannot renew its lease runs on for a while.
+            latest = shards.map { max($0.troubled.beganAt, $0.dark.beganAt) }.min() ?? now
         } else if let host = truth.hosts.indices.first(where: { name($0) == problem.subject }).map({
             truth.hosts[$0]
         }),
