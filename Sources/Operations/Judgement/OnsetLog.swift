@@ -18,6 +18,8 @@ struct OnsetLog: Sendable {
 
     /// A change of coordinator interrupts the view of a pool for less than this.
     static let gapMax = Instant.Span.seconds(10)
+    /// Nodes that watch see a change within this time of each other.
+    private static let lagMax = Instant.Span.seconds(3)
 
     /// Whether the field was seen so recently that others may rely on the onsets.
     func isCurrent(at now: Instant) -> Bool { seenAt.map { now - $0 <= Self.gapMax } ?? false }
@@ -45,6 +47,8 @@ struct OnsetLog: Sendable {
         var onset =
             onsets[key] ?? former[key]
             ?? Onset(start: now - .zero - age, isWitnessed: isContinuous, node: node)
+        // A node may be slow to conclude what a voter has long seen.
+        if former[key] == nil, let told = told(key), told.start + Self.lagMax < onset.start { onset = told }
         if !onset.isWitnessed {
             if let told = told(key) {
                 if told.isWitnessed || told.start < onset.start { onset = told }

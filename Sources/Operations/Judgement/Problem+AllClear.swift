@@ -66,7 +66,7 @@ extension Problem {
         case .certificate: "Node \(node) no longer serves a certificate that is expired or about to be"
         case .margin where subject == "alerts": "The mesh no longer lacks a node that sends alerts"
         case .margin: "No voter is missing any more"
-        case .spares: "The loss of the last spare\(ofPool) is no longer a problem"
+        case .spares: "No spare\(ofPool) is missing any more"
         }
     }
 }

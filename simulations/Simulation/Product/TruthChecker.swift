@@ -118,6 +118,8 @@ struct TruthChecker {
             earliest = shards.map(\.troubled.roughlyBeganAt).min() ?? now
             // A bot that cannot renew its lease runs on for a while.
             latest = shards.map { max($0.troubled.beganAt, $0.dark.beganAt) }.min() ?? now
+        } else if problem.kind == .spares {
+            (earliest, latest) = (truth.withoutSpare.roughlyBeganAt, truth.withoutSpare.beganAt)
         } else if let host = truth.hosts.indices.first(where: { name($0) == problem.subject }).map({
             truth.hosts[$0]
         }),
