@@ -126,8 +126,10 @@ extension Roster {
         case .advertise(let gossip, let http):
             command(.advertise(gossip, http: http), at: moment, into: &outbox)
             painter.touch()
-        case .webhookFailures(let failures):
-            noticeBoard.report(into: &effects) { $0.webhookFailures = failures }
+        case .webhookFailures(let failures, let hasOther):
+            noticeBoard.report(into: &effects) {
+                ($0.webhookFailures, $0.hasOtherWebhook) = (failures, hasOther)
+            }
         case .keyring(let keyring):
             command(.keyring(keyring), at: moment, into: &outbox)
             noticeBoard.change(\.keys, to: keyring.keys.map(\.hint), into: &effects)

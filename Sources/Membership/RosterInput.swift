@@ -37,7 +37,7 @@ package enum RosterInput {
     /// The addresses of this node have changed.
     case advertise(Address, http: Address?)
     /// The webhooks of this node whose last request failed.
-    case webhookFailures([HostReport.WebhookFailure])
+    case webhookFailures([HostReport.WebhookFailure], hasOther: Bool = false)
     /// Give out no more shards, and let another voter coordinate. This node's bots run on.
     case drain
     case undrain

@@ -22,6 +22,8 @@ package struct HostReport: Hashable, Sendable {
     /// When clients accept its certificate for HTTPS.
     package var certificate: Range<WallTime>?
     package var webhookFailures: [WebhookFailure] = []
+    /// Whether one webhook works while another fails.
+    package var hasOtherWebhook = false
 
     /// Ignores small changes of a slow disk, because each change is gossiped.
     mutating func note(_ delay: DiskDelay?) {
@@ -34,7 +36,7 @@ package struct HostReport: Hashable, Sendable {
 }
 
 /// ```
-/// flags 1       1 disk error, 2 hung disk, 4 unreachable, 8 resigned
+/// flags 1       1 disk error, 2 hung disk, 4 unreachable, 8 resigned, 16 another webhook works
 /// disk          error: varint length, UTF-8 | slow: varint ms, 0 if it is not
 /// certificate   start, end: varint ms, 0 without one
 /// webhooks      count 1, each: setting, reason: varint length, UTF-8
@@ -47,7 +49,7 @@ extension HostReport {
     func write(to writer: inout PayloadWriter, textBytes: Int) {
         writer.byte(
             (diskError == nil ? 0 : 1) | (diskDelay == .hung ? 2 : 0) | (isUnreachable ? 4 : 0)
-                | (isResigned ? 8 : 0))
+                | (isResigned ? 8 : 0) | (hasOtherWebhook ? 16 : 0))
         writer.text(diskError ?? "", max: textBytes)
         if case .slow(let milliseconds) = diskDelay {
             writer.varint(UInt64(milliseconds))
@@ -70,7 +72,7 @@ extension HostReport {
         else { return nil }
         diskError = flags & 1 == 0 ? nil : error
         diskDelay = flags & 2 != 0 ? .hung : slow > 0 ? .slow(milliseconds: Int(slow)) : nil
-        (isUnreachable, isResigned) = (flags & 4 != 0, flags & 8 != 0)
+        (isUnreachable, isResigned, hasOtherWebhook) = (flags & 4 != 0, flags & 8 != 0, flags & 16 != 0)
         if end > 0 { certificate = WallTime(milliseconds: start)..<WallTime(milliseconds: end) }
         for _ in 0..<count {
             guard let setting = reader.text(max: Self.textBytesMax),

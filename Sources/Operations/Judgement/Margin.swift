@@ -42,7 +42,7 @@ package struct Margin: Hashable, Sendable {
     package var hostsThatMayFail = 0
     /// The pools that bots use, as far as this node has them in view.
     package var pools: [Pool] = []
-    /// The running nodes whose webhooks work.
+    /// The running nodes with a webhook that works.
     package var alertingNodes: [String] = []
 
     package init() {}
@@ -72,7 +72,7 @@ package struct Margin: Hashable, Sendable {
                 identifiesLeft: pool.budget?.left)
         }
         let works = evidence.picture.nodeNotices.values(of: evidence.living) {
-            $0.notifies && $0.host.webhookFailures.isEmpty
+            $0.notifies && ($0.host.webhookFailures.isEmpty || $0.host.hasOtherWebhook)
         }
         alertingNodes = zip(evidence.living, works).filter { $1 == true }.map(\.0.name).sorted()
     }

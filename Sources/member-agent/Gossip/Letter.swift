@@ -26,7 +26,7 @@ enum Letter: DriverLetter {
     case diskDelay(DiskDelay?)
     case certificate(Range<WallTime>)
     case advertise(Address)
-    case webhookFailures([HostReport.WebhookFailure])
+    case webhookFailures([HostReport.WebhookFailure], hasOther: Bool)
     case drain
     case undrain
     case leadRestart(ApplicationID, RestartState)

@@ -135,8 +135,8 @@ final class RosterMachine: StateMachine {
             handle(.certificate(validity))
         case .advertise(let gossip):
             handle(.advertise(gossip, http: services.http.advertised(beside: gossip)))
-        case .webhookFailures(let failures):
-            handle(.webhookFailures(failures))
+        case .webhookFailures(let failures, let hasOther):
+            handle(.webhookFailures(failures, hasOther: hasOther))
         case .drain:
             handle(.drain)
         case .undrain:

@@ -83,7 +83,7 @@ final class NoticeCourier: Sendable {
         alarm.cancel()
     }
 
-    /// Sends a test message once, past the queue. Waiting notices and `failure` stay as they are.
+    /// Sends a test message once, past the queue. Its outcome counts for `failure`.
     func test() async -> WebhookTest {
         let body =
             switch kind {
@@ -92,6 +92,10 @@ final class NoticeCourier: Sendable {
             case .generic: NoticeDocument(testFrom: node.name, id: node.id).body
             }
         let (outcome, status, summary, reason) = await post(body)
+        state.withLock { state in
+            if case .limited = outcome { return }
+            state.failure = outcome == .delivered ? nil : .init(setting: hook.origin, reason: summary)
+        }
         log.notice(
             outcome == .delivered
                 ? "webhook accepted a test message" : "webhook did not accept a test message",

@@ -98,7 +98,10 @@ struct NoticeService: Service {
         for courier in couriers { courier.look(told + own, changes: changes, at: now) }
         record(told + own, in: &state.open)
         let failures = couriers.compactMap(\.failure)
-        if failures != state.failures { gossip.mailbox.post(.webhookFailures(failures)) }
+        if failures != state.failures {
+            let hasOther = !failures.isEmpty && failures.count < couriers.count
+            gossip.mailbox.post(.webhookFailures(failures, hasOther: hasOther))
+        }
         state.failures = failures
     }
 }

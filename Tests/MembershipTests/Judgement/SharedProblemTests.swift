@@ -59,6 +59,9 @@ struct SharedProblemTests {
         watch(&world, seconds: 3)
         #expect(told(&world) == [["Nodes host-0 and host-1 cannot deliver alarms to --webhook"]])
         #expect(Set(judgements(&world).map(\.margin.alertingNodes)) == [["host-2"]])
+        world.input(.webhookFailures([failure], hasOther: true), to: 0)
+        watch(&world, seconds: 3)
+        #expect(Set(judgements(&world).map(\.margin.alertingNodes)) == [["host-0", "host-2"]])
     }
 
     @Test("A voter that runs and cannot write is no majority")
