@@ -111,8 +111,10 @@ extension Margin {
 
     var hosts: Phrase {
         let tolerance: Phrase =
-            hostsThatMayFail == 0
-            ? "No host with a voter may fail" : "\(.count(hostsThatMayFail, "host", "hosts")) may fail"
+            votingCount * 2 <= voters.count
+            ? "The majority is lost"
+            : hostsThatMayFail == 0
+                ? "No host with a voter may fail" : "\(.count(hostsThatMayFail, "host", "hosts")) may fail"
         guard votingCount == voters.count else {
             return
                 "\(tolerance): \(votingCount) of \(.count(voters.count, "voter", "voters")) can vote, since \(Self.reasons(voters))"

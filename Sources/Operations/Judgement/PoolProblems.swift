@@ -84,7 +84,10 @@ enum PoolProblems {
         }
         let trace: Phrase =
             homes.isEmpty ? "" : "Last heard at \(.list(homes.map(evidence.name(of:)))). "
-        let restart: Phrase = "Read the bot's log there, and restart it, or start it on another host."
+        let restart: Phrase =
+            pool.spares > 0
+            ? "Read the bot's log there. A spare takes over within \(evidence.takeoverSeconds) s of its last beat."
+            : "Read the bot's log there, and restart it, or start it on another host."
         let start: Phrase = "Start \(.count(unknown, "more process", "more processes")) of the bot."
         return [
             Problem(
