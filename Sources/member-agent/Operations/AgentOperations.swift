@@ -28,6 +28,11 @@ actor AgentOperations: OperationsService {
 
     func start(_ goal: Rollout.Goal, timeout: Instant.Span) async throws(Rollout.Refusal) -> Action {
         await node.gatherMetrics(for: nil)
+        // The picture may be a second older than a grant.
+        for _ in 0..<10
+        where (try? Rollout(goal, node.picture, timeout: timeout, at: Clocks.monotonic())) == nil {
+            try? await Task.sleep(for: .milliseconds(200))
+        }
         if let action, action.rollout.state == .running {
             guard action.rollout.goal == goal else {
                 throw Rollout.Refusal(
