@@ -9,6 +9,7 @@ import shards
 from mesh import Mesh
 from planes import free_port
 from services import serving
+from waiting import eventually
 
 
 @pytest.fixture
@@ -42,6 +43,14 @@ def test_each_webhook_gets_one_message_and_its_answer_is_shown(world, tmp_path):
         assert done.returncode == 1 and ": delivered." in accepted
         assert refused.endswith(": not delivered. The webhook answered with status 404: Unknown Webhook (code 10015).")
         assert "hunter2" not in done.stdout + done.stderr + node.tail(1000)
+
+        def kinds():
+            return [problem["kind"] for problem in node.native("/v1/overview")["problems"]]
+        eventually("the failed test is a problem", lambda: "webhook" in kinds())
+        assert node.native("/v1/overview")["margin"]["alerting_nodes"] == ["tokyo"]
+        statuses["/api/webhooks/1/hunter2?wait=true"] = 200
+        assert shards.operate(node, "test-webhooks").returncode == 0
+        eventually("a passed test ends it", lambda: "webhook" not in kinds())
 
 
 @pytest.mark.parametrize("has_webhook, said", [(True, "does not answer"), (False, "has no webhook")])
