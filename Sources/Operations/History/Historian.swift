@@ -84,6 +84,7 @@ package struct Historian: Sendable {
         if isFirst || batch.events.contains(where: { if case .meshSeen = $0.news { true } else { false } }) {
             records = MeshRecorder.records(
                 in: picture, start: picture.status.startedAt.shifted(by: correction))
+            records += MeshRecorder.restarts(in: picture, after: book, correction: correction)
         }
         for event in batch.events {
             let at = picture.wall(at: event.at.now).shifted(by: correction)

@@ -14,6 +14,19 @@ enum MeshRecorder {
         return [event(.started, of: picture.status.own, at: start)] + up
     }
 
+    /// The starts of nodes that the book knows from a former run. If all keepers restarted with them, nobody saw that happen.
+    /// - Parameter correction: milliseconds to add to this node's clock.
+    static func restarts(in picture: FleetPicture, after book: Logbook, correction: Int64) -> [HistoryRecord]
+    {
+        let runs = book.entries().lazy.map(\.record).filter {
+            $0.kind == .node && $0.what == HistoryChange.started.rawValue
+        }
+        let names = Set(runs.map(\.node))
+        return picture.members.filter { $0.record.state == .alive && names.contains($0.record.name) }
+            .map { event(.started, of: $0.record, at: $0.sinceWall.shifted(by: correction)) }
+            .filter { book[$0.id] == nil }
+    }
+
     /// - Parameter own: this node.
     static func records(of news: FleetEvent.News, at time: WallTime, own: MemberRecord) -> [HistoryRecord] {
         switch news {

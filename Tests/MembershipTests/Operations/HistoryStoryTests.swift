@@ -40,6 +40,21 @@ struct HistoryStoryTests {
         }
     }
 
+    @Test("A restart of all nodes is recorded, also if they meet before any keeper has looked")
+    func restartOfAll() {
+        var stage = OperationsStage(bots: [])
+        let since = stage.wall
+        for host in 0..<4 { stage.crash(host) }
+        stage.run(seconds: 2)
+        for host in 0..<4 { stage.start(host) }
+        stage.world.mesh.run(for: .seconds(5))
+        stage.run(seconds: 10)
+        let starts = stage.read(at: 0).entries().map(\.record).filter {
+            $0.what == "started" && $0.start > since
+        }
+        #expect(starts.map(\.node).sorted() == (0..<4).map { "host-\($0)" })
+    }
+
     @Test("It survives the loss of any one node's disk, also of the only voter's", arguments: [2, 4])
     func lostDisk(hosts: Int) throws {
         var stage = OperationsStage(hosts: hosts, bots: [0, 1, 1])
