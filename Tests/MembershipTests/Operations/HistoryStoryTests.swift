@@ -43,6 +43,10 @@ struct HistoryStoryTests {
     @Test("A restart of all nodes is recorded, also if they meet before any keeper has looked")
     func restartOfAll() {
         var stage = OperationsStage(bots: [])
+        // The first start of this node came before any look, too.
+        stage.crash(3)
+        stage.start(3)
+        stage.run(seconds: 10)
         let since = stage.wall
         for host in 0..<4 { stage.crash(host) }
         stage.run(seconds: 2)
