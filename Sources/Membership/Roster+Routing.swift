@@ -100,7 +100,7 @@ extension Roster {
         case .prometheus(let status): noticeBoard.change(\.prometheus, to: status, into: &effects)
         case .tokenRefused(let application): withShards(.tokenRefused(application), at: now)
         case .look(let id, let subject):
-            follow(at: now)
+            follow(for: ReportSubscription.lookSpan, at: now)
             subscription.look(
                 id, at: subject, isFirstHand: hearsHomes, otherVoters, at: now, into: &effects)
         case .drain:
@@ -173,7 +173,8 @@ extension Roster {
         }
         if poolBoard.isDue(at: now) {
             // Also while nobody looks: voters witness what begins, and any node with a webhook may have to tell it.
-            if noticeBoard.notifies || hearsHomes { follow(at: now) }
+            // The span is short, because every node is alone at its start, and so hears homes for a moment.
+            if noticeBoard.notifies || hearsHomes { follow(for: Follower.liveSpan, at: now) }
             let (isUnreachable, isResigned) = (node.networkFaults.isUnreachable, node.voting.isResigned)
             noticeBoard.report(into: &effects) {
                 ($0.isUnreachable, $0.isResigned) = (isUnreachable, isResigned)
@@ -204,9 +205,9 @@ extension Roster {
         route(at: moment, into: &outbox)
     }
 
-    /// Keeps up with the pools and the onsets of problems for a minute.
-    private mutating func follow(at now: Instant) {
-        let end = now + ReportSubscription.lookSpan
+    /// Keeps up with the pools and the onsets of problems.
+    private mutating func follow(for span: Instant.Span, at now: Instant) {
+        let end = now + span
         poolBoard.follow(until: end, shards, otherVoters, at: now, into: &effects)
         if !node.isAlone { witnesses.follow(until: end, at: now) }
     }

@@ -64,6 +64,16 @@ struct SharedProblemTests {
         #expect(Set(judgements(&world).map(\.margin.alertingNodes)) == [["host-0", "host-2"]])
     }
 
+    @Test("Soon after their start, only voters follow a pool that nobody looks at")
+    func onlyVotersFollow() throws {
+        let world = world(4)
+        for host in world.hosts.indices {
+            let picture = try #require(world.picture(host))
+            let isVoter = picture.status.voting.voters.contains(picture.status.own.id)
+            #expect(picture.findings.pools.values.allSatisfy { ($0 == .absent) != isVoter })
+        }
+    }
+
     @Test("A voter that runs and cannot write is no majority")
     func onlyVoterWithoutDisk() throws {
         var world = world(1)
