@@ -80,6 +80,11 @@ enum OwnProblems {
     private static func outOfSync(_ evidence: Evidence) -> Problem? {
         guard let peer = evidence.findings.network.stalledPeer else { return nil }
         let own = evidence.picture.status.own.name
+        // A failed disk is the cause, and a problem of its own.
+        let both = evidence.living.filter { $0.id == peer || $0.id == evidence.picture.status.own.id }
+        if evidence.picture.nodeNotices.values(of: both, { $0.host.diskError != nil }).contains(true) {
+            return nil
+        }
         return Problem(
             .outOfSync, own, .warning, "Node \(node: own) stays out of sync with \(evidence.name(of: peer))",
             why:
