@@ -439,7 +439,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         MEMBERSHIP + "Roster.swift",
         "poolBoard.onClockStep(milliseconds: step)",
         "poolBoard.onClockStep(milliseconds: 0)",
-        "--shards --story product --seed 64",
+        "--shards --story product --seed 85",
         "INV-17",
     ),
     Mutant(
