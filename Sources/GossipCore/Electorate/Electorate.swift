@@ -358,9 +358,11 @@ struct Electorate: Sendable {
         status.admitted = admission.admitted
         status.isVoter = core.isVoting && mesh.own.state == .alive
         status.isResigned = core.isResigned
+        // Only a voter has a timer that ends this.
         let hasJustFailed =
             failures.map {
-                $0.last - $0.first >= Self.failurePatience && mesh.now - $0.last < Self.failureSpan
+                status.isVoter && $0.last - $0.first >= Self.failurePatience
+                    && mesh.now - $0.last < Self.failureSpan
             } ?? false
         // A voter that went over to another lineage is here, but it no longer votes in this one.
         let present = set.voters.count { mesh.isHere($0.id) && !foreigners.contains($0.id) }
