@@ -25,11 +25,13 @@ final class Pulse: Sendable {
         schedule(on: loop)
     }
 
-    /// The next whole second. Other work that is due once a second runs then too, because waking the thread costs more than
-    /// the work.
+    /// Nodes on one machine share its clock, and would all wake at the same moment.
+    private static let phase = UInt64.random(in: 0..<UInt64(period.nanoseconds))
+
+    /// Other work that is due once a second runs then too, because waking the thread costs more than the work.
     static var nextBeat: NIODeadline {
         let period = UInt64(period.nanoseconds)
-        return .uptimeNanoseconds((NIODeadline.now().uptimeNanoseconds / period + 1) * period)
+        return .uptimeNanoseconds(((NIODeadline.now().uptimeNanoseconds + phase) / period + 1) * period - phase)
     }
 
     func stop() { state.withLock { $0.isStopped = true } }
