@@ -87,13 +87,7 @@ enum Headline {
             return answer(
                 .up, "\(verb) up: \(total == 1 ? "its only shard runs" : "all \(total) shards run")")
         }
-        let isCalm = isStarting && problems.allSatisfy { $0.severity < .down }
-        if isCalm || !isFailing && running + tally.starting == total {
-            let activity = tally.disconnected > 0 ? "reconnecting" : "starting"
-            return answer(
-                .unknown, "\(verb) \(activity): \(running) of \(.count(total, "shard runs", "shards run"))")
-        }
-        if !isFailing, running + tally.starting + tally.unheard == total {
+        if !isFailing, tally.unheard > 0, running + tally.starting + tally.unheard == total {
             if total == 1 { return answer(.unknown, "may be down: its only shard is not heard") }
             let are = tally.unheard == 1 ? "is" : "are"
             return answer(
@@ -102,6 +96,12 @@ enum Headline {
                     ? "may be down: none of the \(total) shards is heard"
                     : "may be partly down: \(running) of \(total) shards run, and \(tally.unheard) \(are) not heard"
             )
+        }
+        let isCalm = isStarting && problems.allSatisfy { $0.severity < .down }
+        if isCalm || !isFailing && running + tally.starting == total {
+            let activity = tally.disconnected > 0 ? "reconnecting" : "starting"
+            return answer(
+                .unknown, "\(verb) \(activity): \(running) of \(.count(total, "shard runs", "shards run"))")
         }
         if running > 0 { return answer(.down, "\(verb) partly down: \(running) of \(total) shards run") }
         return answer(

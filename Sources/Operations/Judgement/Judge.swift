@@ -172,6 +172,8 @@ extension Problem.Kind {
         case .botDown, .shardDisconnected, .clusterDisconnected, .margin: .seconds(13)
         // After a partition, nodes probe so seldom that one may get no probe for a while.
         case .unreachable: .seconds(13)
+        // The maps are compared every 5 s, so this outlasts a cause such as a full disk.
+        case .outOfSync: .seconds(13)
         // The coordinator misses a spare after 5 s.
         case .spares: .seconds(8)
         case .notKnown: .seconds(15)
