@@ -25,6 +25,8 @@ struct HostTruth {
     var reachesMajority = false
     /// The last time at which it did not.
     var lackedMajorityAt = 0.0
+    /// What the trace last said of its vote.
+    var traced = VotingStatus()
 }
 
 /// What really is the case, whatever the nodes say.
@@ -83,6 +85,13 @@ extension ProductWorld {
             let isFailing = mesh.hosts[host].disk.isFailing
             hosts[host].writesFailSince = isFailing ? hosts[host].writesFailSince ?? now : nil
             let voting = mesh.hosts[host].voting
+            if let sink, voting != hosts[host].traced {
+                hosts[host].traced = voting
+                let voters = voting.voters.compactMap { mesh.hostOfID[$0] }
+                sink(
+                    "\(now) host \(host): voters \(voters), votes \(voting.isVoter), majority \(voting.hasMajority)"
+                )
+            }
             hosts[host].votes = voting.isVoter && hosts[host].diskFullSince == nil
             if hosts[host].votes {
                 votes.append((hosts[host].side, voting.epoch, voting.voters.count / 2 + 1))

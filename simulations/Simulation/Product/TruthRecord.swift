@@ -95,7 +95,8 @@ struct TruthRecord {
             let isAway = host.state != .up || host.partitionedSince != nil && !host.reachesMajority
             hosts[index].away.note(isAway, at: now)
             hosts[index].crashed.note(isAway && host.state != .stopped, at: now)
-            hosts[index].withoutMajority.note(!host.reachesMajority, at: now)
+            // A node may have ended and started again since the last step.
+            hosts[index].withoutMajority.note(now - host.lackedMajorityAt <= ProductWorld.step, at: now)
             hosts[index].failingDisk.note(host.writesFailSince != nil, at: now)
             hosts[index].wrongClock.note(host.clockAhead != 0, at: now)
             let votes = host.votes && (host.reachesMajority || !hasMajority)
