@@ -96,7 +96,10 @@ struct TruthRecord {
             hosts[index].away.note(isAway, at: now)
             hosts[index].crashed.note(isAway && host.state != .stopped, at: now)
             // A node may have ended and started again since the last step.
-            hosts[index].withoutMajority.note(now - host.lackedMajorityAt <= ProductWorld.step, at: now)
+            if host.lackedMajorityAt > hosts[index].withoutMajority.heldAt {
+                hosts[index].withoutMajority.note(true, at: host.lackedMajorityAt)
+            }
+            hosts[index].withoutMajority.note(!host.reachesMajority, at: now)
             hosts[index].failingDisk.note(host.writesFailSince != nil, at: now)
             hosts[index].wrongClock.note(host.clockAhead != 0, at: now)
             let votes = host.votes && (host.reachesMajority || !hasMajority)
