@@ -136,6 +136,11 @@ package struct Shards: Sendable {
         return max(1, hash.prefix(8).reduce(0) { $0 << 8 | UInt64($1) })
     }
 
+    /// A short hash of what tells processes apart; zero only for an empty name.
+    package static func tag(_ name: String) -> UInt32 {
+        name.isEmpty ? 0 : max(1, UInt32(truncatingIfNeeded: hash(name)))
+    }
+
     private mutating func pool(_ application: ApplicationID, _ body: (inout Pool) -> Void) {
         body(&pools[application, default: Pool(application, own: own, boot: boot, terms: terms)])
     }
@@ -152,9 +157,10 @@ extension Shards {
         case .connect where isDraining || isYielding, .beat where isYielding, .identify where isYielding,
             .resize where isYielding, .release where isYielding:
             outbox.answers.append((id, .unavailable(retryAfter: 5)))
-        case .connect(let application, let instance, let cluster, let abilities):
+        case .connect(let application, let instance, let cluster, let abilities, let waiter):
             let question = ShardQuestion.connect(
-                fresh.request, instance: Self.hash(instance), cluster: Self.hash(cluster), can: abilities)
+                fresh.request, instance: Self.hash(instance), cluster: Self.hash(cluster), can: abilities,
+                waiter: waiter)
             ask(id, application, question, at: now)
         case .beat(let application, let session, let report):
             ask(id, application, .beat(session, report), at: now)

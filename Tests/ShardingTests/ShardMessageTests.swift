@@ -22,7 +22,8 @@ struct ShardMessageTests {
         let questions: [ShardQuestion] = [
             .beat(session, standby), .connect(session, instance: 0, cluster: 0, can: .standBy),
             .resize(16, .live),
-            .connect(session, instance: .max, cluster: 0), .beat(session, SessionReport()),
+            .connect(session, instance: .max, cluster: 0),
+            .connect(session, instance: 0, cluster: 0, waiter: .max), .beat(session, SessionReport()),
             .beat(session, report), .end(session), .end(session, handover: [1, 2]), .giveBack(session),
             .identify(session, age: 44_000),
             .identify(

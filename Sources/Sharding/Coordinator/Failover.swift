@@ -6,6 +6,15 @@ struct Failover: Sendable {
     struct Spare: Hashable, Sendable {
         var place: BotPlace
         var abilities: BotAbilities
+        /// Tells bots without an instance apart; zero if nothing does.
+        var waiter: UInt32 = 0
+
+        /// A bot is listed again when its abilities change, or when it asks at another node.
+        fileprivate var identity: Spare {
+            let isKnown = place.instance != 0 || waiter != 0
+            let node = isKnown ? NodeID(high: 0, low: 0) : place.node
+            return Spare(place: BotPlace(node: node, instance: place.instance), abilities: [], waiter: waiter)
+        }
     }
 
     /// Whether most shards fail together. Then the cause is not one bot.
@@ -39,9 +48,11 @@ struct Failover: Sendable {
 
     /// How many spares wait at each node.
     func spareCounts(at now: Instant) -> [NodeID: Int] {
-        // A bot is listed again when its abilities change.
-        let waiting = Set(spares.lazy.filter { now - $0.value < Self.eagerSpareLife }.map(\.key.place))
-        return waiting.reduce(into: [:]) { $0[$1.node, default: 0] += 1 }
+        let waiting = spares.lazy.filter { now - $0.value < Self.eagerSpareLife }
+            .map { ($0.key.identity, (at: $0.value, node: $0.key.place.node)) }
+        return Dictionary(waiting) { $0 < $1 ? $1 : $0 }.values.reduce(into: [:]) {
+            $0[$1.node, default: 0] += 1
+        }
     }
 
     func wasVacated(_ shard: Int) -> Bool { vacated[shard] != nil }

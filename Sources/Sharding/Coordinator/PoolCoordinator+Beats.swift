@@ -116,7 +116,10 @@ extension PoolCoordinator {
         }
         if lease.leave == nil {
             leases.update(shard) { $0.leave = (reason, now + Lease.leaveSpan) }
-            supervisor.backoff.onRelease(of: shard)
+            for shard in leases.shards(ofProcessOn: shard) {
+                supervisor.backoff.onRelease(of: shard)
+                released.insert(shard)
+            }
             lastRelease = ShardRelease(since: since, reason: reason)
             changed.insert(ShardRow.poolKey)
         }

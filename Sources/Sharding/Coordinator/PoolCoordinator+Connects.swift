@@ -5,13 +5,13 @@ import OrderedCollections
 extension PoolCoordinator {
     mutating func connect(
         _ request: SessionID, instance: UInt64, cluster: UInt64, can abilities: BotAbilities = [],
-        for asker: Asker,
-        at now: Instant
+        waiter: UInt32 = 0, for asker: Asker, at now: Instant
     ) -> CoordinatorAnswer? {
         guard connects.count < PoolSize.shardsMax || connects[request] != nil else { return .later(5_000) }
         if resize.isUnderWay, connects[request] == nil { forgetGivenUp(of: asker.node) }
         let connect = Connect(
-            asker: asker, instance: instance, cluster: cluster, abilities: abilities, askedAt: now)
+            asker: asker, instance: instance, cluster: cluster, abilities: abilities, waiter: waiter,
+            askedAt: now)
         let answer = serve(request, connect, at: now)
         connects[request] = answer == nil ? connect : nil
         // Tells the node to keep this request for the bot's next one.
@@ -82,6 +82,7 @@ extension PoolCoordinator {
         lease.promise(terms, at: now)
         lease.node = connect.asker.node
         leases.grant(lease)
+        released.remove(shard)
         supervisor.onGrant(of: shard, to: connect.spare)
         return nil
     }
@@ -93,7 +94,7 @@ extension PoolCoordinator {
         return nil
     }
 
-    /// Chooses a shard for a bot: that of its instance, else the lowest free one.
+    /// Chooses a shard for a bot: that of its instance, else one that was released, else the lowest free one.
     private mutating func choose(for connect: Connect, _ size: PoolSize, at now: Instant) -> Resize.Choice {
         let yields = supervisor.failover.prefersAnother(
             to: connect.spare, needing: resize.isLive ? .standBy : [], leases, at: now)
@@ -110,7 +111,8 @@ extension PoolCoordinator {
         }
         if yields { return .none }
         let own = leases.shard(ofInstance: connect.instance).flatMap { $0 < size.shards ? $0 : nil }
-        guard var shard = own ?? leases.lowestFree(below: size.shards) else { return .none }
+        let handedBack = released.filter { $0 < size.shards && leases.isFree($0) }.min()
+        guard var shard = own ?? handedBack ?? leases.lowestFree(below: size.shards) else { return .none }
         if own == nil, supervisor.backoff.delay(of: shard, for: connect.bot, at: now) != nil {
             // A shard in back-off must not keep the others from starting.
             shard =

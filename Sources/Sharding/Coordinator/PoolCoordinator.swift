@@ -22,12 +22,15 @@ struct PoolCoordinator: Sendable {
         var instance: UInt64
         var cluster: UInt64
         var abilities: BotAbilities
+        var waiter: UInt32
         var askedAt: Instant
         /// The bot was told to ask again. Until it does, it still counts as one that waits.
         var isGivenUp = false
 
         var bot: BotPlace { BotPlace(node: asker.node, instance: instance) }
-        var spare: Failover.Spare { Failover.Spare(place: bot, abilities: abilities) }
+        var spare: Failover.Spare {
+            Failover.Spare(place: bot, abilities: abilities, waiter: instance == 0 ? waiter : 0)
+        }
     }
 
     var conditions = PoolConditions()
@@ -55,6 +58,8 @@ struct PoolCoordinator: Sendable {
     var idle: (milliseconds: UInt64, at: Instant)?
     var wasHeld = false
     var lastRelease: ShardRelease?
+    /// The shards that an operator took from their bots. They are granted before those that had no bot anyway.
+    var released: Set<Int> = []
     /// Shards that changed since the last `takeChanges`. `ShardRow.poolKey` stands for the pool itself.
     var changed: Set<Int> = [ShardRow.poolKey]
 

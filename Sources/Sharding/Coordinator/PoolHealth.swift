@@ -12,6 +12,9 @@ package struct IdentifyBudget: Hashable, Sendable {
         self.left = left
         self.resetAt = resetAt
     }
+
+    /// Those that bots without a shard can get. The rest is kept for bots that reconnect.
+    package var available: Int { Int(clamping: left - min(left, IdentifyPacer.reserve)) }
 }
 
 /// What a coordinator has found out about its pool as a whole. It is the tail of the pool's row.

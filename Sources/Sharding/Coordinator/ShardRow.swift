@@ -85,6 +85,7 @@ package struct ShardHolding: Hashable, Sendable {
 ///          idle since likewise: varint ms | clock varint ms | health
 /// 2 held   session 16 | flags 1 (1 over, 2 node) | node 16 | cluster 8 | heard, end, free: varint ms | report
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
+///          if known: process 4
 /// 3 free   shard varint
 /// ```
 /// The sender's clock lets the receiver translate the other times to its own clock.
@@ -117,10 +118,11 @@ extension ShardRow {
             holding.report.write(to: &writer)
             writer.varint(clock.milliseconds)
             writer.varint(holding.turnAt.milliseconds)
-            guard let gateway = holding.report.gateway else { break }
-            gateway.write(to: &writer)
+            guard holding.report.gateway != nil || holding.report.process != 0 else { break }
+            GatewayState.write(holding.report.gateway, to: &writer)
             writer.byte(holding.isFromSnapshot ? 1 : 0)
             writer.varint(holding.darkSince.milliseconds)
+            if holding.report.process != 0 { writer.word32(holding.report.process) }
         case .free(let shard):
             writer.byte(3)
             writer.varint(UInt64(shard))
@@ -158,6 +160,7 @@ extension ShardRow {
             holding.report.gateway = GatewayState(from: &reader)
             holding.isFromSnapshot = reader.flag() == true
             holding.darkSince = WallTime(milliseconds: reader.varint() ?? 0)
+            holding.report.process = reader.word32() ?? 0
             for time in [\ShardHolding.heardAt, \.darkSince, \.endsAt, \.freeAt, \.turnAt] {
                 holding[keyPath: time] = translated(holding[keyPath: time], sentAt: sentAt)
             }

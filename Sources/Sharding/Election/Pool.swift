@@ -91,9 +91,10 @@ struct Pool: Sendable {
         case .end(let session, let handover):
             answer = coordinator?.end(session, leaving: handover, at: now)
         case .giveBack(let request): answer = coordinator?.giveBack(request, at: now)
-        case .connect(let request, let instance, let cluster, let abilities):
+        case .connect(let request, let instance, let cluster, let abilities, let waiter):
             answer = coordinator?.connect(
-                request, instance: instance, cluster: cluster, can: abilities, for: asker, at: now)
+                request, instance: instance, cluster: cluster, can: abilities, waiter: waiter, for: asker,
+                at: now)
         case .identify(let session, let age, let turn):
             answer = coordinator?.identify(session, turn, age: age, for: asker, at: now)
         case .resize(let shards, let mode):

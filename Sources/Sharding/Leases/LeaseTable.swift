@@ -332,3 +332,11 @@ struct LeaseTable: Sendable {
         }
     }
 }
+
+extension LeaseTable {
+    /// This shard, and the others whose bots name the same process.
+    func shards(ofProcessOn shard: Int) -> [Int] {
+        guard let process = self[shard]?.report.process, process != 0 else { return [shard] }
+        return held.filter { self[$0]?.report.process == process }
+    }
+}

@@ -90,9 +90,12 @@ struct BotRequests: Sendable {
 
     /// Lets a connect go on where a parked one of an equal bot stands. It gets a new number, so that only later answers count.
     private mutating func unpark(_ question: ShardQuestion, of application: ApplicationID) -> ShardQuestion? {
-        guard case .connect(_, let instance, let cluster, let abilities) = question else { return nil }
+        guard case .connect(_, let instance, let cluster, let abilities, let waiter) = question else {
+            return nil
+        }
         let parked = requests.values.firstIndex { request in
-            guard request.isParked, case .connect(_, instance, cluster, abilities) = request.question else {
+            guard request.isParked, case .connect(_, instance, cluster, abilities, waiter) = request.question
+            else {
                 return false
             }
             return request.application == application
@@ -202,7 +205,7 @@ struct BotRequests: Sendable {
     /// Gives back what a request to connect may have got, because its bot is told to ask again: the answer may be
     /// lost, or too late for its turn to identify.
     private mutating func giveBack(_ request: Request, at now: Instant) -> Message? {
-        guard case .connect(let session, _, _, _) = request.question else { return nil }
+        guard case .connect(let session, _, _, _, _) = request.question else { return nil }
         return ask(nil, request.application, .giveBack(session), at: now)
     }
 

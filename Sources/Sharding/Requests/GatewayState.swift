@@ -22,7 +22,7 @@ package struct CloseCode: Hashable, Sendable {
     }
 
     /// Whether Discord would refuse any other process of the bot in the same way.
-    var isFatal: Bool { number == 4_004 || (4_010...4_014).contains(number) }
+    package var isFatal: Bool { number == 4_004 || (4_010...4_014).contains(number) }
 }
 
 /// `kind 1 | close code or seconds, varint`
@@ -39,7 +39,13 @@ extension GatewayState {
         writer.varint(UInt64(detail))
     }
 
-    /// - Returns: nil at the end of the bytes, and for other kinds. Kind 0 is for a later release to say "no state".
+    /// For a tail that goes on after the state.
+    static func write(_ state: GatewayState?, to writer: inout PayloadWriter) {
+        guard let state else { return writer.fixed([0, 0]) }
+        state.write(to: &writer)
+    }
+
+    /// - Returns: nil at the end of the bytes, and for other kinds. Kind 0 says "no state".
     init?(from reader: inout PayloadReader) {
         guard let kind = reader.byte(), let detail = reader.varint() else { return nil }
         switch kind {

@@ -14,6 +14,8 @@ package struct SessionReport: Hashable, Sendable {
     package var switching: Switching?
     /// nil unless the bot reports it. It travels in the tail of a beat or a row.
     package var gateway: GatewayState?
+    /// A hash of `Rollcall-Process`, zero without one. It follows `gateway` in the tail.
+    package var process: UInt32 = 0
 
     package init() {}
 }

@@ -21,8 +21,12 @@ package enum ShardMessage: Hashable, Sendable {
     var atFirstLevel: ShardMessage {
         switch self {
         case .question(let number, let application, .beat(let session, var report)):
-            report.gateway = nil
+            (report.gateway, report.process) = (nil, 0)
             return .question(number, application, .beat(session, report))
+        case .question(
+            let number, let application, .connect(let request, let instance, let cluster, let abilities, _)):
+            return .question(
+                number, application, .connect(request, instance: instance, cluster: cluster, can: abilities))
         case .question(let number, let application, .identify(let session, let age, var turn)):
             turn.isFirst = false
             return .question(number, application, .identify(session, age: age, turn))
@@ -33,8 +37,8 @@ package enum ShardMessage: Hashable, Sendable {
 
 package enum ShardQuestion: Hashable, Sendable {
     /// The time and the random bits of the session name the request; its shard and term do not matter.
-    /// `instance` and `cluster` are hashes, zero without one.
-    case connect(SessionID, instance: UInt64, cluster: UInt64, can: BotAbilities = [])
+    /// `instance`, `cluster` and `waiter` are hashes, zero without one.
+    case connect(SessionID, instance: UInt64, cluster: UInt64, can: BotAbilities = [], waiter: UInt32 = 0)
     case beat(SessionID, SessionReport)
     /// The bot says that nobody runs the session any more, and may leave something for the next one (`Handovers`).
     case end(SessionID, handover: [UInt8] = [])
@@ -160,17 +164,21 @@ extension ShardMessage {
 extension ShardQuestion {
     fileprivate func write(to writer: inout PayloadWriter) {
         switch self {
-        case .connect(let request, let instance, let cluster, let abilities):
+        case .connect(let request, let instance, let cluster, let abilities, let waiter):
             writer.byte(1)
             writer.session(request)
             writer.word64(instance)
             writer.word64(cluster)
             writer.byte(abilities.rawValue)
+            if waiter != 0 { writer.word32(waiter) }
         case .beat(let session, let report):
             writer.byte(2)
             writer.session(session)
             report.write(to: &writer)
-            report.gateway?.write(to: &writer)
+            if report.gateway != nil || report.process != 0 {
+                GatewayState.write(report.gateway, to: &writer)
+            }
+            if report.process != 0 { writer.word32(report.process) }
         case .end(let session, let handover):
             writer.byte(3)
             writer.session(session)
@@ -219,10 +227,12 @@ extension ShardQuestion {
             guard let instance = reader.word64(), let cluster = reader.word64(), let abilities = reader.byte()
             else { return nil }
             self = .connect(
-                session, instance: instance, cluster: cluster, can: BotAbilities(rawValue: abilities))
+                session, instance: instance, cluster: cluster, can: BotAbilities(rawValue: abilities),
+                waiter: reader.word32() ?? 0)
         case 2:
             guard var report = SessionReport(from: &reader) else { return nil }
             report.gateway = GatewayState(from: &reader)
+            report.process = reader.word32() ?? 0
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }

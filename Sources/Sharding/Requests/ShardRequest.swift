@@ -2,8 +2,10 @@ package import GossipCore
 
 /// A request about shards, of a bot or an operator (docs/http.md). The HTTP side has checked its secret.
 package enum ShardRequest: Hashable, Sendable {
-    /// `GET /connect`, with the headers `Rollcall-Instance` and `Rollcall-Cluster`.
-    case connect(ApplicationID, instance: String?, cluster: String? = nil, can: BotAbilities = [])
+    /// `GET /connect`, with the headers `Rollcall-Instance` and `Rollcall-Cluster`. `waiter` tells spares without an instance
+    /// apart; it is zero if the bot does not name its process.
+    case connect(
+        ApplicationID, instance: String?, cluster: String? = nil, can: BotAbilities = [], waiter: UInt32 = 0)
     /// `POST /beat`.
     case beat(ApplicationID, SessionID, SessionReport)
     /// `GET /disconnect`, or `POST /handover` with JSON for the next bot on the shard.

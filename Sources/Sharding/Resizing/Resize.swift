@@ -68,9 +68,8 @@ struct Resize: Sendable {
             // The present number can be asked for as soon as the register has the wanted one.
             return shards == current ? nil : ResizeReply(.underWay, from: current, to: wanted.shards)
         }
-        let from = shards == current ? former ?? current : current
-        if mode == .live, shards < from || shards % from != 0 {
-            return ResizeReply(.onlyGrows, from: from, to: shards)
+        if let refusal = ResizeReply(refusing: shards, mode, current: current, former: former) {
+            return refusal
         }
         if shards == current {
             // The number stays. Only the mode changes, for the bots that are left.
@@ -78,15 +77,7 @@ struct Resize: Sendable {
                 wanted = (shards, mode == .live)
                 return nil
             }
-            return ResizeReply(.accepted, from: from, to: current)
-        }
-        if let former, former != shards, current != shards {
-            return ResizeReply(.underWay, from: former, to: current)
-        }
-        // Under another count a group has several shards before and after, and all of them stop together.
-        let isStepwise = shards % current == 0 || current % shards == 0
-        guard isStepwise || mode == .restartingAll else {
-            return ResizeReply(.notMultiple, from: current, to: shards)
+            return ResizeReply(.accepted, from: former ?? current, to: current)
         }
         wanted = (shards, mode == .live)
         return nil
@@ -268,7 +259,7 @@ struct Resize: Sendable {
             let size = counts.size(of: group)
             let more = max(size - held - running.count, 0)
             missingBots = max(more - waiting, 0)
-            guard missingBots == 0, left >= size else { break }
+            guard missingBots == 0, left >= size, covers(running, size, with: left, leases) else { break }
             let needed = counts.shards(of: group, below: counts.current).map { $0 % buckets }
             guard busy.isDisjoint(with: needed), needed.allSatisfy({ pacer.isNear($0, at: now) }) else {
                 continue
@@ -284,6 +275,12 @@ struct Resize: Sendable {
             left -= UInt64(size)
         }
         return changed
+    }
+
+    /// Whether the identifies are also enough for the other shards of the processes that stop.
+    private func covers(_ stopping: [Int], _ size: Int, with left: UInt64, _ leases: LeaseTable) -> Bool {
+        left >= size + leases.reach
+            || left >= size + Set(stopping.flatMap(leases.shards(ofProcessOn:))).subtracting(stopping).count
     }
 
     /// Whether a shard of the new count has lost its former bot, and is not connected yet.

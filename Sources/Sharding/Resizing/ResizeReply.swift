@@ -52,3 +52,48 @@ package struct ResizeReply: Hashable, Sendable {
         self.to = to
     }
 }
+
+extension ResizeReply {
+    /// - Returns: nil if a pool can go from its numbers to this one in this mode.
+    init?(refusing shards: Int, _ mode: ResizeMode, current: Int, former: Int?) {
+        let from = shards == current ? former ?? current : current
+        if mode == .live, shards < from || shards % from != 0 {
+            self.init(.onlyGrows, from: from, to: shards)
+        } else if let former, former != shards, current != shards {
+            self.init(.underWay, from: former, to: current)
+        } else if shards % current != 0, current % shards != 0, mode != .restartingAll {
+            // Under another count a group has several shards before and after, and all of them stop together.
+            self.init(.notMultiple, from: current, to: shards)
+        } else {
+            return nil
+        }
+    }
+
+    /// The refusal that a coordinator with this knowledge gives; nil if it accepts the number.
+    /// - Parameter guilds: by shard, as far as the bots report them.
+    package static func refusal(
+        of shards: Int, _ mode: ResizeMode, _ size: PoolSize, former: Int?, _ discord: GatewayInfo?,
+        guilds: [Int: UInt64]
+    ) -> ResizeReply? {
+        let isNew = former == nil && shards != size.shards
+        return (isNew ? ShardLimits(size, discord) { guilds[$0] }.refusal(of: shards) : nil)
+            ?? ResizeReply(refusing: shards, mode, current: size.shards, former: former)
+    }
+
+    /// Why the number was refused; nil if it was accepted.
+    package var reason: String? {
+        switch verdict {
+        case .accepted: nil
+        case .notMultiple:
+            """
+            \(to) is neither a multiple nor a divisor of \(from), and shards that share guilds would stop together; \
+            --restart-all allows that
+            """
+        case .tooManyGuilds:
+            "in a pool of \(to), a shard would have about \(from) guilds, and Discord allows 2500"
+        case .notAssignedMultiple: "Discord accepts only a multiple of \(from) shards for this large bot"
+        case .onlyGrows: "with --live, \(from) shards can only become a multiple of that"
+        case .underWay: "a resize from \(from) to \(to) is under way: finish it, or go back to \(from)"
+        }
+    }
+}

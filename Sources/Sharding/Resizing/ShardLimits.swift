@@ -8,8 +8,12 @@ struct ShardLimits: Sendable {
     let multiple: Int
 
     init(_ size: PoolSize, _ discord: GatewayInfo?, _ leases: LeaseTable) {
+        self.init(size, discord) { leases[$0]?.report.guilds }
+    }
+
+    init(_ size: PoolSize, _ discord: GatewayInfo?, guildsOn: (Int) -> UInt64?) {
         // A bot reports no guilds until it has loaded them.
-        let reported = (0..<size.shards).map { min(leases[$0]?.report.guilds ?? 0, 100_000) }
+        let reported = (0..<size.shards).map { min(guildsOn($0) ?? 0, 100_000) }
         let average = reported.reduce(0, +) / UInt64(max(reported.count { $0 > 0 }, 1))
         guilds = reported.map { $0 > 0 ? $0 : average }
         recommended = discord?.recommendedShards ?? 0

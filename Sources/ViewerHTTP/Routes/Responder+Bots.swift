@@ -48,9 +48,10 @@ extension Responder {
         if call.head.headers.contains(name: "rollcall-identify") { abilities.insert(.askForTurn) }
         if call.head.headers.contains(name: "rollcall-failed") { abilities.insert(.lastResort) }
         if wantsShortLease(call) { abilities.insert(.shortLease) }
+        let waiter = call.process.map { "\($0)/\(call.head.headers.first(name: "rollcall-place") ?? "0")" }
         let request = ShardRequest.connect(
             call.bots, instance: instance.isEmpty ? nil : instance, cluster: cluster.isEmpty ? nil : cluster,
-            can: abilities)
+            can: abilities, waiter: Shards.tag(waiter ?? ""))
         return ask(request, call, loop)
     }
 
@@ -75,7 +76,9 @@ extension Responder {
             return .now(.unprocessable(error.all.map { RequestProblem($0) }))
         }
         guard let session = beat.session else { return .now(Self.notFound) }
-        return ask(.beat(call.bots, session, beat.report), call, loop)
+        var report = beat.report
+        report.process = Shards.tag(call.process ?? "")
+        return ask(.beat(call.bots, session, report), call, loop)
     }
 
     func disconnect(_ call: Call, _ loop: any EventLoop) -> Answering {
@@ -155,7 +158,7 @@ extension Responder {
                 reply.headers.append(("Rollcall-Drained", "1"))
                 return reply
             case (.beat(_, let renewed, _), .renewed): session = renewed
-            case (.connect(_, _, _, let abilities), .connected(let granted, _, _, _, let promise, _, _)):
+            case (.connect(_, _, _, let abilities, _), .connected(let granted, _, _, _, let promise, _, _)):
                 session = granted
                 if abilities.contains(.shortLease), promise == ShortLease.promise {
                     reply.headers.append(("Rollcall-Hold-Seconds", String(Int(ShortLease.lapse.seconds))))
@@ -248,4 +251,8 @@ extension Responder {
 extension Call {
     /// The application of the bot. On the routes of bots, the gate has always set it.
     var bots: ApplicationID { application ?? ShardGate.defaultApplication }
+
+    fileprivate var process: String? {
+        head.headers.first(name: "rollcall-process").flatMap { $0.isEmpty ? nil : $0 }
+    }
 }

@@ -91,6 +91,13 @@ extension Responder {
         service.vitals.isStuck ? .text("the gossip loop is stuck", status: .serviceUnavailable) : .text(word)
     }
 
+    /// A spare on this host that waits at another node comes back when it sees the header.
+    func ready() -> Reply {
+        var reply = health("ready")
+        if service.picture.status.isDrained { reply.headers.append(("Rollcall-Drained", "1")) }
+        return reply
+    }
+
     func metrics() -> Reply {
         let text = NodeMetrics.render(
             service.assessment, counters, refusals, service.vitals, version: configuration.version)

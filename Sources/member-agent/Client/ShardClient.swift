@@ -11,6 +11,8 @@ struct ShardClient: Sendable {
     /// Which of the nodes is asked.
     final class Choice: Sendable {
         let place = Atomic(0)
+        /// When the first was left, or last tried.
+        let triedAt = Mutex(Instant.zero)
     }
 
     /// The first is preferred. The next one is asked when one fails.
@@ -20,11 +22,16 @@ struct ShardClient: Sendable {
     var instance: String?
     /// The identity under which the program reports to Argus's routes, if it is known.
     var cluster: String?
+    /// Tells this round of the program from all others: its shards are given back together.
+    var process: String?
     /// `Runner.hasCrashed`.
     var hasCrashed = false
     var wantsShortLease = false
     var lifelines: Lifelines?
     let choice = Choice()
+
+    /// The first node may answer its probe, and still give out no shard.
+    private static let returnSpan = Instant.Span.seconds(60)
 
     func ask(_ request: NodeRequest) async -> NodeAnswer {
         do {
@@ -45,7 +52,8 @@ struct ShardClient: Sendable {
 
     /// - Parameter place: which one of its shards the program asks for, from 0.
     func connect(_ place: Int, hasFailed: Bool = false) async throws(ShardRefusal) -> ShardGrant {
-        var headers: HTTPHeaders = ["Rollcall-Identify": "ask"]
+        await returnIfDue()
+        var headers: HTTPHeaders = ["Rollcall-Identify": "ask", "Rollcall-Place": "\(place)"]
         if hasFailed { headers.add(name: "Rollcall-Failed", value: "1") }
         if wantsShortLease { headers.add(name: "Rollcall-Lease", value: "short") }
         if let instance {
@@ -60,6 +68,22 @@ struct ShardClient: Sendable {
         return ShardGrant(
             session: shard.sessionId, shard: shard.shardId, shards: shard.maxShards, end: end,
             span: ConnectAnswer.span(in: answer))
+    }
+
+    /// A spare goes back to the first node after a while, and at once if that has drained this host.
+    private func returnIfDue() async {
+        guard choice.place.load(ordering: .relaxed) != 0 else { return }
+        let now = Clocks.monotonic()
+        let isDue = choice.triedAt.withLock { triedAt in
+            guard now - triedAt >= Self.returnSpan else { return false }
+            triedAt = now
+            return true
+        }
+        guard isDue || nodes[0].endpoint.isLoopback,
+            let answer = try? await nodes[0].send(HTTPRequest(path: "/readyz"), within: .milliseconds(500)),
+            isDue ? answer.status == 200 : answer.headers.contains(name: "Rollcall-Drained")
+        else { return }
+        choice.place.store(0, ordering: .relaxed)
     }
 
     /// Waits for the turn to identify, for up to 45 s.
@@ -114,6 +138,7 @@ struct ShardClient: Sendable {
         let place = choice.place.load(ordering: .relaxed)
         do { return try await send(request, to: nodes[place], within: limit) } catch {
             if error.isOfNode {
+                choice.triedAt.withLock { $0 = Clocks.monotonic() }
                 _ = choice.place.compareExchange(
                     expected: place, desired: (place + 1) % nodes.count, ordering: .relaxed)
             }
@@ -127,6 +152,7 @@ struct ShardClient: Sendable {
         var request = request
         request.headers.add(name: "Authorization", value: secret.text)
         if let cluster { request.headers.add(name: "Rollcall-Cluster", value: cluster) }
+        if let process { request.headers.add(name: "Rollcall-Process", value: process) }
         if hasCrashed { request.headers.add(name: "Rollcall-Crashed", value: "1") }
         // A lease counts from here, because the answer may be read much later than it was given.
         let sentAt = Clocks.monotonic()

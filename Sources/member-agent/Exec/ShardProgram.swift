@@ -26,14 +26,18 @@ struct ShardProgram {
                 shardsMax: shardsMax, wantsShortLease: client.wantsShortLease, watchdog: watchdog,
                 hasHealthCheck: check != nil))
         var running: RunningProgram?
+        var client = client
+        client.process = Self.newProcessName()
         for await arrival in arrivals {
             var inputs: Deque = [arrival] + (running?.poll() ?? [])
             while let input = inputs.popFirst() {
                 if case .exited = input { running = nil }
                 for action in runner.handle(input, at: Clocks.monotonic()) {
                     if case .exit(let code) = action { return code }
-                    if let reply = carryOut(action, &running, hasCrashed: runner.hasCrashed, answering: sink)
-                    {
+                    // All shards of this round are given back.
+                    if case .cutLifelines = action { client.process = Self.newProcessName() }
+                    client.hasCrashed = runner.hasCrashed
+                    if let reply = carryOut(action, &running, client, answering: sink) {
                         inputs.prepend(reply)
                     }
                 }
@@ -42,16 +46,16 @@ struct ShardProgram {
         preconditionFailure("the ticks never end")
     }
 
+    private static func newProcessName() -> String { String(UInt64.random(in: 0 ... .max), radix: 36) }
+
     /// - Returns: an input that follows at once.
     private func carryOut(
-        _ action: Runner.Action, _ running: inout RunningProgram?, hasCrashed: Bool,
+        _ action: Runner.Action, _ running: inout RunningProgram?, _ client: ShardClient,
         answering sink: AsyncStream<Runner.Input>.Continuation
     ) -> Runner.Input? {
         switch action {
         case .ask(let id, let request):
-            var client = client
-            client.hasCrashed = hasCrashed
-            Task { [client] in sink.yield(.answer(id, await client.ask(request))) }
+            Task { sink.yield(.answer(id, await client.ask(request))) }
         case .start(let grants, let patience, let end):
             do {
                 running = try RunningProgram(

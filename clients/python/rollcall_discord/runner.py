@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+import secrets
 from typing import TYPE_CHECKING, Any
 
 import discord
@@ -33,6 +34,7 @@ class Runner:
         self._runs: set[ShardRun] = set()
         self._cluster = os.environ.get("ARGUS_FLEET_ID") or os.environ.get("ARGUS_CLUSTER_ID") or ""
         self._has_crashed = False
+        self._process = secrets.token_hex(8)
         self.restarts = False
         """Whether it ends because an operator restarts it."""
         sidecar._more_headers = self._headers
@@ -131,6 +133,7 @@ class Runner:
         argus = getattr(getattr(self._bot, "cogs", {}).get("ArgusCog"), "_fleet_client", None)
         self._cluster = getattr(argus, "identity", self._cluster)
         headers = {"Rollcall-Cluster": self._cluster} if self._cluster and self._cluster.isprintable() else {}
+        headers["Rollcall-Process"] = self._process
         if self._has_crashed:
             headers["Rollcall-Crashed"] = "1"
         # A process with a shard is no spare, and restarts when that shard has its turn.

@@ -155,6 +155,8 @@ class Sidecar:
         headers = {"Rollcall-Identify": "ask"} | ({"Rollcall-Standby": "1"} if can_stand_by else {})
         if self.short_leases:
             headers["Rollcall-Lease"] = "short"
+        if place:
+            headers["Rollcall-Place"] = str(place)
         if place and (instance := self._headers.get("Rollcall-Instance")):
             headers["Rollcall-Instance"] = f"{instance}/{place}"
         self._waiting_places.append(place)
@@ -180,8 +182,10 @@ class Sidecar:
     async def _ask_for_shard(self, headers: dict[str, str]) -> Answer:
         await asyncio.sleep(max(0, self._yields_until - now()))
         # Not with /connect: if that timed out, a shard might stay reserved for nobody.
-        if self._addresses.claim_probe(is_spare=True):
-            if (await self._send(self._addresses.first, "GET", "/readyz", timeout=SPARE_SECONDS)).status == 200:
+        is_due = self._addresses.claim_probe(is_spare=True)
+        if is_due or self.url != self._addresses.first and settings.is_loopback(self._addresses.first):
+            probe = await self._send(self._addresses.first, "GET", "/readyz", timeout=SPARE_SECONDS)
+            if probe.is_host_drained or is_due and probe.status == 200:
                 self._addresses.on_first_recovered()
         if self._yields_until:
             headers = headers | {"Rollcall-Failed": "1"}

@@ -120,7 +120,7 @@ extension ShardWorld {
         let answer: CoordinatorAnswer
         switch question {
         case .beat: answer = .renewed(promise: 600_000)
-        case .connect(let request, _, _, _):
+        case .connect(let request, _, _, _, _):
             let session = SessionID(
                 high: request.high, low: request.low | UInt64(random.below(options.shards)))
             answer = .connected(session, shards: UInt64(options.shards), promise: 600_000, sleep: 0)
