@@ -112,6 +112,7 @@ extension Roster {
             cancelStop()
         case .leadRestart(let application, let state):
             noticeBoard.lead(application, state, at: moment.wall, into: &effects)
+        case .ticket(let ticket): noticeBoard.change(\.ticket, to: ticket, into: &effects)
         case .clusterIdle(let identity, let isIdle):
             if meshLevel.level >= Feature.extensibleFormats.level {
                 clusters.mark(identity, isIdle: isIdle, into: &effects)

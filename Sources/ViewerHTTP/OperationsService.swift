@@ -1,12 +1,13 @@
 package import GossipCore
 package import Operations
 
-/// The parts of a node beside its roster that operators use: the history, and restarts and evacuations.
+/// The parts of a node beside its roster that operators use: the history, and actions.
 package protocol OperationsService: Sendable {
     /// Waits a few seconds for the records that other nodes have.
     func history() async -> (book: Logbook, isComplete: Bool)
-    /// - Parameter timeout: for each wait of the action.
-    func start(_ goal: Rollout.Goal, timeout: Instant.Span) async throws(Rollout.Refusal) -> Action
+    func start(_ goal: Rollout.Goal, _ options: Rollout.Options) async throws(Rollout.Refusal) -> Action
+    /// Starts an action, and returns when it has ended.
+    func perform(_ goal: Rollout.Goal, _ options: Rollout.Options) async throws(Rollout.Refusal) -> Action
     /// The running action of this node, or its last one.
     var action: Action? { get async }
     func cancelAction() async
@@ -16,7 +17,7 @@ package protocol OperationsService: Sendable {
     func mark(cluster identity: String, isIdle: Bool)
 }
 
-/// A restart or evacuation that this node leads.
+/// An action that this node leads.
 package struct Action: Sendable {
     package var rollout: Rollout
     package let startedAt: WallTime

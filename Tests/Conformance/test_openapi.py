@@ -370,9 +370,11 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
         400: lambda b: ask(b.node, "GET /v1/events", kinds="unknown"),
         503: crowded},
     "POST /v1/leave": {
+        200: lambda b: ask(b.start("checked-leaving"), "POST /v1/leave", checked="true"),
         204: lambda b: ask(b.start("leaving"), "POST /v1/leave"),
         409: lambda b: b.needed.post("/v1/leave", None, token="reader", timeout=60)},
     "POST /v1/drain": {
+        200: lambda b: ask(b.drained, "POST /v1/drain", force="true"),
         204: lambda b: ask(b.drained, "POST /v1/drain"),
         409: lambda b: b.needed.post("/v1/drain?strict=true", None, token="reader", timeout=60)},
     **{name: {400: lambda b, name=name: ask(b.node, name, since="yesterday"),
@@ -390,6 +392,8 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
     "GET /v1/action": {
         200: lambda b: ask(b.restarting, "GET /v1/action"),
         404: lambda b: ask(b.node, "GET /v1/action")},
+    "GET /v1/action/check": {
+        400: lambda b: ask(b.node, "GET /v1/action/check", kind="unknown")},
     "POST /v1/action/cancel": {
         200: lambda b: ask(b.restarting, "POST /v1/action/cancel"),
         404: lambda b: ask(b.node, "POST /v1/action/cancel")},

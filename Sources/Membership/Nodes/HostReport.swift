@@ -25,6 +25,8 @@ package struct HostReport: Hashable, Sendable {
     /// Whether one webhook works while another fails.
     package var hasOtherWebhook = false
 
+    package var hasFailedDisk: Bool { diskError != nil || diskDelay == .hung }
+
     /// Ignores small changes of a slow disk, because each change is gossiped.
     mutating func note(_ delay: DiskDelay?) {
         if case .slow(let former) = diskDelay, case .slow(let new) = delay, new < 2 * former, former < 2 * new

@@ -9,7 +9,7 @@ package import Sharding
 /// format 1         1
 /// boot tag 4
 /// flags 1          1 can send notifications, 2 renews leases without a majority, 4 can read Prometheus,
-///                  8 is drained, 16 leads or has led a rolling restart, 32 reports on its host
+///                  8 is drained, 16 leads or has led a rolling restart, 32 reports on its host, 64 leads an action
 /// version          varint length, ASCII
 /// keys             varint count, as many hints of 4; the first one seals
 /// promise, grace   varint, milliseconds
@@ -20,6 +20,7 @@ package import Sharding
 /// prometheus       with flag 4 (`PrometheusStatus`)
 /// restart          with flag 16: application 8 | serial varint | state 1
 /// host             with flag 32 (`HostReport`)
+/// ticket           with flag 64 (`ActionTicket`)
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -44,6 +45,7 @@ package struct NodeNotice: Hashable, Sendable {
     package var isDrained = false
     package var restart: RestartOrder?
     package var host = HostReport()
+    package var ticket: ActionTicket?
     /// What the node promises to the bots that hold shards.
     package var terms = ShardTerms()
     /// The applications whose shards the node gives out.
@@ -108,12 +110,14 @@ extension NodeNotice {
 
     private func encoded(hostTextBytes: Int) -> [UInt8] {
         let hasReport = host != HostReport() && level >= Feature.sharedProblems.level
+        let ticket = level >= Feature.actionsInTurn.level ? ticket : nil
         var writer = PayloadWriter()
         writer.byte(Self.format)
         writer.word32(bootTag)
         writer.byte(
             (notifies ? 1 : 0) | (terms.runsWithoutMajority ? 2 : 0) | (prometheus == nil ? 0 : 4)
-                | (isDrained ? 8 : 0) | (restart == nil ? 0 : 16) | (hasReport ? 32 : 0))
+                | (isDrained ? 8 : 0) | (restart == nil ? 0 : 16) | (hasReport ? 32 : 0)
+                | (ticket == nil ? 0 : 64))
         writer.text(version?.text ?? "", max: AgentVersion.bytesMax)
         writer.varint(UInt64(keys.count))
         for key in keys { writer.word32(key.rawValue) }
@@ -141,6 +145,7 @@ extension NodeNotice {
                 writer.byte(restart.state.rawValue)
             }
             if hasReport { host.write(to: &writer, textBytes: hostTextBytes) }
+            ticket?.write(to: &writer)
         }
         return writer.bytes
     }
@@ -185,6 +190,7 @@ extension NodeNotice {
         if flags & 32 != 0, level >= Feature.sharedProblems.level {
             host = HostReport(from: &reader) ?? HostReport()
         }
+        if flags & 64 != 0, level >= Feature.actionsInTurn.level { ticket = ActionTicket(from: &reader) }
     }
 
     private static func application(_ reader: inout PayloadReader) -> Application? {

@@ -20,11 +20,12 @@ package enum Feature: String, CaseIterable, Sendable {
     case history
     case actions
     case sharedProblems = "shared problems"
+    case actionsInTurn = "actions in turn"
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
-        case .sharedProblems: FeatureLevel(3)
+        case .sharedProblems, .actionsInTurn: FeatureLevel(3)
         }
     }
 }

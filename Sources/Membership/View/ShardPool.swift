@@ -49,7 +49,7 @@ package struct ShardPool: Sendable {
         case stale
     }
 
-    /// How many bots wait for a shard. Those without an instance name count once for each node.
+    /// How many bots wait for a shard. Those that name neither an instance nor a process count once for each node.
     package var spares: Int { health.spares }
 
     /// Whether a bot ever had a shard.

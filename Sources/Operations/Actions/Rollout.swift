@@ -2,273 +2,332 @@ package import GossipCore
 package import Membership
 package import Sharding
 
-/// An operator's restart or evacuation: it takes shards from their bots one by one, each only when the one before runs again
-/// (docs/actions.md). It reads pictures and makes requests, so it outlives a change of coordinator. It only asks bots to leave,
-/// so INV-3 does not depend on it.
+/// An operator's action, from its place in the line to its result (docs/actions.md). It asks `StepCheck` before each step. It
+/// reads pictures and gives orders, so it outlives a change of coordinator. It only asks bots to leave, so INV-3 does not
+/// depend on it.
 package struct Rollout: Sendable {
-    package enum Goal: Hashable, Sendable {
-        /// Without a shard: all of them, and the spares.
-        case restart(application: String, shard: Int?)
-        /// All shards of this node's bots.
-        case evacuate
-    }
-
     package enum State: String, Sendable { case running, done, failed, cancelled }
 
-    private struct Target: Hashable, Sendable {
-        var application: String
-        var shard: Int
-        /// When the session that is to end began.
-        var since: WallTime
-
-        var name: String {
-            "shard \(shard)" + (application == ShardApplication.defaultName ? "" : " of \(application)")
-        }
+    /// What the node has to do for it, in order.
+    package enum Order: Hashable, Sendable {
+        case ticket(ActionTicket?)
+        case leadRestart(ApplicationID, RestartState)
+        case drain, undrain
+        /// `take(_:)` gets the answer.
+        case ask(ShardRequest)
+        /// `take(mayStop:)` gets the answer.
+        case prepareStop(isForGood: Bool)
     }
 
-    private enum Phase: Sendable {
+    private enum Phase: Equatable {
+        case inLine
+        /// This node's vote is made dispensable: before it is drained, and again when its shards have left.
+        case voting(isAsked: Bool, mayStop: Bool?)
         /// Spares that may not take a shard any more must drop out of the coordinator's count.
         case settling
         case choosing
-        /// `others` were running before, and may belong to the same process.
-        case moving(Target, others: [Int], successor: (since: WallTime, runsSince: Instant)?)
-        /// The node must also be dispensable as a voter.
-        case finishing
+        case moving
+        case resizing
     }
 
     package let goal: Goal
+    package var options: Options
     package private(set) var state = State.running
     /// What it is waiting for, or how it ended.
-    package var message: String { ending ?? "Waiting for \(awaited)" }
+    package var message: String {
+        ending ?? "Waiting for \(lack.awaited)" + (lack.reason.map { ": \($0)" } ?? "")
+    }
     /// What it has done so far, as sentences.
     package private(set) var steps: [String] = []
     package private(set) var done = 0
     package private(set) var total = 0
-    private var awaited = "the spares"
+    /// Whether it has asked for anything that stays after its end.
+    package private(set) var hasChanged = false
+    private var lack = Lack(awaited: "its turn")
     private var ending: String?
-    /// The node of the last bot on the shard that is moving.
-    private var lastHome: String?
-    private var phase = Phase.settling
+    private var orders: [Order] = []
+    private var line: ActionLine
+    private var moves = ShardMoves()
+    private var phase = Phase.inLine
     private var phaseSince: Instant
     private var askedAt = Instant.zero
-    private var targets: [Target] = []
-    private var needsSpare = true
-    private let timeout: Instant.Span
+    /// The pool as a restart or a resize found it.
+    private var former: ShardPool?
+    /// The sessions that a restart has to end, and their processes.
+    private var outdated: (sessions: [Int: WallTime], processes: Set<UInt32>) = ([:], [])
+    private var needsSpare = false
+    private var isSoaking = false
+    /// Whether a failure has to take back that this node stands aside, or is drained.
+    private var undoesDrain = false
+    private var hasDrained = false
 
     /// Longer than the coordinator remembers a spare.
     private static let settlingSpan = Instant.Span.seconds(7)
-    /// A bot that crashes right after READY must not count as a success.
-    private static let stableSpan = Instant.Span.seconds(5)
     private static let restartedSpare = "a restarted spare"
+    package static let unchanged = "Nothing was changed: "
     private static let repetition = Instant.Span.seconds(2)
-    package static let timeoutSeconds = 180
 
-    package struct Refusal: Error, Hashable {
-        package var isNotFound = false
-        package var reason: String
+    package init(_ goal: Goal, _ options: Options, _ assessment: Assessment, at now: Instant) throws(Refusal)
+    {
+        let picture = assessment.picture
+        (self.goal, self.options, phaseSince) = (goal, options, now)
+        line = ActionLine(goal.kind, of: goal.application.map { ApplicationID(name: $0) }, picture)
+        let pools = try Self.pools(for: goal, picture)
+        // During another action, the pools do not show what this one will find.
+        if !options.isForced, line.predecessor(in: picture) == nil,
+            let reason = Self.obstacle(to: goal, pools, StepCheck(assessment))
+        {
+            throw Refusal(reason)
+        }
+        if case .restart(_, let shard) = goal { total = shard == nil ? pools.first?.sessions.count ?? 0 : 1 }
+        orders = [.ticket(line.ticket)]
+    }
 
-        package init(isNotFound: Bool = false, _ reason: String) {
-            (self.isNotFound, self.reason) = (isNotFound, reason)
+    /// Call it after each other method, and after `init`.
+    package mutating func takeOrders() -> [Order] { exchange(&orders, with: []) }
+
+    /// A bot that was already asked to leave still does.
+    package mutating func cancel() {
+        end(.cancelled, goal.movesShards ? "Cancelled after \(progress)" : "Cancelled")
+    }
+
+    package mutating func take(mayStop: Bool) {
+        if phase == .voting(isAsked: true, mayStop: nil) { phase = .voting(isAsked: true, mayStop: mayStop) }
+    }
+
+    /// Only a resize needs the answer. A release is repeated until it shows.
+    package mutating func take(_ answer: ShardAnswer) {
+        guard state == .running, case .resize(let reply) = answer, let former else { return }
+        if let reason = reply.reason { return refuse(reason) }
+        let sentences = Self.resizing(former, from: reply.from, to: reply.to, verb: "goes")
+        end(.done, sentences.joined(separator: ". "))
+    }
+
+    /// Call it several times a second.
+    package mutating func advance(_ assessment: Assessment, at now: Instant) {
+        guard state == .running else { return }
+        let picture = assessment.picture
+        let pools = picture.pools.filter { goal.application == nil || $0.name == goal.application }
+        // Without a majority, a drain has nothing to keep running.
+        let isMoot = (goal == .drain || goal == .leave) && (!picture.status.hasMajority || options.isForced)
+        let isBlind = pools.contains { goal == .drain ? $0.source == .stale : $0.isUnsettled }
+        if !isMoot, !picture.status.hasMajority || isBlind {
+            lack = Lack(awaited: "the coordinator")
+        } else if goal == .evacuate, pools.contains(where: { $0.resize != nil }) {
+            lack = Lack(awaited: "the end of a resize")
+        } else if goal.kind == .restart, let former,
+            pools.contains(where: { $0.resize != nil || $0.size?.shards != former.size?.shards })
+        {
+            fail("A resize has begun, and moves shards without a restart. Repeat the command when it is over")
+        } else {
+            step(pools, StepCheck(assessment), isMoot: isMoot, at: now)
+        }
+        let soak = isSoaking ? options.soak * Self.firstSoakFactor : .zero
+        if state == .running, now - phaseSince > options.timeout + soak { giveUp() }
+    }
+
+    private mutating func step(_ pools: [ShardPool], _ check: StepCheck, isMoot: Bool, at now: Instant) {
+        switch phase {
+        case .inLine:
+            if options.isForced || isMoot || line.isTurn(in: check.picture, at: now) {
+                return begin(check, at: now)
+            }
+            let other = line.predecessor(in: check.picture)
+            lack = Lack(awaited: other ?? "its turn")
+            // Each wait of the other action has a timeout of its own.
+            if other != nil, goal.movesShards { phaseSince = now }
+        case .voting(let isAsked, let mayStop): vote(check, isAsked: isAsked, mayStop: mayStop, at: now)
+        case .settling:
+            lack = Lack(awaited: "the spares")
+            if now - phaseSince >= Self.settlingSpan { enter(.choosing, at: now) }
+        case .choosing:
+            if let trouble = moves.trouble(in: pools) {
+                take(trouble, at: now)
+            } else {
+                choose(pools, check, at: now)
+            }
+        case .moving: take(moves.trouble(in: pools) ?? moves.follow(in: pools, at: now), at: now)
+        case .resizing:
+            guard case .resize(_, let shards, let mode) = goal, let former else { return }
+            ask(.resize(former.application, shards: shards, mode), awaited: "the coordinator", at: now)
         }
     }
 
-    /// - Parameter timeout: for each wait.
-    package init(_ goal: Goal, _ picture: FleetPicture, timeout: Instant.Span, at now: Instant)
-        throws(Refusal)
-    {
-        (self.goal, self.timeout, phaseSince) = (goal, timeout, now)
-        guard picture.status.hasMajority else { throw Refusal("the voters have no majority") }
-        guard picture.meshLevel >= Feature.actions.level else {
-            throw Refusal(
-                "the mesh needs feature level \(Feature.actions.level.number): finish the upgrade first")
+    /// Its turn has come, and the mesh may have changed since it was asked for.
+    private mutating func begin(_ check: StepCheck, at now: Instant) {
+        let pools: [ShardPool]
+        do { pools = try Self.pools(for: goal, check.picture) } catch { return refuse(error.reason) }
+        if !options.isForced, let reason = Self.obstacle(to: goal, pools, check) { return refuse(reason) }
+        switch goal {
+        case .drain, .leave: enter(.voting(isAsked: false, mayStop: nil), at: now)
+        case .evacuate: enter(.choosing, at: now)
+        case .resize:
+            former = pools.first
+            enter(.resizing, at: now)
+        case .restart(_, let shard):
+            guard let pool = pools.first else { return }
+            let chosen =
+                pool.sessions.first { $0.shard == shard }.map(pool.shards(ofProcessOf:)) ?? pool.sessions
+            outdated.sessions = Dictionary(chosen.map { ($0.shard, $0.since) }) { first, _ in first }
+            outdated.processes = Set(chosen.map(\.report.process)).subtracting([0])
+            (former, total, needsSpare) = (pool, chosen.count, shard == nil && pool.spares > 0)
+            enter(shard == nil ? .settling : .choosing, at: now)
+            announce(.running)
         }
-        guard case .restart(let name, let shard) = goal else { return }
-        guard let pool = picture.pools.first(where: { $0.name == name }) else {
-            throw Refusal(isNotFound: true, "this node has no application \(name)")
+    }
+
+    // MARK: Shards
+
+    private func isTarget(_ holder: ShardPool.Holder, own: NodeID) -> Bool {
+        guard goal != .evacuate else { return holder.home == own }
+        return outdated.sessions[holder.shard] == holder.since
+            || outdated.processes.contains(holder.report.process)
+    }
+
+    private mutating func choose(_ pools: [ShardPool], _ check: StepCheck, at now: Instant) {
+        let targets = pools.flatMap { pool in
+            pool.sessions.filter { isTarget($0, own: check.own) }.map { (pool, $0) }
         }
-        guard pool.source != .stale, let size = pool.size?.shards else {
-            throw Refusal("the pool has no coordinator or no size")
+        if goal == .evacuate { total = done + targets.count } else { done = max(total - targets.count, 0) }
+        let wanted: Int? = if case .restart(_, let shard) = goal { shard } else { nil }
+        guard let (pool, holder) = targets.first(where: { $1.shard == wanted }) ?? targets.first else {
+            guard goal == .evacuate else { return end(.done, "Restarted \(shardCount)") }
+            return enter(.voting(isAsked: false, mayStop: nil), at: now)
         }
-        if let shard, shard >= size {
-            throw Refusal(isNotFound: true, "the pool has shards 0 to \(size - 1)")
+        let missing = check.release(of: holder, in: pool, emptied: goal == .evacuate ? check.own : nil)
+        if !options.isForced,
+            let missing = missing
+                ?? (needsSpare && pool.spares == 0 ? Lack(awaited: Self.restartedSpare) : nil)
+        {
+            return lack = missing
         }
-        guard pool.resize == nil else { throw Refusal("a resize is under way") }
-        if let other = pool.restart, shard == nil {
-            throw Refusal("a rolling restart is under way at \(other.leader)")
+        guard goal != .evacuate || hasDrained else {
+            return enter(.voting(isAsked: false, mayStop: nil), at: now)
         }
-        targets = Self.targets(in: pool) { shard == nil || $0.shard == shard }
-        guard !targets.isEmpty else {
-            throw Refusal(shard.map { "shard \($0) has no bot" } ?? "no shard has a bot")
+        let isFirst =
+            goal != .evacuate && steps.isEmpty && targets.count > pool.shards(ofProcessOf: holder).count
+        let soak = options.soak * (isFirst ? Self.firstSoakFactor : 1)
+        moves.begin(
+            holder, in: pool, goal == .evacuate ? .move : .restart,
+            soak: goal == .evacuate && missing != nil ? nil : soak)
+        enter(.moving, at: now)
+    }
+
+    private mutating func take(_ progress: ShardMoves.Progress, at now: Instant) {
+        switch progress {
+        case .asking(let request, let awaited): ask(request, awaited: awaited, at: now)
+        case .waiting(let awaited): lack = Lack(awaited: awaited)
+        case .soaking(let awaited): (lack, isSoaking) = (Lack(awaited: awaited), true)
+        case .failed(let reason): fail(reason)
+        case .done(let sentences):
+            steps += sentences
+            done = min(done + sentences.count, total)
+            enter(.choosing, at: now)
         }
-        total = targets.count
-        needsSpare = shard == nil && pool.health.spares > 0
-        guard shard == nil else {
-            phase = .choosing
+    }
+
+    private mutating func ask(_ request: ShardRequest, awaited: String, at now: Instant) {
+        lack = Lack(awaited: awaited)
+        guard askedAt == .zero || now - askedAt >= Self.repetition else { return }
+        (askedAt, hasChanged) = (now, true)
+        orders.append(.ask(request))
+    }
+
+    // MARK: This node
+
+    private mutating func vote(_ check: StepCheck, isAsked: Bool, mayStop: Bool?, at now: Instant) {
+        lack = check.handover ?? Lack(awaited: "another node to take over the vote")
+        // Even by force, a vote is not handed to voters that cannot use it.
+        let isRefused = mayStop == false || !isAsked && check.handover != nil && options.isForced
+        if isRefused {
+            if !options.isForced, !hasDrained { return refuse(Self.voteIsNeeded) }
+        } else if !isAsked {
+            guard check.handover == nil else { return }
+            if !hasDrained { undoesDrain = !check.picture.status.isDrained }
+            orders.append(.prepareStop(isForGood: goal == .leave || check.isVoteNeeded))
+            return phase = .voting(isAsked: true, mayStop: nil)
+        } else if mayStop == nil {
+            // The node has a limit of its own, which allows for slow disks.
+            return phaseSince = now
+        } else if check.isVoteNeeded, !options.isForced {
             return
         }
-        // Otherwise each repetition of a failed restart would bring the broken version to a further shard.
-        let running = Set(pool.holders.lazy.filter(\.isRunning).map(\.shard))
-        if let dark = (0..<size).first(where: { !running.contains($0) }) {
-            throw Refusal("shard \(dark) is offline: bring it back first, or restart single shards")
+        if goal == .leave { return end(.done, "This node is leaving") }
+        let isDrained = exchange(&hasDrained, with: true)
+        if !isDrained { orders.append(.drain) }
+        if goal == .evacuate, !isDrained { return enter(.settling, at: now) }
+        hasChanged = true
+        let result = goal == .drain ? "This node gives out no more shards" : "No shard runs at this node"
+        guard !isRefused, !check.isVoteNeeded else {
+            return end(.failed, "\(result). Do not stop it yet: \(Self.voteIsNeeded)")
         }
-        if !needsSpare, picture.hasLostSpares(of: pool.application) {
-            throw Refusal(
-                "the spares have not come back since the last restart: start one first, or restart single shards"
-            )
-        }
+        end(
+            .done,
+            result
+                + (goal == .drain
+                    ? ". Its bots keep running until you stop them" : ", and its host can be switched off"))
     }
 
-    /// What the other nodes learn of a rolling restart.
-    package var orderState: RestartState {
-        switch state {
-        case .running: .running
-        case .done: .done
-        case .cancelled: .cancelled
-        case .failed: awaited == Self.restartedSpare ? .lostSpares : .failed
-        }
+    // MARK: Its end
+
+    private var shardCount: String { Phrase.count(total, "shard", "shards").plain }
+    private var progress: String { "\(done) of \(shardCount)" }
+
+    private mutating func enter(_ next: Phase, at now: Instant) {
+        (phase, phaseSince, askedAt, isSoaking) = (next, now, .zero, false)
     }
 
-    /// Whether all shards have left this node. The caller then makes sure of its vote, and calls `finish`.
-    package var isFinishing: Bool { if case .finishing = phase { state == .running } else { false } }
+    private mutating func announce(_ state: RestartState) {
+        guard case .restart(_, shard: nil) = goal, let former else { return }
+        hasChanged = true
+        orders.append(.leadRestart(former.application, state))
+    }
 
-    package mutating func finish(mayStop: Bool) {
-        guard state == .running else { return }
-        if mayStop { return end(.done, "No shard runs at this node, and its host can be switched off") }
+    private mutating func giveUp() {
+        let reason =
+            "waiting for \(lack.awaited) after \(Int(options.timeout.seconds)) s"
+            + (lack.reason.map { ": \($0)" } ?? "")
+        guard hasChanged else { return refuse("gave up " + reason) }
+        guard phase == .resizing else { return fail("Gave up " + reason) }
         end(
             .failed,
-            "No shard runs at this node, but the majority needs its vote. Another node must run that is admitted, not drained, and without --no-vote"
+            "No coordinator has answered, so the resize may or may not have begun. `member-agent shards` tells"
         )
     }
 
-    /// A bot that was already asked to leave still does.
-    package mutating func cancel() { if state == .running { end(.cancelled, "Cancelled after \(progress)") } }
-
-    /// Call it several times a second.
-    /// - Returns: a request to pass to the coordinator. Its answer does not matter, since it is repeated until it shows.
-    package mutating func advance(_ picture: FleetPicture, at now: Instant) -> ShardRequest? {
-        guard state == .running else { return nil }
-        var request: ShardRequest?
-        let pools = picture.pools.filter { pool in
-            if case .restart(let name, _) = goal { pool.name == name } else { true }
-        }
-        if !picture.status.hasMajority || pools.contains(where: \.isUnsettled) {
-            awaited = "the coordinator"
-        } else if pools.contains(where: { $0.resize != nil }) {
-            awaited = "the end of a resize"
-        } else {
-            switch phase {
-            case .settling: if now - phaseSince >= Self.settlingSpan { enter(.choosing, at: now) }
-            case .choosing: choose(pools, own: picture.status.own.id, at: now)
-            case .moving(let target, let others, let successor):
-                guard let pool = pools.first(where: { $0.name == target.application }) else { break }
-                request = follow(target, others, successor, in: pool, at: now)
-            case .finishing: return nil
-            }
-        }
-        if state == .running, now - phaseSince > timeout {
-            fail("Gave up waiting for \(awaited) after \(Int(timeout.seconds)) s")
-        }
-        return request
-    }
-
-    private mutating func choose(_ pools: [ShardPool], own: NodeID, at now: Instant) {
-        if goal == .evacuate {
-            targets = pools.flatMap { Self.targets(in: $0) { $0.home == own } }
-            total = done + targets.count
-        } else {
-            // The others were restarted with another shard of their process, or by somebody else.
-            let present = Set(pools.flatMap { Self.targets(in: $0) { _ in true } })
-            targets.removeAll { !present.contains($0) }
-            done = total - targets.count
-        }
-        guard let target = targets.first, let pool = pools.first(where: { $0.name == target.application })
-        else {
-            if goal != .evacuate {
-                return end(.done, "Restarted \(total == 1 ? "1 shard" : "\(total) shards")")
-            }
-            awaited = "another node to take over the vote"
-            return enter(.finishing, at: now)
-        }
-        guard !needsSpare || pool.health.spares > 0 else {
-            awaited = goal == .evacuate ? "a spare on another host" : Self.restartedSpare
-            return
-        }
-        let others = pool.holders.filter { $0.isRunning && $0.shard != target.shard }.map(\.shard)
-        enter(.moving(target, others: others, successor: nil), at: now)
-    }
-
-    private mutating func follow(
-        _ target: Target, _ others: [Int], _ successor: (since: WallTime, runsSince: Instant)?,
-        in pool: ShardPool,
-        at now: Instant
-    ) -> ShardRequest? {
-        let holder = pool.holders.first { $0.shard == target.shard }
-        lastHome = holder?.homeName ?? lastHome
-        if holder?.since == target.since {
-            awaited = "the bot of \(target.name) to stop"
-            guard now - askedAt >= Self.repetition else { return nil }
-            askedAt = now
-            return .release(
-                pool.application, shard: target.shard, since: target.since,
-                goal == .evacuate ? .move : .restart)
-        }
-        guard let holder, holder.isRunning else {
-            phase = .moving(target, others: others, successor: nil)
-            awaited = holder == nil ? "a bot to take \(target.name)" : "\(target.name) to connect"
-            if let code = pool.health.fatalCode {
-                fail("Discord refuses \(target.name) with close code \(code.number)")
-            }
-            if pool.health.loops.contains(where: { $0.shard == target.shard }) {
-                fail("The bot of \(target.name) keeps crashing")
-            }
-            return nil
-        }
-        let runsSince = successor.flatMap { $0.since == holder.since ? $0.runsSince : nil } ?? now
-        phase = .moving(target, others: others, successor: (holder.since, runsSince))
-        let running = Set(pool.holders.lazy.filter(\.isRunning).map(\.shard))
-        if let dark = others.first(where: { !running.contains($0) }) {
-            awaited = "shard \(dark) to connect"
-        } else if now - runsSince < Self.stableSpan {
-            awaited = "\(target.name) to stay up"
-        } else {
-            done += 1
-            steps.append(
-                "S\(target.name.dropFirst()) is \(holder.shardState.rawValue) at \(holder.homeName ?? "another node")"
-            )
-            enter(.choosing, at: now)
-        }
-        return nil
-    }
-
-    private static func targets(in pool: ShardPool, where isChosen: (ShardPool.Holder) -> Bool) -> [Target] {
-        pool.holders.filter { $0.state != .grace && isChosen($0) }
-            .map { Target(application: pool.name, shard: $0.shard, since: $0.since) }
-    }
-
-    private var progress: String { "\(done) of \(total == 1 ? "1 shard" : "\(total) shards")" }
-
-    private mutating func enter(_ next: Phase, at now: Instant) {
-        (phase, phaseSince, askedAt, lastHome) = (next, now, .zero, nil)
+    private mutating func refuse(_ reason: String) {
+        if undoesDrain { orders.append(.undrain) }
+        hasChanged = false
+        end(.failed, Self.unchanged + reason)
     }
 
     private mutating func fail(_ reason: String) {
         var sentences = ["Stopped after \(progress)", reason]
-        if let lastHome { sentences.append("Read the log of the shard's last bot, at \(lastHome)") }
-        if awaited == Self.restartedSpare {
+        if let home = moves.lastHome { sentences.append("Read the log of the shard's last bot, at \(home)") }
+        if lack.awaited == Self.restartedSpare {
             sentences.append("Read the spares' logs. Those at a drained node do not count")
         }
-        if goal == .evacuate { sentences.append("The node stays drained until `member-agent drain --undo`") }
+        // Its bots are the best spares for a shard that has found no other.
+        if undoesDrain { orders.append(.undrain) }
+        if goal == .evacuate {
+            sentences.append(
+                undoesDrain
+                    ? "The node gives out shards again"
+                    : "The node stays drained until `member-agent drain --undo`")
+        }
         end(.failed, sentences.joined(separator: ". "))
     }
 
-    private mutating func end(_ state: State, _ message: String) {
-        (self.state, ending) = (state, message)
-    }
-}
-
-extension ShardPool {
-    /// Whether it is unknown where some bot runs, as after a change of coordinator.
-    fileprivate var isUnsettled: Bool {
-        source == .stale || holders.contains { $0.state == .held && $0.lastBeat.milliseconds == 0 }
+    private mutating func end(_ result: State, _ message: String) {
+        guard state == .running else { return }
+        (state, ending) = (result, message)
+        switch result {
+        case .running, .done: announce(.done)
+        case .cancelled: announce(.cancelled)
+        case .failed: announce(lack.awaited == Self.restartedSpare ? .lostSpares : .failed)
+        }
+        if result == .cancelled, undoesDrain, !hasDrained { orders.append(.undrain) }
+        // A node that leaves keeps its turn until it is gone.
+        if goal != .leave || result != .done { orders.append(.ticket(nil)) }
     }
 }

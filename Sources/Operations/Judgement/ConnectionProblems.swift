@@ -128,7 +128,7 @@ enum ConnectionProblems {
 }
 
 extension ResizeStall {
-    var explanation: Phrase {
+    package var explanation: Phrase {
         switch cause {
         case .noIdentifies: "Too few identifies are left today."
         case .notStopped: "The former bot of shard \(shard) has not stopped."

@@ -79,7 +79,7 @@ package struct Margin: Hashable, Sendable {
 
     private static func state(of voter: MemberRecord, _ evidence: Evidence) -> Voter.State {
         if let host = evidence.picture.nodeNotices.notice(of: voter)?.host {
-            if host.diskError != nil || host.diskDelay == .hung { return .diskFailed }
+            if host.hasFailedDisk { return .diskFailed }
             if host.isResigned { return .restored }
         }
         return evidence.findings.activeVoters.contains(voter.id) ? .voting : .catchingUp

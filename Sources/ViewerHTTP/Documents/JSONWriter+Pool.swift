@@ -1,4 +1,5 @@
 import Membership
+import Operations
 import Sharding
 
 /// The summary of a shard pool.
@@ -21,6 +22,7 @@ extension JSONWriter {
                 json.field("moved_shards", resize.movedShards)
                 json.field("missing_bots", resize.missingBots)
                 json.field("unable_bots", resize.unableBots)
+                json.field("stall", pool.health.stall?.explanation.plain)
             }
         } else {
             null()

@@ -6,8 +6,9 @@ import Sharding
 
 /// The routes that change something for an operator.
 extension Responder {
-    func leave(_ loop: any EventLoop) -> Answering {
-        later(loop) { [service] in
+    func leave(_ call: Call, _ loop: any EventLoop) -> Answering {
+        if ActionQuery(call.target).isAction { return start(.leave, call, loop) }
+        return later(loop) { [service] in
             guard await service.prepareStop(isForGood: true) != false else {
                 return Self.voteIsNeeded("/v1/leave")
             }
@@ -17,7 +18,8 @@ extension Responder {
     }
 
     func drain(_ call: Call, _ loop: any EventLoop) -> Answering {
-        later(loop) { [service] in
+        if ActionQuery(call.target).isAction { return start(.drain, call, loop) }
+        return later(loop) { [service] in
             await service.drain()
             let isNeeded = await service.prepareStop(isForGood: false) == false
             return isNeeded && call.target.first("strict") == "true"
@@ -144,21 +146,19 @@ extension Responder {
         guard let name = Route.resizedName(in: path),
             let pool = service.picture.pools.first(where: { $0.name == name })
         else { return .now(.failure(.notFound, "this node has no such application", path: path)) }
-        guard let shards = call.target.first("shards").flatMap({ Int($0) }),
-            (1...PoolSize.shardsMax).contains(shards)
-        else {
-            return .now(.failure(.badRequest, "shards must be 1 to \(PoolSize.shardsMax)", path: path))
+        let query = ActionQuery(call.target)
+        if query.isAction { return start(.resize, of: name, call, loop) }
+        let request: ShardRequest
+        do { request = .resize(pool.application, shards: try query.shards(), query.mode) } catch {
+            return .now(.failure(.badRequest, error.text, path: path))
         }
-        let mode: ResizeMode =
-            call.target.first("live") == "true"
-            ? .live : call.target.first("restart_all") == "true" ? .restartingAll : .stepwise
-        let request = ShardRequest.resize(pool.application, shards: shards, mode)
         return later(loop) { [service] in
             switch await service.shard(request) {
             case .resize(let reply): Self.resized(reply, path)
             case .some:
                 .failure(
-                    .serviceUnavailable, "the pool has no coordinator or no size yet: retry later",
+                    .serviceUnavailable,
+                    "no coordinator has answered, or the pool has no size yet. The resize may have begun: retry later",
                     path: path, more: [("Retry-After", "5")])
             case nil: Self.stopping(call)
             }
@@ -166,39 +166,12 @@ extension Responder {
     }
 
     private static func resized(_ reply: ResizeReply, _ path: Substring) -> Reply {
-        switch reply.verdict {
-        case .accepted:
-            var document = JSONWriter(capacity: 32)
-            document.object { json in
-                json.field("from", reply.from)
-                json.field("to", reply.to)
-            }
-            return .json(document)
-        case .notMultiple:
-            return .failure(
-                .conflict,
-                """
-                \(reply.to) is neither a multiple nor a divisor of \(reply.from), and shards that share \
-                guilds would stop together; --restart-all allows that
-                """,
-                path: path)
-        case .tooManyGuilds:
-            return .failure(
-                .conflict,
-                "in a pool of \(reply.to), a shard would have about \(reply.from) guilds, and Discord allows 2500",
-                path: path)
-        case .notAssignedMultiple:
-            return .failure(
-                .conflict, "Discord accepts only a multiple of \(reply.from) shards for this large bot",
-                path: path)
-        case .onlyGrows:
-            return .failure(
-                .conflict, "with --live, \(reply.from) shards can only become a multiple of that", path: path)
-        case .underWay:
-            return .failure(
-                .conflict,
-                "a resize from \(reply.from) to \(reply.to) is under way: finish it, or go back to \(reply.from)",
-                path: path)
+        if let reason = reply.reason { return .failure(.conflict, reason, path: path) }
+        var document = JSONWriter(capacity: 32)
+        document.object { json in
+            json.field("from", reply.from)
+            json.field("to", reply.to)
         }
+        return .json(document)
     }
 }

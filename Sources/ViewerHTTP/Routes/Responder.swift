@@ -83,7 +83,7 @@ struct Responder: Sendable {
         case .config: .now(config(call))
         case .status: .now(status(call))
         case .metrics: .now(metrics())
-        case .leave: leave(loop)
+        case .leave: leave(call, loop)
         case .drain: drain(call, loop)
         case .forget: forget(call, loop)
         case .forgetCluster: forgetCluster(call, loop)
@@ -92,8 +92,9 @@ struct Responder: Sendable {
         case .admit: admit(call, loop)
         case .testWebhooks: testWebhooks(loop)
         case .history, .availability: history(call, loop)
-        case .restart: restart(call, loop)
-        case .evacuate: start(.evacuate, call, loop)
+        case .restart: start(.restart, of: Route.restartedName(in: call.target.path), call, loop)
+        case .evacuate: start(.evacuation, call, loop)
+        case .checkAction: checkAction(call, loop)
         case .undrain: undrain(call, loop)
         case .action, .cancelAction: action(call, loop)
         case .joined:
@@ -103,7 +104,7 @@ struct Responder: Sendable {
                     : .text(
                         "not joined, or not in sync: see `member-agent doctor`", status: .serviceUnavailable))
         case .health: .now(health("ok"))
-        case .ready: .now(health("ready"))
+        case .ready: .now(ready())
         case .page: .now(page.shell(call, gate, isSecure: configuration.certificate != nil))
         case .asset: .now(page.asset(call))
         }

@@ -6,7 +6,7 @@ enum Route: Int, CaseIterable, Sendable {
     case connect, beat, disconnect, handover, identify, shardStatus
     case status, members, fleets, overview, fleet, oneCluster, shards, scale, events
     case leave, drain, forget, forgetCluster, resize, rotateKey, admit, testWebhooks
-    case history, availability, restart, evacuate, undrain, action, cancelAction
+    case history, availability, restart, evacuate, undrain, action, cancelAction, checkAction
     case metrics, health, ready, joined
     case page, asset
 
@@ -45,6 +45,7 @@ enum Route: Int, CaseIterable, Sendable {
         case "/v1/undrain": self = .undrain
         case "/v1/action": self = .action
         case "/v1/action/cancel": self = .cancelAction
+        case "/v1/action/check": self = .checkAction
         case "/readyz/joined": self = .joined
         case "/metrics": self = .metrics
         case "/healthz": self = .health
@@ -107,6 +108,7 @@ enum Route: Int, CaseIterable, Sendable {
         case .undrain: "/v1/undrain"
         case .action: "/v1/action"
         case .cancelAction: "/v1/action/cancel"
+        case .checkAction: "/v1/action/check"
         case .joined: "/readyz/joined"
         case .restart: "/v1/shards/{application}/restart"
         case .metrics: "/metrics"

@@ -1,30 +1,47 @@
 import GossipRuntime
 
-/// `GET /v1/action`.
-struct ActionAnswer: Decodable {
-    var startedAt: String
+/// `GET /v1/action` and `GET /v1/action/check`. With `--json`, a command prints it as its result.
+struct ActionAnswer: Codable {
+    var kind: String
+    var startedAt: String? = nil
     var state: String
-    var done: Int
-    var total: Int
+    var done: Int? = nil
+    var total: Int? = nil
     var message: String
-    var steps: [String]
+    var steps: [String] = []
+
+    var isSuccess: Bool { state == "done" || state == "possible" }
 }
 
 extension NodeClient {
-    /// Starts a restart or an evacuation, and prints its progress until it ends.
-    /// - Parameter path: with a query.
-    /// - Throws: if it is refused, fails or is cancelled.
-    func perform(_ path: String, timeout: String?) async throws {
-        let query = timeout.map { "&timeout=" + PercentEncoding.segment($0) } ?? ""
-        var action = try Self.decode(
-            ActionAnswer.self, from: try await change(path + query, refusals: [400, 404, 409]))
+    private struct Refusal: Decodable { var detail: String }
+
+    /// Starts an action, and follows it until it ends.
+    /// - Parameters:
+    ///   - path: with a query.
+    ///   - say: gets each sentence of its progress.
+    func perform(_ kind: String, _ path: String, say: (String) -> Void) async throws -> ActionAnswer {
+        let response = try await post(path, allowing: [400, 404, 409, 503])
+        guard response.status < 400 else {
+            let detail = try Self.decode(Refusal.self, from: response).detail
+            // A whole sentence says itself what was changed.
+            let isBare = detail.first?.isLowercase == true && response.status != 503
+            return ActionAnswer(
+                kind: kind, state: "failed", message: isBare ? "Nothing was changed: \(detail)" : detail)
+        }
+        guard var action = try? Self.decode(ActionAnswer.self, from: response) else {
+            return ActionAnswer(
+                kind: kind, state: "done", message: "The node has done that, but is too old to check it first"
+            )
+        }
         let startedAt = action.startedAt
         var printed = (steps: 0, message: "")
-        func say(_ text: String) { StandardOutput.write(TerminalText.printable(text) + ".\n") }
         while true {
             for step in action.steps.dropFirst(printed.steps) { say(step) }
-            guard action.state == "running" else { break }
-            if action.message != printed.message { say("[\(action.done)/\(action.total)] \(action.message)") }
+            guard action.state == "running" else { return action }
+            if action.message != printed.message {
+                say("[\(action.done ?? 0)/\(action.total ?? 0)] \(action.message)")
+            }
             printed = (action.steps.count, action.message)
             try await Task.sleep(for: .seconds(1))
             let response = try await get("/v1/action", allowing: [404, 429])
@@ -37,9 +54,15 @@ extension NodeClient {
                 throw Failure.failed("The action has ended, and another one has begun.")
             }
         }
-        guard action.state == "done" else {
-            throw Failure.failed(TerminalText.printable(action.message) + ".")
-        }
-        say(action.message)
+    }
+
+    /// What an action would do; nil if the node is too old to tell.
+    func check(_ kind: String, _ query: [String]) async throws(Failure) -> ActionAnswer? {
+        let path = "/v1/action/check?" + (["kind=\(kind)"] + query).joined(separator: "&")
+        let response = try await get(path, allowing: [400, 404])
+        if response.status == 404 { return nil }
+        guard response.status == 400 else { return try Self.decode(ActionAnswer.self, from: response) }
+        let detail = try Self.decode(Refusal.self, from: response).detail
+        return ActionAnswer(kind: kind, state: "refused", message: "This is not possible: \(detail)")
     }
 }

@@ -63,6 +63,8 @@ struct ResizeAnswer: Decodable {
     var missingBots: Int
     /// How many bots cannot change to the new number while they run.
     var unableBots: Int
+    /// Why it makes no progress; nil while it does.
+    var stall: String? = nil
 }
 
 /// Discord's daily limit of identifies for an application.

@@ -1,7 +1,4 @@
 import ArgumentParser
-import GossipRuntime
-import Membership
-import NIOCore
 import Operations
 
 struct DrainCommand: AsyncParsableCommand {
@@ -29,31 +26,31 @@ struct DrainCommand: AsyncParsableCommand {
             valueName: "duration"))
     var timeout: String?
 
+    @OptionGroup var options: ActionOptions
     @OptionGroup var client: ClientOptions
 
     func validate() throws {
         if evacuate, undo { throw ValidationError("Give either --evacuate or --undo.") }
         if timeout != nil, !evacuate { throw ValidationError("--timeout is for --evacuate.") }
+        if undo, options.dryRun || options.force {
+            throw ValidationError("--undo takes neither --dry-run nor --force.")
+        }
     }
 
     func run() async throws {
-        if evacuate { return try await client.hostClient().perform("/v1/evacuate?", timeout: timeout) }
         if undo {
             let client = try client.hostClient()
             _ = try await client.change("/v1/undrain")
-            return print(
-                "The node at \(client.endpoint) gives out shards again. Those that have moved stay where they are."
-            )
+            let message =
+                "The node at \(client.endpoint) gives out shards again. Those that have moved stay where they are"
+            return try options.report(ActionAnswer(kind: "undrain", state: "done", message: message))
         }
-        var client = try client.client()
-        client.patience = .seconds(90)
-        let response = try await client.post("/v1/drain?strict=true", allowing: [409])
-        print(
-            "The node at \(client.endpoint) gives out no more shards. Its bots keep running until you stop them."
-        )
-        guard response.status == 409 else { return }
-        struct Refusal: Decodable { var detail: String }
-        throw Failure.failed(
-            "Do not stop it yet: \(try NodeClient.decode(Refusal.self, from: response).detail).")
+        guard evacuate else {
+            return try options.report(
+                await options.result(of: "drain", "/v1/drain", ["strict=true"], at: client.client()))
+        }
+        let query = ActionOptions.parameter("timeout", timeout)
+        try options.report(
+            await options.result(of: "evacuation", "/v1/evacuate", query, at: client.hostClient()))
     }
 }

@@ -14,6 +14,7 @@ struct ForgetCommand: AsyncParsableCommand {
     var names: [String] = []
 
     @OptionGroup var options: ForgetOptions
+    @OptionGroup var action: ActionOptions
     @OptionGroup var client: ClientOptions
 
     func validate() throws {
@@ -24,20 +25,24 @@ struct ForgetCommand: AsyncParsableCommand {
 
     func run() async throws {
         let client = try client.client()
-        var gone: [MemberAnswer] = []
-        if options.downFor != nil {
-            gone = try NodeClient.decode([MemberAnswer].self, from: try await client.get("/v1/members"))
-                .filter { ["dead", "left"].contains($0.state) }
+        if !action.force, let objection = try await client.check("forget", []), !objection.isSuccess {
+            return try action.report(objection)
         }
+        let members = try NodeClient.decode([MemberAnswer].self, from: try await client.get("/v1/members"))
+        let gone = members.filter { ["dead", "left"].contains($0.state) }
         let old = gone.filter { options.isOldEnough(since: $0.since, Moment(Date())) }
-        try await options.forgetEach(names.isEmpty ? Set(old.map(\.name)).sorted() : names) { name in
+        try await options.forgetEach(names.isEmpty ? Set(old.map(\.name)).sorted() : names, action) { name in
             let isNamed = { (member: MemberAnswer) in member.name == name || member.nodeId == name }
-            guard gone.contains(where: isNamed) else { return try await forget(name, client) }
+            guard gone.contains(where: isNamed) else {
+                return action.dryRun
+                    ? Self.refusal(name, isAlive: members.contains(where: isNamed))
+                    : try await forget(name, client)
+            }
             guard old.contains(where: isNamed) else {
                 return "\(name) has not been down for \(options.downFor ?? "")."
             }
             // By id, because a younger node may have the same name.
-            for member in old.filter(isNamed) {
+            for member in old.filter(isNamed) where !action.dryRun {
                 if let refusal = try await forget(member.nodeId, client) { return refusal }
             }
             return nil
@@ -46,12 +51,14 @@ struct ForgetCommand: AsyncParsableCommand {
 
     private func forget(_ name: String, _ client: NodeClient) async throws -> String? {
         let path = "/v1/members/\(PercentEncoding.segment(name))/forget"
-        return switch try await client.post(path, allowing: [400, 404, 409]).status {
-        case 200..<300: nil
-        case 409: "\(name) is still alive. Only a node that is dead or has left can be forgotten."
-        case _ where name.contains("#"):
-            "No node is called \(name). For a cluster, use `member-agent forget-cluster`."
-        default: "No node is called \(name). `member-agent members` lists the names."
-        }
+        let status = try await client.post(path, allowing: [400, 404, 409]).status
+        return status < 300 ? nil : Self.refusal(name, isAlive: status == 409)
+    }
+
+    private static func refusal(_ name: String, isAlive: Bool) -> String {
+        if isAlive { return "\(name) is still alive. Only a node that is dead or has left can be forgotten." }
+        return name.contains("#")
+            ? "No node is called \(name). For a cluster, use `member-agent forget-cluster`."
+            : "No node is called \(name). `member-agent members` lists the names."
     }
 }

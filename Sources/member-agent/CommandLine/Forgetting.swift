@@ -23,17 +23,32 @@ struct ForgetOptions: ParsableArguments {
 
     /// Tries all names, also after a failure.
     /// - Parameter forget: returns why it did not forget that one.
-    func forgetEach(_ names: [String], _ forget: (String) async throws -> String?) async throws {
-        if names.isEmpty { print("Nothing has been down for \(downFor ?? "so long").") }
-        var refusals: [String] = []
+    func forgetEach(
+        _ names: [String], _ action: ActionOptions? = nil, _ forget: (String) async throws -> String?
+    ) async throws {
+        let isDryRun = action?.dryRun == true
+        var (steps, refusals): ([String], [String]) = ([], [])
+        func say(_ sentence: String) {
+            steps.append(sentence)
+            if action?.json != true { print(TerminalText.printable(sentence) + ".") }
+        }
+        if names.isEmpty { say("Nothing has been down for \(downFor ?? "so long")") }
         for name in names {
             if let refusal = try await forget(name) {
                 refusals.append(TerminalText.printable(refusal))
             } else {
-                print(TerminalText.printable("\(name) is forgotten."))
+                say("\(name) \(isDryRun ? "would be" : "is") forgotten")
             }
         }
         StandardOutput.flush()
+        if let action, action.json {
+            let state = refusals.isEmpty ? (isDryRun ? "possible" : "done") : isDryRun ? "refused" : "failed"
+            let message =
+                refusals.isEmpty
+                ? steps.joined(separator: ". ") : String(refusals.joined(separator: " ").dropLast())
+            return try action.report(
+                ActionAnswer(kind: "forget", state: state, message: message, steps: steps))
+        }
         if !refusals.isEmpty { throw Failure.failed(refusals.joined(separator: "\n")) }
     }
 }

@@ -1,4 +1,8 @@
 import ArgumentParser
+import GossipCore
+import GossipRuntime
+import Operations
+import Sharding
 
 struct ResizeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -15,11 +19,11 @@ struct ResizeCommand: AsyncParsableCommand {
             With --restart-all any number is possible, but shards that share guilds stop together.
             """)
 
-    @Argument(help: "Name of the application, as `shards` shows it; `default` if there is only one.")
-    var application: String
-
-    @Argument(help: "The new number of shards.")
-    var shards: Int
+    @Argument(
+        help: .init(
+            "The new number of shards. If there are several applications, put the name of one before it.",
+            valueName: "[application] shards"))
+    var words: [String]
 
     @Flag(help: "Allow a number for which many shards have to stop at once.")
     var restartAll = false
@@ -27,29 +31,96 @@ struct ResizeCommand: AsyncParsableCommand {
     @Flag(help: "Let bots change to the new number while they run.")
     var live = false
 
+    @Flag(help: "Show the progress, and return when all shards have moved. Exit with 1 if the resize stalls.")
+    var wait = false
+
+    @OptionGroup var options: ActionOptions
     @OptionGroup var client: ClientOptions
 
-    private struct Reply: Decodable {
-        var from: Int
-        var to: Int
+    func validate() throws {
+        guard words.count <= 2, words.last.flatMap({ Int($0) }) != nil else {
+            throw ValidationError("Give the new number of shards, such as `resize 8` or `resize music 8`.")
+        }
     }
 
     func run() async throws {
-        let client = try client.client()
-        let path =
-            "/v1/shards/\(PercentEncoding.segment(application))/resize?shards=\(shards)&restart_all=\(restartAll)&live=\(live)"
-        let response = try await client.change(path, refusals: [400, 404, 409, 503])
-        let reply = try NodeClient.decode(Reply.self, from: response)
-        guard reply.from != reply.to else {
-            return print("\(application) has \(Figures.plural(reply.to, "shard", "shards")) already.")
+        let (client, shards) = (try client.client(), words.last.flatMap { Int($0) } ?? 0)
+        let application = words.count == 2 ? words[0] : try await onlyApplication(at: client)
+        let query =
+            ["shards=\(shards)", "restart_all=\(restartAll)", "live=\(live)"]
+            + ActionOptions.parameter("application", application)
+        var answer = try await options.result(
+            of: "resize", "/v1/shards/\(PercentEncoding.segment(application))/resize", query, at: client)
+        if answer.state == "done", wait {
+            options.say(answer.message)
+            answer = try await end(of: answer, application, shards, at: client)
+        } else if answer.state == "done", !answer.message.hasSuffix("already") {
+            answer.message += ". `member-agent shards` shows the progress"
         }
-        print(
-            "\(application) goes from \(reply.from) to \(Figures.plural(reply.to, "shard", "shards")). "
-                + "`member-agent shards` shows the progress.")
-        if reply.to > reply.from {
-            print(
-                "Start \(Figures.plural(reply.to - reply.from, "more bot", "more bots")), unless so many spares are waiting."
-            )
+        try options.report(answer)
+    }
+
+    private func pools(at client: NodeClient) async throws -> [PoolAnswer]? {
+        let response = try await client.get("/v1/shards", allowing: [429])
+        return response.status == 429
+            ? nil : try NodeClient.decode(ShardsAnswer.self, from: response).applications
+    }
+
+    private func onlyApplication(at client: NodeClient) async throws -> String {
+        let names = try NodeClient.decode(ShardsAnswer.self, from: try await client.get("/v1/shards"))
+            .applications.map(\.name)
+        guard names.count > 1 else { return names.first ?? ShardApplication.defaultName }
+        throw Failure.usage(
+            TerminalText.printable(
+                "Name one of the applications before the number: \(names.joined(separator: ", "))."))
+    }
+
+    /// Follows the resize until every shard runs under the new number.
+    private func end(of begun: ActionAnswer, _ application: String, _ shards: Int, at client: NodeClient)
+        async throws -> ActionAnswer
+    {
+        var (answer, printed, progressAt) = (begun, "", Clocks.monotonic())
+        func ended(_ state: String, _ message: String) -> ActionAnswer {
+            (answer.state, answer.message) = (state, message)
+            return answer
+        }
+        while true {
+            try await Task.sleep(for: .seconds(1))
+            guard let pool = try await pools(at: client)?.first(where: { $0.name == application }) else {
+                continue
+            }
+            let running = pool.shards.count { ["connected", "held"].contains($0.connection?.state) }
+            (answer.done, answer.total) = (pool.resize?.movedShards ?? running, shards)
+            let progress = "\(answer.done ?? 0) of \(Figures.plural(shards, "shard", "shards"))"
+            var waiting = "Waiting for shards to connect"
+            if pool.hasMajority == false || pool.totalShards == nil {
+                waiting = "Waiting for the coordinator"
+            } else if pool.totalShards != shards {
+                // This node may not have heard of the new number yet.
+                if !printed.isEmpty || Clocks.monotonic() - progressAt > .seconds(10) {
+                    return ended(
+                        "failed", "Somebody has changed the number of shards to \(pool.totalShards ?? 0)")
+                }
+                continue
+            } else if let stall = pool.resize?.stall {
+                return ended(
+                    "failed",
+                    "The resize has stopped after \(progress). \(stall) It goes on when that is repaired")
+            } else if let missing = pool.resize?.missingBots, missing > 0 {
+                waiting = "Waiting for \(Figures.plural(missing, "more bot", "more bots"))"
+            } else if pool.resize == nil, running == shards || pool.shards.isEmpty {
+                return ended("done", "\(application) has \(Figures.plural(shards, "shard", "shards"))")
+            }
+            let line = "[\(answer.done ?? 0)/\(shards)] \(waiting)"
+            if line != printed {
+                options.say(line)
+                (printed, progressAt) = (line, Clocks.monotonic())
+            } else if Clocks.monotonic() - progressAt > .seconds(Rollout.timeoutSeconds) {
+                return ended(
+                    "failed",
+                    "No progress for \(Rollout.timeoutSeconds) s after \(progress). `member-agent doctor` says why"
+                )
+            }
         }
     }
 }

@@ -9,8 +9,8 @@ struct RestartCommand: AsyncParsableCommand {
         commandName: "restart",
         abstract: "Restart the bot of one shard, or of all shards in turn.",
         discussion: """
-            With --all, the spares restart first. Then each shard follows when the one before is connected again. The first \
-            failure ends the restart, so a broken version reaches one shard at most.
+            With --all, the spares restart first. Then each shard follows when the one before has stayed connected for \
+            a while. The first failure of a restarted shard ends the restart.
 
             Run it with sudo on any host of the mesh. The node goes on after Ctrl-C; repeat the command to watch it again.
             """)
@@ -33,20 +33,34 @@ struct RestartCommand: AsyncParsableCommand {
             valueName: "duration"))
     var timeout: String?
 
+    @Option(
+        help: .init(
+            """
+            How long each shard must stay up before the next follows; the first one \(Rollout.firstSoakFactor) times as long. \
+            [default: \(Rollout.soakSeconds)s]
+            """, valueName: "duration"))
+    var soak: String?
+
+    @OptionGroup var options: ActionOptions
     @OptionGroup var client: ClientOptions
 
     func validate() throws {
         guard [shard != nil, all, cancel].count(where: { $0 }) == 1 else {
             throw ValidationError("Give one of --shard N, --all and --cancel.")
         }
+        if cancel, options.dryRun || options.force {
+            throw ValidationError("--cancel takes neither --dry-run nor --force.")
+        }
     }
 
     func run() async throws {
         let client = try client.hostClient()
         if cancel { return try await cancelAction(at: client) }
-        let query = shard.map { "shard=\($0)" } ?? "all=true"
-        try await client.perform(
-            "/v1/shards/\(PercentEncoding.segment(application))/restart?\(query)", timeout: timeout)
+        let query =
+            [shard.map { "shard=\($0)" } ?? "all=true"] + ActionOptions.parameter("application", application)
+            + ActionOptions.parameter("timeout", timeout) + ActionOptions.parameter("soak", soak)
+        let path = "/v1/shards/\(PercentEncoding.segment(application))/restart"
+        try options.report(await options.result(of: "restart", path, query, at: client))
     }
 
     private func cancelAction(at client: NodeClient) async throws {
@@ -56,13 +70,15 @@ struct RestartCommand: AsyncParsableCommand {
         else {
             let pools = try NodeClient.decode(ShardsAnswer.self, from: try await client.get("/v1/shards"))
             guard let leader = pools.applications.compactMap(\.restartLedBy).first else {
-                return print("This node leads no restart or evacuation.")
+                return try options.report(
+                    ActionAnswer(
+                        kind: "cancel", state: "done", message: "This node leads no restart or evacuation"))
             }
             throw Failure.failed(
                 "\(TerminalText.printable(leader)) leads the restart. Cancel it on that host.")
         }
         let action = try NodeClient.decode(
             ActionAnswer.self, from: try await client.change("/v1/action/cancel"))
-        print(TerminalText.printable(action.message) + ".")
+        try options.report(ActionAnswer(kind: "cancel", state: "done", message: action.message))
     }
 }

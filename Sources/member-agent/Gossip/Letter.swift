@@ -30,6 +30,7 @@ enum Letter: DriverLetter {
     case drain
     case undrain
     case leadRestart(ApplicationID, RestartState)
+    case ticket(ActionTicket?)
     case clusterIdle(identity: String, Bool)
     case history(to: NodeID, [UInt8])
     case prepareStop(isForGood: Bool, Reply<Bool>)
@@ -56,7 +57,7 @@ extension Letter {
         case .rotateKey(_, let reply): reply.resume(returning: nil)
         case .admit(_, let reply), .beAdmitted(_, let reply): reply.resume(returning: nil)
         case .scraped, .prometheus, .persisted, .seeds, .leave, .discord, .tokenRefused, .refusals,
-            .weakSecrets, .diskError, .drain, .undrain, .leadRestart, .clusterIdle, .history,
+            .weakSecrets, .diskError, .drain, .undrain, .leadRestart, .ticket, .clusterIdle, .history,
             .keyring,
             .webhookFailures, .diskDelay, .certificate, .advertise:
             break

@@ -143,6 +143,8 @@ final class RosterMachine: StateMachine {
             handle(.undrain)
         case .leadRestart(let application, let state):
             handle(.leadRestart(application, state))
+        case .ticket(let ticket):
+            handle(.ticket(ticket))
         case .clusterIdle(let identity, let isIdle):
             handle(.clusterIdle(identity: identity, isIdle))
         case .history(let target, let message):

@@ -12,7 +12,9 @@ actor AgentOperations: OperationsService {
     private nonisolated let node: AgentNodeService
     nonisolated let historyService: HistoryService
     private let log: Logger
-    private var driving: Task<Void, Never>?
+    /// Counts the actions, so that an answer for a former one is dropped.
+    private var serial = 0
+    private var waiters: [CheckedContinuation<Action, Never>] = []
 
     init(gossip: GossipLoop, directory: String, log: Logger) {
         node = AgentNodeService(gossip: gossip, beginLeave: {})
@@ -26,68 +28,81 @@ actor AgentOperations: OperationsService {
         node.gossip.mailbox.post(.clusterIdle(identity: identity, isIdle))
     }
 
-    func start(_ goal: Rollout.Goal, timeout: Instant.Span) async throws(Rollout.Refusal) -> Action {
+    func start(_ goal: Rollout.Goal, _ options: Rollout.Options) async throws(Rollout.Refusal) -> Action {
         await node.gatherMetrics(for: nil)
         // The picture may be a second older than a grant.
         for _ in 0..<10
-        where (try? Rollout(goal, node.picture, timeout: timeout, at: Clocks.monotonic())) == nil {
+        where action?.rollout.state != .running
+            && (try? Rollout(goal, options, node.assessment, at: Clocks.monotonic())) == nil
+        {
             try? await Task.sleep(for: .milliseconds(200))
         }
         if let action, action.rollout.state == .running {
             guard action.rollout.goal == goal else {
                 throw Rollout.Refusal(
-                    "this node leads another restart or evacuation: wait for it, or cancel it")
+                    "the \(action.rollout.goal.kind) that this node leads is under way: wait for it, or run `member-agent restart --cancel`"
+                )
             }
+            if options.isForced { self.action?.rollout.options.isForced = true }
             return action
         }
         let started = Action(
-            try Rollout(goal, node.picture, timeout: timeout, at: Clocks.monotonic()),
-            startedAt: Clocks.wall())
-        action = started
-        log.notice("an action began", metadata: ["goal": "\(goal)"])
-        driving?.cancel()
-        driving = Task { [former = driving] in
-            await former?.value
-            await drive(goal)
-        }
+            try Rollout(goal, options, node.assessment, at: Clocks.monotonic()), startedAt: Clocks.wall())
+        (action, serial) = (started, serial + 1)
+        log.notice("an action began", metadata: ["goal": "\(goal)", "forced": "\(options.isForced)"])
+        Task { [serial] in await drive(serial) }
         return started
     }
 
-    func cancelAction() { action?.rollout.cancel() }
+    func perform(_ goal: Rollout.Goal, _ options: Rollout.Options) async throws(Rollout.Refusal) -> Action {
+        _ = try await start(goal, options)
+        return await withCheckedContinuation { waiters.append($0) }
+    }
+
+    func cancelAction() { update(serial) { $0.cancel() } }
 
     func undrain() {
-        if action?.rollout.goal == .evacuate { cancelAction() }
+        if action?.rollout.goal == .evacuate || action?.rollout.goal == .drain { cancelAction() }
         node.gossip.mailbox.post(.undrain)
     }
 
-    private func drive(_ goal: Rollout.Goal) async {
-        let mailbox = node.gossip.mailbox
-        guard action?.rollout.state == .running, !Task.isCancelled else { return }
-        if goal == .evacuate { mailbox.post(.drain) }
-        var announced: RestartState?
-        func announce(_ state: RestartState?) {
-            guard case .restart(let name, shard: nil) = goal, let state, state != announced else { return }
-            announced = state
-            mailbox.post(.leadRestart(ApplicationID(name: name), state))
-        }
-        announce(.running)
-        while action?.rollout.state == .running, !Task.isCancelled {
+    private func drive(_ serial: Int) async {
+        while serial == self.serial, action?.rollout.state == .running {
             // Keeps this node subscribed to the pools.
             _ = node.look(at: nil)
-            let request = action?.rollout.advance(node.picture, at: Clocks.monotonic())
-            // Before the next wait, in which another action may begin.
-            announce(action?.rollout.orderState)
-            if let request { _ = await node.shard(request) }
-            if action?.rollout.isFinishing == true {
-                let mayStop = await node.prepareStop(isForGood: false) != false
-                if !Task.isCancelled { action?.rollout.finish(mayStop: mayStop) }
-            }
+            let assessment = node.assessment
+            update(serial) { $0.advance(assessment, at: Clocks.monotonic()) }
             try? await Task.sleep(for: .milliseconds(200))
         }
-        if announced == .running { announce(.cancelled) }
-        guard !Task.isCancelled, let rollout = action?.rollout else { return }
+    }
+
+    /// Changes the action if it still runs, and carries out its orders.
+    private func update(_ serial: Int, _ change: @Sendable (inout Rollout) -> Void) {
+        guard serial == self.serial, var action, action.rollout.state == .running else { return }
+        change(&action.rollout)
+        for order in action.rollout.takeOrders() { carryOut(order, serial) }
+        self.action = action
+        guard action.rollout.state != .running else { return }
         log.log(
-            level: rollout.state == .failed ? .warning : .notice, "the action ended",
-            metadata: ["result": "\(rollout.message)"])
+            level: action.rollout.state == .failed ? .warning : .notice, "the action ended",
+            metadata: ["result": "\(action.rollout.message)"])
+        for waiter in exchange(&waiters, with: []) { waiter.resume(returning: action) }
+    }
+
+    private func carryOut(_ order: Rollout.Order, _ serial: Int) {
+        let mailbox = node.gossip.mailbox
+        switch order {
+        case .ticket(let ticket): mailbox.post(.ticket(ticket))
+        case .leadRestart(let application, let state): mailbox.post(.leadRestart(application, state))
+        case .drain: mailbox.post(.drain)
+        case .undrain: mailbox.post(.undrain)
+        case .ask(let request):
+            Task { if let answer = await node.shard(request) { update(serial) { $0.take(answer) } } }
+        case .prepareStop(let isForGood):
+            Task {
+                let mayStop = await node.prepareStop(isForGood: isForGood) != false
+                update(serial) { $0.take(mayStop: mayStop) }
+            }
+        }
     }
 }

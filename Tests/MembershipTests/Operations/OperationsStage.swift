@@ -18,8 +18,8 @@ struct OperationsStage {
     var darkAtOnce = 0
 
     /// - Parameter bots: their hosts.
-    init(hosts: Int = 4, bots: [Int], seed: UInt64 = 1) {
-        world = ProductWorld(seed: seed, hosts: hosts)
+    init(hosts: Int = 4, bots: [Int], seed: UInt64 = 1, identifies: Int? = nil) {
+        world = ProductWorld(seed: seed, hosts: hosts, identifies: identifies)
         run(seconds: 30)
         for (index, host) in bots.enumerated() {
             world.bots.append(GatewayBot(host: host, instance: "bot-\(index)"))
@@ -50,11 +50,12 @@ struct OperationsStage {
         }
     }
 
-    mutating func begin(_ goal: Rollout.Goal, at host: Int) throws {
+    mutating func begin(_ goal: Rollout.Goal, at host: Int, isForced: Bool = false) throws {
         world.mesh.look(host)
-        let picture = try #require(mesh.picture(host))
-        let rollout = try Rollout(goal, picture, timeout: .seconds(60), at: now(at: host))
-        world.begin(rollout, at: host)
+        var options = Rollout.Options()
+        (options.timeout, options.isForced) = (.seconds(60), isForced)
+        world.operations[host].begin(
+            try Rollout(goal, options, try #require(mesh.assessment(host)), at: now(at: host)))
         leader = host
     }
 

@@ -1,0 +1,201 @@
+package import GossipCore
+package import Membership
+package import Sharding
+
+// What an action is for, and whether it can begin.
+extension Rollout {
+    package enum Goal: Hashable, Sendable {
+        /// Without a shard: all of them, and the spares.
+        case restart(application: String, shard: Int?)
+        /// All shards of this node's bots.
+        case evacuate
+        case drain
+        /// When it is done, the caller stops the node.
+        case leave
+        /// It is done when the pool has the new number. The coordinator moves the shards.
+        case resize(application: String, shards: Int, ResizeMode)
+
+        package var kind: ActionTicket.Kind {
+            switch self {
+            case .restart: .restart
+            case .evacuate: .evacuation
+            case .drain: .drain
+            case .leave: .leave
+            case .resize: .resize
+            }
+        }
+
+        package var application: String? {
+            switch self {
+            case .restart(let name, _), .resize(let name, _, _): name
+            case .evacuate, .drain, .leave: nil
+            }
+        }
+
+        /// Whether it takes shards from their bots.
+        package var movesShards: Bool { kind == .restart || kind == .evacuation }
+    }
+
+    package struct Options: Hashable, Sendable {
+        /// For each wait, beside the soak.
+        package var timeout = Instant.Span.seconds(Rollout.timeoutSeconds)
+        /// How long each shard must stay up before the next follows.
+        package var soak = Instant.Span.seconds(Rollout.soakSeconds)
+        /// Whether it goes on although a step may do harm, and without waiting for other actions.
+        package var isForced = false
+
+        package init() {}
+    }
+
+    package struct Refusal: Error, Hashable {
+        package var isNotFound = false
+        package var reason: String
+
+        package init(isNotFound: Bool = false, _ reason: String) {
+            (self.isNotFound, self.reason) = (isNotFound, reason)
+        }
+    }
+
+    package static let timeoutSeconds = 180
+    /// A bot that crashes right after READY must not count as a success.
+    package static let soakSeconds = 5
+    /// The first shard of a rolling restart soaks this much longer.
+    package static let firstSoakFactor = 3
+
+    static let voteIsNeeded = """
+        the majority needs the vote of this node, and no other can take it. One must run that is admitted, not drained, and \
+        without --no-vote
+        """
+
+    /// What the action would do if it began now, as sentences. It changes nothing.
+    /// - Throws: if it would be refused, or would have to wait.
+    package static func preview(_ goal: Goal, _ options: Options, _ assessment: Assessment) throws(Refusal)
+        -> [String]
+    {
+        let (picture, check) = (assessment.picture, StepCheck(assessment))
+        let pools = try pools(for: goal, picture)
+        if !options.isForced {
+            let line = ActionLine(goal.kind, of: goal.application.map { ApplicationID(name: $0) }, picture)
+            if let other = line.predecessor(in: picture) { throw Refusal("\(other) is under way") }
+            if let reason = obstacle(to: goal, pools, check) ?? obstacleToEmptying(goal, pools, check) {
+                throw Refusal(reason)
+            }
+        }
+        let vote =
+            check.isVoteNeeded ? ["This node would hand over its vote, if another one may take it"] : []
+        switch goal {
+        case .restart(_, let shard):
+            return pools.map { pool in
+                let chosen =
+                    pool.sessions.first { $0.shard == shard }.map(pool.shards(ofProcessOf:)) ?? pool.sessions
+                return "S\(pool.name(of: chosen).dropFirst()) would restart"
+            }
+        case .evacuate:
+            let moves = pools.compactMap { pool in
+                let own = pool.sessions.filter { $0.home == check.own }
+                return own.isEmpty ? nil : "S\(pool.name(of: own).dropFirst()) would move to spares"
+            }
+            return vote + moves + ["This node would give out no more shards"]
+        case .drain: return vote + ["This node would give out no more shards"]
+        case .leave: return vote + ["This node would leave the mesh"]
+        case .resize(_, let shards, _):
+            return pools.flatMap { resizing($0, from: $0.size?.shards ?? 0, to: shards) }
+        }
+    }
+
+    static func resizing(_ pool: ShardPool, from former: Int, to shards: Int, verb: String = "would go")
+        -> [String]
+    {
+        let count = Phrase.count(shards, "shard", "shards").plain
+        guard former != shards else { return ["\(pool.name) has \(count) already"] }
+        let missing = shards - pool.sessions.count - pool.spares
+        return ["\(pool.name) \(verb) from \(former) to \(count)"]
+            + (shards > former && missing > 0
+                ? ["Start \(Phrase.count(missing, "more bot", "more bots").plain)"] : [])
+    }
+
+    /// The pools that an action concerns.
+    /// - Throws: if it makes no sense, even by force.
+    static func pools(for goal: Goal, _ picture: FleetPicture) throws(Refusal) -> [ShardPool] {
+        if goal == .drain || goal == .leave { return picture.pools }
+        let pool = picture.pools.first { $0.name == goal.application }
+        if let name = goal.application, pool == nil {
+            throw Refusal(isNotFound: true, "this node has no application \(name)")
+        }
+        guard picture.status.hasMajority else { throw Refusal("the voters have no majority") }
+        guard !goal.movesShards || picture.meshLevel >= Feature.actions.level else {
+            throw Refusal(
+                "the mesh needs feature level \(Feature.actions.level.number): finish the upgrade first")
+        }
+        guard let pool else { return picture.pools }
+        guard pool.source != .stale, let size = pool.size else {
+            throw Refusal("the pool has no coordinator or no size")
+        }
+        if case .resize(_, let shards, let mode) = goal {
+            let guilds = Dictionary(pool.holders.map { ($0.shard, $0.report.guilds ?? 0) }) { first, _ in
+                first
+            }
+            let refusal = ResizeReply.refusal(
+                of: shards, mode, size, former: pool.resize?.formerShards, pool.discord, guilds: guilds)
+            if let reason = refusal?.reason { throw Refusal(reason) }
+        }
+        guard case .restart(_, let shard) = goal else { return [pool] }
+        if let shard, shard >= size.shards {
+            throw Refusal(isNotFound: true, "the pool has shards 0 to \(size.shards - 1)")
+        }
+        guard pool.resize == nil else { throw Refusal("a resize is under way") }
+        if let other = pool.restart, shard == nil, other.leader != picture.status.own.name {
+            throw Refusal("a rolling restart is under way at \(other.leader)")
+        }
+        guard pool.sessions.contains(where: { shard == nil || $0.shard == shard }) else {
+            throw Refusal(shard.map { "shard \($0) has no bot" } ?? "no shard has a bot")
+        }
+        return [pool]
+    }
+
+    /// Why the action as a whole would do harm. An evacuation waits for what it lacks instead.
+    static func obstacle(to goal: Goal, _ pools: [ShardPool], _ check: StepCheck) -> String? {
+        let vote = check.isVoteNeeded && !check.hasSuccessor ? voteIsNeeded : nil
+        switch goal {
+        case .evacuate: return vote
+        case .drain: return check.drain?.reason ?? vote
+        case .leave: return check.leave?.reason ?? vote
+        case .resize(_, let shards, let mode):
+            return pools.first.flatMap { check.resize($0, to: shards, mode)?.reason }
+        case .restart(_, let shard?):
+            guard let pool = pools.first, let holder = pool.sessions.first(where: { $0.shard == shard })
+            else { return nil }
+            return check.release(of: holder, in: pool, emptied: nil)?.reason
+        case .restart:
+            guard let pool = pools.first else { return nil }
+            // Otherwise each repetition of a failed restart would bring the broken version to a further shard.
+            let running = Set(pool.holders.lazy.filter(\.isRunning).map(\.shard))
+            if let dark = (0..<(pool.size?.shards ?? 0)).first(where: { !running.contains($0) }) {
+                return "shard \(dark) is offline: bring it back first, or restart single shards"
+            }
+            if pool.spares == 0, check.picture.hasLostSpares(of: pool.application) {
+                return
+                    "the spares have not come back since the last restart: start one first, or restart single shards"
+            }
+            return
+                (check.spares(for: pool.sessions, in: pool, emptied: nil)
+                ?? check.identifies(running.count, in: pool))?.reason
+        }
+    }
+
+    /// What an action that takes this node out of service would wait for, sooner or later.
+    private static func obstacleToEmptying(_ goal: Goal, _ pools: [ShardPool], _ check: StepCheck) -> String?
+    {
+        guard goal.application == nil else { return nil }
+        for pool in pools where goal == .evacuate {
+            let own = pool.sessions.filter { $0.home == check.own }
+            if pool.resize != nil { return "a resize is under way" }
+            if let lack = check.spares(for: own, in: pool, emptied: check.own)
+                ?? check.identifies(own.count, in: pool)
+            {
+                return lack.reason
+            }
+        }
+        return check.handover?.reason
+    }
+}

@@ -1,0 +1,188 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// What an action lacks for its next step.
+struct Lack: Hashable, Sendable {
+    /// Follows "Waiting for".
+    var awaited: String
+    /// Says what is missing and where. It follows a colon.
+    var reason: String?
+}
+
+/// The one rule of all actions (INV-18, docs/actions.md): no step may leave a shard without a bot, or the mesh without a
+/// majority. A drained node counts as switched off.
+package struct StepCheck {
+    let picture: FleetPicture
+    private let voters: [Margin.Voter]
+    private let drained: Set<NodeID>
+    var own: NodeID { picture.status.own.id }
+
+    package init(_ assessment: Assessment) {
+        let (picture, members) = (assessment.picture, assessment.picture.members.map(\.record))
+        (self.picture, voters) = (picture, assessment.judgement.margin.voters)
+        let flags = picture.nodeNotices.values(of: members) { $0.isDrained }
+        drained = Set(zip(members, flags).filter { $1 == true }.map(\.0.id))
+    }
+
+    // MARK: Shards
+
+    /// What the bot of a shard lacks to give it back, with the other shards of its process.
+    /// - Parameter emptied: a node that is about to be drained.
+    func release(of holder: ShardPool.Holder, in pool: ShardPool, emptied: NodeID?) -> Lack? {
+        let group = pool.shards(ofProcessOf: holder)
+        guard emptied != nil || group.contains(where: \.isRunning) else { return nil }
+        if pool.health.isMassFailure, group.contains(where: \.isRunning) {
+            return Lack(
+                awaited: "the other shards to connect",
+                reason:
+                    "most shards are not connected, so Discord might not let \(pool.name(of: group)) in again"
+            )
+        }
+        return spares(for: group, in: pool, emptied: emptied) ?? identifies(group.count, in: pool)
+    }
+
+    /// Bots at a drained node cannot take their shards back, so spares must.
+    func spares(for holders: [ShardPool.Holder], in pool: ShardPool, emptied: NodeID?) -> Lack? {
+        let isClosed = { (node: NodeID) in drained.contains(node) || node == emptied }
+        let homeless = holders.filter { isClosed($0.home) }
+        guard let place = homeless.first?.homeName else { return nil }
+        // These get a spare when their leases end.
+        let orphans = pool.holders.filter { holder in
+            (holder.state != .held || holder.shardState == .silent)
+                && !homeless.contains { $0.shard == holder.shard }
+        }
+        let spares =
+            pool.spares - pool.health.sparePlaces.filter { isClosed($0.node) }.reduce(0) { $0 + $1.count }
+        let missing = homeless.count + orphans.count - spares
+        guard missing > 0 else { return nil }
+        let need = homeless.count == 1 ? "needs a spare" : "need \(homeless.count) spares"
+        let others = orphans.isEmpty ? "" : " beside those for \(pool.name(of: orphans)), whose bot is gone"
+        return Lack(
+            awaited: missing == 1 ? "a spare on another host" : "\(missing) spares on other hosts",
+            reason: """
+                \(pool.name(of: homeless)) at \(emptied == nil ? "the drained node " : "")\(place) \(need)\(others), and \
+                \(spares == 0 ? "none waits" : spares == 1 ? "1 waits" : "\(spares) wait") at another node that is not drained
+                """)
+    }
+
+    func identifies(_ count: Int, in pool: ShardPool) -> Lack? {
+        guard let budget = pool.budget, budget.available < count else { return nil }
+        let minutes = (budget.resetAt.age(of: picture.generatedAt) + 59_999) / 60_000
+        return Lack(
+            awaited: "identifies",
+            reason: """
+                that takes \(Phrase.count(count, "identify", "identifies").plain), and the day's budget has \
+                \(budget.available) beside its reserve. More come in \(minutes) min
+                """)
+    }
+
+    /// A stepwise resize stops each bot, and counts on it to come back.
+    func resize(_ pool: ShardPool, to shards: Int, _ mode: ResizeMode) -> Lack? {
+        guard pool.resize == nil, shards != pool.size?.shards, !pool.holders.isEmpty else { return nil }
+        let stranded = pool.holders.filter { $0.isRunning && drained.contains($0.home) }
+        guard mode != .live, let first = stranded.first else { return identifies(shards, in: pool) }
+        let place = first.homeName ?? "another node"
+        return Lack(
+            awaited: "the end of a drain",
+            reason: """
+                the bots of \(pool.name(of: stranded.filter { $0.home == first.home })) would get no new shard, because \(place) \
+                is drained. There, run `member-agent drain --evacuate` or `member-agent drain --undo`
+                """)
+    }
+
+    // MARK: This node
+
+    /// What this node lacks to give out no more shards.
+    var drain: Lack? {
+        let needed = picture.pools.first { pool in
+            pool.resize != nil
+                && (pool.holders.contains { $0.home == own }
+                    || pool.health.sparePlaces.contains { $0.node == own })
+        }
+        guard let needed, !drained.contains(own) else { return nil }
+        return Lack(
+            awaited: "the end of a resize",
+            reason: "the resize of \(needed.name) needs the bots at this node. Let it end, or turn it back")
+    }
+
+    /// What this node lacks to stop for good, beside a successor for its vote.
+    var leave: Lack? {
+        for pool in picture.pools {
+            let running = pool.holders.filter {
+                $0.home == own && ($0.isRunning || $0.shardState == .starting)
+            }
+            guard !running.isEmpty else { continue }
+            return Lack(
+                awaited: "the bots of this node to stop",
+                reason: """
+                    \(pool.name(of: running)) would be without a bot. First run `member-agent drain --evacuate`, or stop the \
+                    bots of this node
+                    """)
+        }
+        return drain
+    }
+
+    /// Whether the other nodes would lose their majority with this one.
+    var isVoteNeeded: Bool {
+        let staying = voters.count { $0.state == .voting && $0.id != own && !drained.contains($0.id) }
+        return picture.status.hasMajority && staying * 2 <= voters.count
+            && voters.contains { $0.id == own && $0.state != .diskFailed && $0.state != .restored }
+            && picture.members.contains { $0.record.id != own && !$0.record.state.isGone }
+    }
+
+    /// What this node lacks to hand over a vote that is needed. The next voters could be those that cannot vote.
+    var handover: Lack? {
+        guard isVoteNeeded else { return nil }
+        let candidates = picture.members.map(\.record).filter { node in
+            !node.state.isGone && !drained.contains(node.id) && !voters.contains { $0.id == node.id }
+        }
+        let failed = zip(candidates, picture.nodeNotices.values(of: candidates) { $0.host.hasFailedDisk })
+            .filter { $1 == true }.map { Margin.Voter(id: $0.0.id, name: $0.0.name, state: .diskFailed) }
+        let unable = voters.filter { $0.state != .voting && $0.state != .off } + failed
+        guard !unable.isEmpty else { return nil }
+        return Lack(
+            awaited: "nodes that can take over the vote",
+            reason: "the majority needs the vote of this node, since \(Margin.reasons(unable).plain)")
+    }
+
+    /// Whether another node runs that may vote, as far as this one knows. It does not know of `--no-vote`.
+    var hasSuccessor: Bool {
+        picture.members.map(\.record).contains { node in
+            node.id != own && node.state == .alive && !drained.contains(node.id)
+                && picture.status.voting.admitted?.contains(node.id) != false
+        }
+    }
+
+    /// Why no node may be forgotten now; nil if it may.
+    package var objectionToForgetting: String? {
+        guard !picture.status.hasMajority, !picture.status.voting.voters.isEmpty else { return nil }
+        return """
+            this node reaches no majority, so the nodes that it holds dead may be running, or may be needed for one. First \
+            follow `member-agent doctor`
+            """
+    }
+}
+
+extension ShardPool {
+    /// Whether it is unknown where some bot runs, as after a change of coordinator.
+    var isUnsettled: Bool { source == .stale || holders.contains { $0.state == .held && !$0.wasHeard } }
+
+    /// The shards whose bots have not been told to stop.
+    var sessions: [Holder] { holders.filter { $0.state != .grace } }
+
+    /// A shard, and those that are known to belong to the same process.
+    func shards(ofProcessOf holder: Holder) -> [Holder] {
+        sessions.filter { other in
+            other.shard == holder.shard
+                || (holder.report.process == 0
+                    ? holder.cluster != nil && other.cluster == holder.cluster
+                    : other.report.process == holder.report.process)
+        }
+    }
+
+    /// `shard 3`, `shards 0 and 4 of music`
+    func name(of holders: [Holder]) -> String { name(of: holders.map(\.shard)) }
+
+    func name(of shards: [Int]) -> String { "s" + Evidence.shards(shards, of: self).plain.dropFirst() }
+}
