@@ -36,6 +36,23 @@ struct GatewayBot {
         var stopsAt: Double?
         /// Whether it holds its events, because its short lease has lapsed.
         var hasLapsed = false
+        var leave: LeaveReason?
+    }
+
+    /// A process that names itself, and restarts as a whole. Each of its bots has a copy.
+    struct Program {
+        enum Kind: CaseIterable {
+            /// It gives all shards back when it loses one, and starts the code anew for each further shard.
+            case exec
+            /// Its shards come and go one by one.
+            case package
+        }
+
+        var kind: Kind
+        var name: UInt32
+        /// When it loaded its code.
+        var startedAt: Double
+        var crashesAfter: Double?
     }
 
     let host: Int
@@ -44,6 +61,7 @@ struct GatewayBot {
     var process: Range<Int>?
     /// Its process as an Argus cluster, in `World.bots`.
     var cluster: Int?
+    var program: Program?
     /// Whether it lost its last shard while it was not connected.
     var hasFailed = false
     var wantsShortLease = false
@@ -66,6 +84,7 @@ struct GatewayBot {
     func report(at now: Double) -> SessionReport {
         var report = SessionReport()
         (report.gateway, report.switching) = (run?.gateway, run?.switching)
+        report.process = program?.name ?? 0
         if let fault, fault.kind == .hangs, now - fault.since >= 10 {
             report.gateway = .hung(seconds: UInt16(clamping: Int(now - fault.since)))
         }
@@ -86,8 +105,8 @@ struct GatewayBot {
     /// Follows an order of a live resize. `ShardWorld` checks the timing of the switch; here it takes no time.
     mutating func follow(_ order: Switching.Order, at now: Double) {
         guard var run else { return }
-        if case .leave = order {
-            if obeysLeave { run.stopsAt = now }
+        if case .leave(let reason) = order {
+            if obeysLeave { (run.stopsAt, run.leave) = (now, reason) }
         } else if case .prepare(let shards) = order {
             if run.switching.readyFor != shards { run.preparesFor = shards }
         } else if run.switching.readyFor > 0 {

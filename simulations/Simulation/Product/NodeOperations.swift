@@ -3,13 +3,15 @@ import Membership
 import Operations
 import Sharding
 
-/// What the agent runs beside a roster: the judge, the historian, and a restart or an evacuation.
+/// What the agent runs beside a roster: the judge, the historian, and an action.
 struct NodeOperations {
     /// What a reader would get now. It is at most a second old, and nil while the node is down.
     private(set) var assessment: Assessment?
     private var changes: ChangeStream?
     var historian = Historian()
     private(set) var rollout: Rollout?
+    /// The requests of the action that wait for an answer.
+    private(set) var questions: [RequestID] = []
     /// The history in the host's backup.
     private var backup = Historian()
     private var steps = 0
@@ -25,7 +27,7 @@ struct NodeOperations {
         var stream = changes.take() ?? ChangeStream(assessment)
         send(historian.look(at: stream.batch(upTo: assessment), now: now), from: host, in: &mesh)
         changes = stream
-        if isLeading { advanceRollout(assessment.picture, at: host, in: &mesh) }
+        if isLeading { advanceRollout(assessment, at: host, in: &mesh) }
     }
 
     mutating func receive(_ bytes: [UInt8], from sender: NodeID, at host: Int, in mesh: inout World) {
@@ -51,24 +53,35 @@ struct NodeOperations {
         Historian(Logbook(Array(historian.book.entries())), cursors: historian.sync.cursors)
     }
 
-    /// Leads a restart or an evacuation.
-    mutating func begin(_ rollout: Rollout, at host: Int, in mesh: inout World) {
-        self.rollout = rollout
-        if rollout.goal == .evacuate { mesh.input(.drain, to: host) }
-        announce(at: host, in: &mesh)
-    }
+    /// Leads an action.
+    mutating func begin(_ rollout: Rollout) { (self.rollout, questions) = (rollout, []) }
 
-    private mutating func advanceRollout(_ picture: FleetPicture, at host: Int, in mesh: inout World) {
+    private mutating func advanceRollout(_ assessment: Assessment, at host: Int, in mesh: inout World) {
+        guard var rollout else { return }
         mesh.request(at: host) { .look($0, nil) }
-        if let request = rollout?.advance(picture, at: mesh.monotonic(at: host)) {
-            mesh.send(request, to: host)
+        questions.removeAll { question in
+            if let answer = mesh.shardAnswers.removeValue(forKey: question) {
+                rollout.take(answer)
+            } else if case .mayStop(let mayStop) = mesh.answers.removeValue(forKey: question) {
+                rollout.take(mayStop: mayStop)
+            } else {
+                return false
+            }
+            return true
         }
-        if rollout?.state != .running { announce(at: host, in: &mesh) }
-        if rollout?.isFinishing == true { rollout?.finish(mayStop: true) }
-    }
-
-    private func announce(at host: Int, in mesh: inout World) {
-        guard let rollout, case .restart(let name, shard: nil) = rollout.goal else { return }
-        mesh.input(.leadRestart(ApplicationID(name: name), rollout.orderState), to: host)
+        rollout.advance(assessment, at: mesh.monotonic(at: host))
+        for order in rollout.takeOrders() {
+            switch order {
+            case .ticket(let ticket): mesh.input(.ticket(ticket), to: host)
+            case .leadRestart(let application, let state):
+                mesh.input(.leadRestart(application, state), to: host)
+            case .drain: mesh.input(.drain, to: host)
+            case .undrain: mesh.input(.undrain, to: host)
+            case .ask(let request): questions.append(mesh.send(request, to: host))
+            case .prepareStop(let isForGood):
+                questions.append(mesh.request(at: host) { .prepareStop($0, isForGood: isForGood) })
+            }
+        }
+        self.rollout = rollout
     }
 }

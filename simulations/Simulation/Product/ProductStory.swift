@@ -5,6 +5,8 @@ import Sharding
 enum ProductStory: String, CaseIterable {
     /// Random installations, with every kind of fault.
     case product
+    /// The commands of operators, two at a time.
+    case actions
     /// Faults of the bots and of Discord, and resizes.
     case liveness
     /// Slow disks, long round trips and shrinking.
@@ -18,6 +20,7 @@ enum ProductStory: String, CaseIterable {
         SignatureScheme.$current.withValue(.double) {
             switch self {
             case .product: ProductRun.run(seed: seed, sink: sink)
+            case .actions: ActionsRun.run(seed: seed, sink: sink)
             case .liveness: LivenessRun.run(seed: seed, sink: sink)
             case .hosts: HostsRun.run(seed: seed, sink: sink)
             case .failover: FailoverRun.run(seed: seed, sink: sink)

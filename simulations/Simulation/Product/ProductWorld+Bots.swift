@@ -9,7 +9,8 @@ extension ProductWorld {
     /// Starts a process that takes up to `shards` shards. It has a `GatewayBot` for each.
     /// - Parameter isCluster: whether it also registers as an Argus cluster.
     mutating func addProcess(
-        at host: Int, shards: Int = 1, isNamed: Bool, wantsShortLease: Bool = false, isCluster: Bool = false
+        at host: Int, shards: Int = 1, isNamed: Bool, wantsShortLease: Bool = false, isCluster: Bool = false,
+        program: GatewayBot.Program.Kind? = nil
     ) {
         let (first, name) = (bots.count, "bot-\(bots.count)")
         let cluster = isCluster ? mesh.addBot(identity: name, fleet: "asia", home: host) : nil
@@ -19,7 +20,11 @@ extension ProductWorld {
                 GatewayBot(
                     host: host, instance: isNamed ? instance : nil, process: first..<first + shards,
                     cluster: cluster, wantsShortLease: wantsShortLease))
+            bots[first + place].program = program.map {
+                GatewayBot.Program(kind: $0, name: 0, startedAt: now)
+            }
         }
+        launch(first)
     }
 
     /// The bots of the same process, this one included.
@@ -28,12 +33,14 @@ extension ProductWorld {
     /// Ends a process without a word to its node, and starts it again at `time` unless it was killed.
     mutating func restartProcess(of bot: Int, at time: Double) {
         for other in process(of: bot) { bots[other].restart(at: time) }
+        launch(bot)
         if let cluster = bots[bot].cluster { mesh.stopBot(cluster) }
     }
 
     mutating func runBots() {
         let answers = mesh.shardAnswers.sorted { $0.key.number < $1.key.number }
-        mesh.shardAnswers.removeAll(keepingCapacity: true)
+        let ofActions = operations.flatMap(\.questions)
+        mesh.shardAnswers = mesh.shardAnswers.filter { ofActions.contains($0.key) }
         for (request, answer) in answers {
             guard let call = calls.removeValue(forKey: request), bots[call.bot].life == call.life else {
                 continue
@@ -72,10 +79,16 @@ extension ProductWorld {
 
     private mutating func act(_ bot: Int) {
         let fault = bots[bot].fault?.kind
-        guard let run = bots[bot].run else { return ask(bot, .connect) { $0.connectRequest(of: bot) } }
+        guard let run = bots[bot].run else {
+            if isOutdatedSpare(bot) { restartProcess(of: bot, at: now + 2) }
+            return ask(bot, .connect) { $0.connectRequest(of: bot) }
+        }
         bots[bot].run?.hasLapsed = now >= run.endsAt
         let lapse = run.isShort ? ShortLease.lapse.seconds : 0
         if now >= min(run.stopsAt ?? .infinity, run.endsAt + lapse) {
+            if let program = bots[bot].program, program.kind == .exec || run.leave == .restart {
+                return endProgram(of: bot)
+            }
             guard fault == .hangs else { return giveBack(bot) }
             // Only the end of the process ends a hang.
             for other in process(of: bot) {
@@ -87,6 +100,10 @@ extension ProductWorld {
         guard run.stopsAt == nil else { return }
         if run.gateway == .connected {
             if fault == .crashLoops, now > run.connectedAt + 1 { return restartProcess(of: bot, at: now + 1) }
+            if let program = bots[bot].program, now >= run.connectedAt + (program.crashesAfter ?? .infinity) {
+                note("crashes of new code", "bot \(bot)")
+                return program.kind == .exec ? endProgram(of: bot) : restartProcess(of: bot, at: now + 2)
+            }
             if let refusal = refusal(of: bot) { bots[bot].set(refusal) }
         }
         ask(bot, .beat) { .beat(Self.application, run.session, $0.bots[bot].report(at: $0.now)) }
@@ -99,10 +116,12 @@ extension ProductWorld {
         var abilities: BotAbilities = [.askForTurn, .standBy, bots[bot].hasFailed ? .lastResort : []]
         if bots[bot].wantsShortLease { abilities.insert(.shortLease) }
         let cluster = bots[bot].cluster.map { mesh.bots[$0].identity }
-        return .connect(Self.application, instance: bots[bot].instance, cluster: cluster, can: abilities)
+        let waiter = bots[bot].program.map { $0.name + UInt32(bot) } ?? 0
+        return .connect(
+            Self.application, instance: bots[bot].instance, cluster: cluster, can: abilities, waiter: waiter)
     }
 
-    private mutating func giveBack(_ bot: Int) {
+    mutating func giveBack(_ bot: Int) {
         guard let run = bots[bot].run else { return }
         bots[bot].restart(at: now + (bots[bot].report(at: now).gateway == .connected ? 0 : 5))
         bots[bot].hasFailed = run.gateway != .connected
@@ -126,6 +145,7 @@ extension ProductWorld {
                 switching: Switching(shards: isStandby ? 0 : UInt64(shards)),
                 preparesFor: isStandby ? UInt64(shards) : 0)
             bots[bot].due[.identify] = now + sleep - 5
+            if bots[bot].program?.kind == .exec { startProgram(of: bot) }
         case .renewed(let promise, let order):
             bots[bot].run?.endsAt = sentAt + promise.seconds
             if let order { bots[bot].follow(order, at: now) }

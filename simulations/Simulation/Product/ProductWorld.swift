@@ -21,6 +21,8 @@ struct ProductWorld {
     var calls = BotCalls()
     /// While set, Discord closes every connection with this code.
     var closeCode: CloseCode?
+    /// How long after it has connected the code crashes that is on the disks now; nil if it is healthy.
+    var newCodeCrashesAfter: Double?
     /// The size of the pool, or the size that it is changing to.
     private(set) var shards: Int
     let buckets: Int
@@ -39,8 +41,13 @@ struct ProductWorld {
     var lastRepairAt = 0.0
 
     /// Starts the nodes.
-    /// - Parameter hasToken: whether Discord tells its limit once. After that the token is stale.
-    init(seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false) {
+    /// - Parameters:
+    ///   - hasToken: whether Discord tells its limit once. After that the token is stale.
+    ///   - identifies: `--identifies-per-day`.
+    init(
+        seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false,
+        identifies: Int? = nil
+    ) {
         (self.shards, self.buckets) = (shards, buckets)
         random = SeededGenerator(seed: seed)
         var options = Options(seed: random.next(), hosts: count)
@@ -48,6 +55,7 @@ struct ProductWorld {
         options.settings.applications = [
             ShardApplication(name: Self.applicationName, shards: shards, buckets: buckets, hasToken: hasToken)
         ]
+        options.settings.applications[0].identifies = identifies
         mesh = World(options: options)
         mesh.startAll()
         operations = Array(repeating: NodeOperations(), count: count)
@@ -103,10 +111,6 @@ struct ProductWorld {
     mutating func resize(to shards: Int, _ mode: ResizeMode) {
         self.shards = shards
         mesh.send(.resize(Self.application, shards: shards, mode), to: hosts.count - 1)
-    }
-
-    mutating func begin(_ rollout: Rollout, at host: Int) {
-        operations[host].begin(rollout, at: host, in: &mesh)
     }
 
     /// Counts an event, and writes it to the trace.
