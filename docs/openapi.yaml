@@ -255,6 +255,14 @@ paths:
           in: header
           description: With any value, the bot's program has crashed and has not run since. Its cluster does not retire.
           schema: {type: string}
+        - name: Rollcall-Process
+          in: header
+          description: A random name of the bot's process, which is new after each restart. Send it with `/beat` too.
+          schema: {type: string}
+        - name: Rollcall-Place
+          in: header
+          description: With `Rollcall-Process`, which one of its shards the process asks for.
+          schema: {type: integer, default: 0}
         - name: Rollcall-Failed
           in: header
           description: With any value, the bot lost its last shard while it was not connected. Other spares go first.
@@ -811,7 +819,9 @@ paths:
         - {name: application, in: path, required: true, schema: {type: string}, example: default}
         - {name: shard, in: query, description: Give either this or `all`., schema: {type: integer}}
         - {name: all, in: query, schema: {const: true}}
+        - {name: soak, in: query, description: "How long each shard must stay up, from `1s` to `1h`.", schema: {type: string, default: 5s}}
         - {$ref: "#/components/parameters/Timeout"}
+        - {$ref: "#/components/parameters/Force"}
       responses:
         "202":
           description: It has begun, or the same one was under way. `/v1/action` has the progress.
@@ -829,6 +839,7 @@ paths:
       security: *host
       parameters:
         - {$ref: "#/components/parameters/Timeout"}
+        - {$ref: "#/components/parameters/Force"}
       responses:
         "202":
           description: It has begun, or was under way. When `/v1/action` says `done`, the host can be switched off.
@@ -851,7 +862,7 @@ paths:
     get:
       tags: [operating]
       operationId: readAction
-      summary: The restart or evacuation that this node leads, or its last one.
+      summary: The action that this node leads, or its last one.
       responses:
         "200":
           description: Its progress.
@@ -859,6 +870,24 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooMany"}
+  /v1/action/check:
+    get:
+      tags: [operating]
+      operationId: checkAction
+      summary: What an action would do at this node. Nothing changes.
+      description: It also takes the parameters of that action, such as `all`, `shard` and `shards`.
+      parameters:
+        - {name: kind, in: query, required: true, schema: {enum: [restart, evacuation, drain, leave, resize, forget]}, example: drain}
+        - {name: application, in: query, schema: {type: string, default: default}}
+        - {$ref: "#/components/parameters/Force"}
+      responses:
+        "200":
+          description: Whether it is possible now.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ActionCheck"}}}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/TooMany"}
+
   /v1/action/cancel:
     post:
       tags: [operating]
@@ -880,10 +909,16 @@ paths:
       security: &operator
         - viewerToken: []
         - queryToken: []
+      parameters:
+        - {$ref: "#/components/parameters/Checked"}
+        - {$ref: "#/components/parameters/Force"}
       responses:
+        "200":
+          description: With `checked` or `force`, the action is done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}
         "204": {description: The node leaves and then ends.}
         "409":
-          description: The majority needs this node, and no other can take its vote. It keeps running.
+          description: The majority needs this node, and no other can take its vote, or a check has failed. It keeps running.
           content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/OtherSite"}
@@ -898,10 +933,15 @@ paths:
       security: *operator
       parameters:
         - {name: strict, in: query, description: Answer 409 if the vote could not be handed over., schema: {type: boolean}}
+        - {$ref: "#/components/parameters/Checked"}
+        - {$ref: "#/components/parameters/Force"}
       responses:
+        "200":
+          description: With `checked` or `force`, the action is done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}
         "204": {description: "`/connect` gets 503 here from now on."}
         "409":
-          description: With `strict`, the node is drained, but the majority still needs it.
+          description: With `strict`, the node is drained, but the majority still needs it. With `checked`, `detail` says what was changed.
           content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/OtherSite"}
@@ -1076,12 +1116,14 @@ paths:
           in: query
           description: Whether bots change while they run. Then `shards` must be a multiple of the present number.
           schema: {type: boolean, default: false}
+        - {$ref: "#/components/parameters/Checked"}
+        - {$ref: "#/components/parameters/Force"}
       responses:
         "200":
-          description: The pool has this number, and its shards move.
+          description: The pool has this number, and its shards move. With `checked` or `force`, the body is the action.
           content:
             application/json:
-              schema: {$ref: "#/components/schemas/Resized"}
+              schema: {oneOf: [{$ref: "#/components/schemas/Resized"}, {$ref: "#/components/schemas/Action"}]}
               example: {from: 50, to: 50}
         "400":
           description: The number is missing or out of range.
@@ -1093,7 +1135,7 @@ paths:
         "403": {$ref: "#/components/responses/OtherSite"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409":
-          description: The shards cannot move one by one to this number, or another resize is under way.
+          description: The shards cannot move one by one to this number, another resize is under way, or a check has failed.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Error"}
@@ -1133,6 +1175,7 @@ paths:
       tags: [monitoring]
       operationId: readReadiness
       summary: The same as `/healthz`.
+      description: A drained node adds the header `Rollcall-Drained`.
       security: []
       responses:
         "200": {description: It is ready., content: {text/plain: {schema: {const: "ready\n"}, example: "ready\n"}}}
@@ -1263,6 +1306,18 @@ components:
       in: query
       description: How long each wait may take, from `15s` to `24h`.
       schema: {type: string, default: 180s}
+
+    Checked:
+      name: checked
+      in: query
+      description: Wait for other actions, and refuse if a shard would be left without a bot or the mesh without a majority.
+      schema: {type: boolean, default: false}
+
+    Force:
+      name: force
+      in: query
+      description: Skip the checks, and do not wait for other actions.
+      schema: {type: boolean, default: false}
     IfNoneMatch:
       name: If-None-Match
       in: header
@@ -2012,7 +2067,7 @@ components:
       type: object
       required: [kind, started_at, state, done, total, message, steps]
       properties:
-        kind: {enum: [restart, evacuation]}
+        kind: {enum: [restart, evacuation, drain, leave, resize]}
         application: {type: string}
         shard_id: {type: integer}
         started_at: {type: string, format: date-time}
@@ -2021,6 +2076,16 @@ components:
         total: {type: integer}
         message: {type: string, description: "What it waits for, or how it ended."}
         steps: {type: array, items: {type: string}, description: A sentence for each finished step.}
+      additionalProperties: false
+
+    ActionCheck:
+      type: object
+      required: [kind, state, message, steps]
+      properties:
+        kind: {type: string}
+        state: {enum: [possible, refused]}
+        message: {type: string, description: "If it is refused, what is missing."}
+        steps: {type: array, items: {type: string}, description: What it would do.}
       additionalProperties: false
     RotatedKey:
       type: object
@@ -2066,10 +2131,11 @@ components:
             moved_shards: {type: integer, description: Shards that run under the new number.}
             missing_bots: {type: integer, description: How many more bots the next shards need.}
             unable_bots: {type: integer, description: How many bots cannot take part in a live resize.}
+            stall: {type: [string, "null"], description: Why it makes no progress.}
           additionalProperties: false
         recommended_shards: {type: [integer, "null"], description: What Discord recommends.}
         wished_shards: {type: [integer, "null"], description: "How many shards the pool should have: a multiple of `total_shards`."}
-        spares: {type: integer, description: Bots that wait for a shard. Those without a name count once for each node.}
+        spares: {type: integer, description: Bots that wait for a shard. Those that name neither an instance nor a process count once for each node.}
         restart_led_by: {type: [string, "null"], description: The node that leads a rolling restart.}
         should_grow: {type: boolean, description: Whether that is more than it has.}
         largest_guild_count: {type: [integer, "null"], description: "Guilds on the fullest shard. Discord allows 2,500."}
