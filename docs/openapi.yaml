@@ -48,6 +48,12 @@ paths:
             Only claim a number, as `import-numbers` does. A new cluster is down and unleased until its bot arrives. A known
             one is left unchanged. The `lease` of the answer is empty.
           schema: {enum: ["yes"]}
+        - name: unused
+          in: query
+          description: >-
+            With `reserve`: up to 1,000 numbers to use up first, as FIRST-LAST. Until they are, nothing is registered and
+            `number` is null: ask again. The answer is 409 if another cluster is found among them.
+          schema: {type: string, pattern: "^[0-9]+-[0-9]+$"}
       requestBody:
         required: true
         description: JSON, whatever `Content-Type` says. Numbers are taken as text.
@@ -326,6 +332,10 @@ paths:
                 What to do in a live resize: `prepare 16`, `now`, or `at` and a time. Only for bots that send `max_shards`.
               schema: {type: string}
               example: prepare 16
+            Rollcall-Dropped:
+              description: The fields of this beat that were invalid or too large, with commas between them. The rest counts.
+              schema: {type: string}
+              example: extra
         "401":
           description: The pool has fewer shards now, and yours is gone. Stop it at once.
           content: {application/json: {schema: {$ref: "#/components/schemas/Error"}, example: {detail: No Shards Available}}}
@@ -1187,13 +1197,15 @@ paths:
     get:
       tags: [monitoring]
       operationId: readJoined
-      summary: Whether the node has joined its mesh, and is in sync. For readiness probes.
-      description: The first nodes of a mesh pass it without a majority, if they reach all addresses of `--join`.
+      summary: Whether the node has joined its mesh, and a rollout may go on to the next host. For readiness probes.
+      description: >-
+        After its start, a node passes when it is in sync and no voter is missing. The first nodes of a mesh pass it without a
+        majority, if they reach all addresses of `--join`.
       security: []
       responses:
         "200": {description: It has., content: {text/plain: {schema: {const: "joined\n"}, example: "joined\n"}}}
         "503":
-          description: Not yet, or it cannot, as with a wrong group key.
+          description: Not yet, a voter is missing, or it cannot join, as with a wrong group key.
           content: {text/plain: {schema: {type: string}}}
   /:
     get:
@@ -1623,7 +1635,7 @@ components:
           description: The bot's connection to Discord. A bot that sends it beats at least every 5 s.
         close_code: {description: "With `disconnected`: the gateway's close code, if there is one."}
         hung_seconds: {description: "With `hung`: the time since the bot's last sign of life."}
-        extra: {description: "Anything, for `/status` and the view. At most 512 bytes as JSON without white space; text in a form."}
+        extra: {description: "Anything, for `/status` and the view. Dropped beyond 16 KiB of JSON without white space. Text in a form."}
         max_shards:
           description: >-
             For a live resize: the number of shards under which the bot handles events, 0 for a standby.
@@ -2341,8 +2353,8 @@ components:
               dead, node suspect, node left, node removed, node alone, no voters, no majority, voters, old copy, limit,
               prometheus, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
-              name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync,
-              shard disconnected, shard starting, crash loop, bot token, not known, webhook, certificate, margin, spares]
+              name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync, hidden node,
+              shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.
