@@ -388,8 +388,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "movesInAnOutage",
         SHARDS + "Coordinator/Failover.swift",
-        "!isMassFailure, let patience",
-        "let patience",
+        "isMassFailure = cut.count >= 2 &&",
+        "isMassFailure = cut.count < 0 &&",
         "--shards --story liveness --seeds 30",
         "INV-16",
     ),

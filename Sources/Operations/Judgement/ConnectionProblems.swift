@@ -58,7 +58,7 @@ enum ConnectionProblems {
         let seconds = Int(evidence.settings.moveAfter.seconds)
         let move: Phrase =
             seconds == 0 ? "" : " A spare takes over after \(seconds) s; start one if none is waiting."
-        let isMass = pool.health.isMassFailure
+        let isMass = pool.health.isMassFailure && !dark.allSatisfy(\.isHung)
         return Problem(
             .shardDisconnected, pool.name, .down, shards: dark.map(\.shard),
             "\(Evidence.shards(dark.map(\.shard), of: pool)) \(dark.count == 1 ? "is" : "are") \(state)",

@@ -17,7 +17,7 @@ struct Failover: Sendable {
         }
     }
 
-    /// Whether most shards fail together. Then the cause is not one bot.
+    /// Whether most shards fail together, and nothing shows that the cause is one process or one host.
     private(set) var isMassFailure = false
     /// They outlive the lease, because a refused bot usually exits.
     private var fatalCodes: [Int: (code: CloseCode, at: Instant)] = [:]
@@ -114,19 +114,24 @@ struct Failover: Sendable {
         spares = spares.filter { now - $1 < Self.spareLife }
         failures = failures.filter { now - $1 < Self.failureMemory }
         vacated = vacated.filter { now < $1 }
-        let reporting = leases.held.filter { leases[$0]?.health.gateway != nil }
-        let failing = reporting.compactMap { leases[$0] }.filter { lease in
+        let reporting = leases.held.compactMap { leases[$0] }.filter { $0.health.gateway != nil }
+        let failing = reporting.filter { lease in
             let isInLine = lease.health.gateway == .starting && lease.health.isWaiting(at: now)
             return lease.health.isDark && (!isInLine || lease.health.isSlowed)
         }
-        isMassFailure = failing.count >= 2 && failing.count * 2 > reporting.count
-        guard !isMassFailure, let patience else {
-            // When Discord is back, the last shards to reconnect get their full time.
-            for lease in failing { leases.update(lease.session.shard) { $0.health.restartClock() } }
-            return []
+        // Discord cannot make a process hang.
+        let cut = failing.filter { !$0.health.isHung }
+        isMassFailure = cut.count >= 2 && cut.count * 2 > reporting.count && !isLocal(cut, among: reporting)
+        // When Discord is back, the last shards to reconnect get their full time.
+        for lease in patience == nil ? failing : isMassFailure ? cut : [] {
+            leases.update(lease.session.shard) { $0.health.restartClock() }
         }
+        guard let patience else { return [] }
+        let candidates = isMassFailure ? failing.filter(\.health.isHung) : failing
+        let trial = isMassFailure ? trial(among: cut, patience, at: now) : nil
         var ended: [Int] = []
-        for lease in failing where isDue(lease, backoff, patience, at: now) {
+        for lease in candidates + (trial.map { [$0] } ?? [])
+        where lease.session == trial?.session || isDue(lease, backoff, patience, at: now) {
             let shard = lease.session.shard
             leases.end(shard, deadline: lease.deadline)
             if let bot = lease.bot { failures[bot] = now }
@@ -137,14 +142,31 @@ struct Failover: Sendable {
         return ended
     }
 
+    /// Whether the shards are those of one process, or those of one host while another shard is connected.
+    private func isLocal(_ cut: [Lease], among reporting: [Lease]) -> Bool {
+        // A spare that has just taken one of them over is no second witness.
+        let witnesses = cut.filter { !$0.health.isStarting || moves[$0.session.shard] == nil }
+        guard Set(witnesses.map(\.node)).count == 1 else { return false }
+        return Set(witnesses.map(\.process)).count == 1 || reporting.contains { !$0.health.isDark }
+    }
+
+    /// If all shards fail at one host, only a move tells that host from Discord. One shard is tried, once, and late enough
+    /// that its session could hardly be resumed anyway. If it connects, the failure is local.
+    private func trial(among cut: [Lease], _ patience: Instant.Span, at now: Instant) -> Lease? {
+        guard moves.isEmpty, spares.count > vacated.count, Set(cut.map(\.node)).count == 1 else { return nil }
+        return cut.first { mayMove($0, at: now) && now - ($0.health.darkSince ?? now) >= patience * 4 }
+    }
+
+    /// Without a recent beat the state may be out of date, as while the bot's node restarts.
+    private func mayMove(_ lease: Lease, at now: Instant) -> Bool {
+        fatalCodes[lease.session.shard] == nil && lease.heardAt.map { now - $0 < Self.reportLife } == true
+    }
+
     private func isDue(_ lease: Lease, _ backoff: IdentifyBackoff, _ patience: Instant.Span, at now: Instant)
         -> Bool
     {
         let (shard, health) = (lease.session.shard, lease.health)
-        // Without a recent beat the state may be out of date, as while the bot's node restarts.
-        guard fatalCodes[shard] == nil, let heardAt = lease.heardAt, now - heardAt < Self.reportLife else {
-            return false
-        }
+        guard mayMove(lease, at: now) else { return false }
         let hasSpare = spares.count > vacated.count
         if hasSpare, health.isSlowed,
             spares.keys.contains(where: {
@@ -159,7 +181,6 @@ struct Failover: Sendable {
             (health.isStarting ? 4 : health.isFromSnapshot ? 2 : 1) << min(moves[shard] ?? 0, 6)
         guard health.darkFor >= patience * factor else { return false }
         // A restart helps a hung bot even without a spare.
-        if case .hung = health.gateway { return true }
-        return hasSpare
+        return health.isHung || hasSpare
     }
 }

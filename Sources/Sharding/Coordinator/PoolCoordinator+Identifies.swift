@@ -12,6 +12,9 @@ extension PoolCoordinator {
             guard lease.phase == .held else { return .notFound }
         }
         guard let size else { return .notFound }
+        if !turn.others.isEmpty {
+            for member in sessions { leases.update(member.shard) { $0.turnLeader = session } }
+        }
         if turn.isFirst, turn.others.isEmpty, leases[session.shard]?.health.mayBeBeforeIdentify == true,
             pacer.replaceTurn(
                 of: session, in: session.shard % size.buckets, by: turn.span, for: asker, at: now)

@@ -37,6 +37,8 @@ struct Lease: Sendable {
     var health = LeaseHealth()
     /// The request that got the last permit. If its node repeats it, the permit was lost.
     var permitted: UInt64?
+    /// The first of the sessions with which it shared a turn to identify.
+    var turnLeader: SessionID?
     var isShort = false
     /// Set when an operator wants the bot to give the shard back. After `until`, its beats are refused.
     var leave: (reason: LeaveReason, until: Instant)?
@@ -48,6 +50,9 @@ struct Lease: Sendable {
     var expiry: Instant { isShort && phase == .held ? deadline + ShortLease.lapse : deadline }
 
     var bot: BotPlace? { node.map { BotPlace(node: $0, instance: instance) } }
+
+    /// The same for leases that are known to belong to one process.
+    var process: SessionID { cluster == 0 ? turnLeader ?? session : SessionID(high: 0, low: cluster) }
 
     /// Records that the bot is told now that it may run.
     mutating func promise(_ terms: ShardTerms, at now: Instant) {

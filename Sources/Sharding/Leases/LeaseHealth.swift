@@ -37,6 +37,7 @@ struct LeaseHealth: Sendable {
     var isFromSnapshot: Bool { reported == nil && snapshot != nil }
     var mayBeBeforeIdentify: Bool { reported == nil || isStarting }
     var isDark: Bool { gateway != nil && gateway != .connected }
+    var isHung: Bool { if case .hung = gateway { true } else { false } }
 
     func isWaiting(at now: Instant) -> Bool { now < waitsUntil + Self.askingMargin }
 

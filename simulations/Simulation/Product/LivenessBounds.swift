@@ -49,7 +49,7 @@ struct LivenessBounds {
         }
         for shard in dark {
             var outage = outages[shard].map { update($0, of: shard, world) } ?? begin(shard, world)
-            if !Self.conditionsHold(for: shard, dark: dark.count, world) {
+            if !Self.conditionsHold(for: shard, dark: dark, world) {
                 outage.beginAnew(at: now, "its conditions returned")
             }
             let buckets = world.buckets
@@ -97,16 +97,26 @@ struct LivenessBounds {
         return outage
     }
 
-    /// A majority, a healthy bot for the shard that reaches it, and most shards healthy. No run spends its identifies.
-    private static func conditionsHold(for shard: Int, dark: Int, _ world: ProductWorld) -> Bool {
+    /// A majority, a healthy bot for the shard that reaches it, and no sign of an outage of Discord. No run spends its
+    /// identifies.
+    private static func conditionsHold(for shard: Int, dark: [Int], _ world: ProductWorld) -> Bool {
         let hosts = world.hosts
         var (hasBot, needsMove) = (false, false)
         for bot in world.bots {
             let isHolder = bot.run?.shard.number == shard
-            if isHolder, bot.fault != nil { needsMove = true }
+            if isHolder, let fault = bot.fault, fault.kind != .hangs { needsMove = true }
             if bot.fault == nil, isHolder || bot.run == nil, hosts[bot.host].reachesMajority { hasBot = true }
         }
-        let held = Set(world.bots.compactMap(\.run?.shard.number)).count
-        return hasBot && !(needsMove && dark >= 2 && dark * 2 > held)
+        return hasBot && !(needsMove && looksLikeOutage(dark, world))
+    }
+
+    /// Whether most shards are cut off, and the cause cannot be seen to be one process or one host.
+    private static func looksLikeOutage(_ dark: [Int], _ world: ProductWorld) -> Bool {
+        let holders = world.bots.filter { $0.run != nil }
+        let cut = holders.filter { $0.serves == nil && $0.fault?.kind != .hangs }
+        let count = dark.count - holders.count { $0.fault?.kind == .hangs }
+        guard count >= 2, count * 2 > Set(holders.compactMap(\.run?.shard.number)).count else { return false }
+        let isOneCluster = cut.first?.cluster != nil && Set(cut.map(\.cluster)).count == 1
+        return !(Set(cut.map(\.host)).count == 1 && (isOneCluster || holders.contains { $0.serves != nil }))
     }
 }
