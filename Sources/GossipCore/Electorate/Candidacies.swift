@@ -15,6 +15,11 @@ struct Candidacies: Sendable {
         return id == mesh.own.id || byNode[id]?.isVoting(in: set) == true
     }
 
+    /// Whether another voter is here, and says that it votes in no epoch.
+    func isIdle(_ id: NodeID, _ mesh: MeshView) -> Bool {
+        id != mesh.own.id && mesh.isHere(id) && byNode[id]?.voting == nil
+    }
+
     /// Whether the map should hold a candidacy.
     /// - Parameter set: the voters, if there are any.
     func isUseful(_ candidacy: Candidacy, for set: VoterSet?, _ mesh: MeshView) -> Bool {

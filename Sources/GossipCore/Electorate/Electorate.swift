@@ -290,6 +290,9 @@ struct Electorate: Sendable {
         if isLeaving { timing.candidateAge = .zero }
         choice.leaving = isLeaving ? mesh.own.id : nil
         choice.drained = Set(voting.filter { candidacies[$0]?.mayVote == false })
+        choice.idle = set.voters.map(\.id).filter {
+            candidacies.isIdle($0, mesh) && !foreigners.contains($0)
+        }
         guard core?.isChanging == false, isLeaving || choice.leader(among: voting) == mesh.own.id,
             let next = choice.successor(
                 of: set, voting: voting, timing, foreigners, admission.admitted, mesh, using: &random,

@@ -12,6 +12,10 @@ struct VoterChoice: Sendable {
     var leaving: NodeID?
     /// Voters that will stop soon.
     var drained: Set<NodeID> = []
+    /// Voters that are here, and say that they do not vote. After a while that means a restored disk.
+    var idle: [NodeID] = []
+    /// For each idle voter, the boot for which this node proposed a new epoch, and the epoch that was to end.
+    private var renewals: [NodeID: (bootTag: UInt32, epoch: Epoch)] = [:]
     /// The epoch in which the nominees were called.
     private var epoch: Epoch?
 
@@ -29,6 +33,7 @@ struct VoterChoice: Sendable {
             }
         }
         absences = absences.filter { set.contains($0.key) }
+        renewals = renewals.filter { set.contains($0.key) }
         if epoch != set.epoch { (nominees, epoch) = ([:], set.epoch) }
         if nominees.isEmpty { return }
         nominees = nominees.filter { id, nominee in
@@ -81,6 +86,7 @@ struct VoterChoice: Sendable {
             case .waiting: return nil
             case .nobody: break
             }
+            if leaving == nil, voting.count >= set.majority, renew(set, for: gone, mesh) { return set.voters }
             let isForGood = gone.contains {
                 $0.id == leaving
                     || mesh.record(of: $0.id)?.state == .forgotten
@@ -113,6 +119,22 @@ struct VoterChoice: Sendable {
                 into: &requests)
         else { return nil }
         return set.voters.filter { $0 != out } + next
+    }
+
+    /// Whether to begin a new epoch with the same voters. In it, a voter that resigned is a new one: it copies the registers
+    /// of a majority, and votes again. If that did not help, it is not repeated until the voter restarts, because every epoch
+    /// stays in the map.
+    private mutating func renew(_ set: VoterSet, for gone: [VoterKey], _ mesh: MeshView) -> Bool {
+        var isDue = false
+        for id in gone.map(\.id) where idle.contains(id) {
+            guard let bootTag = mesh.record(of: id)?.bootTag else { continue }
+            if let last = renewals[id], last.bootTag == bootTag, last.epoch < set.epoch { continue }
+            renewals[id] = (bootTag, set.epoch)
+            // It gets the time of any new voter.
+            absences[id] = mesh.now
+            isDue = true
+        }
+        return isDue
     }
 
     /// The largest set that the remaining voters can form; nil if none remains.

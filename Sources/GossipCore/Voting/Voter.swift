@@ -13,7 +13,9 @@ struct Voter: Sendable {
     private(set) var isResigned: Bool
     /// The voters that confirmed in this run that this node's disk has all votes that they remember.
     private var attestors: Set<NodeID> = []
-    /// The journal's sequence number when this voter was made, or read from the disk.
+    /// The journal's sequence number when this voter was made, or read from the disk. Zero if it is not active yet: then its
+    /// disk has no vote of this epoch. Its own number would prove nothing, because those votes may have been counted from the
+    /// lower number of an older backup.
     private let sequenceAtStart: UInt64
 
     init(
@@ -27,7 +29,7 @@ struct Voter: Sendable {
         self.isResigned = isResigned
         self.next = next
         self.witnessed = witnessed ?? set.voters.map { _ in 0 }
-        sequenceAtStart = sequence
+        sequenceAtStart = isActive ? sequence : 0
     }
 
     /// Whether enough peers confirmed that the disk is not an old one (docs/voting.md, Disks). Together with
