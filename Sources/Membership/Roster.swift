@@ -121,6 +121,7 @@ package struct Roster: Sendable {
         picture.meshLevel = meshLevel.level
         picture.commonTime = node.commonTime
         (picture.status.hasJoined, picture.status.isDrained) = (node.hasJoined, shards.isDraining)
+        picture.status.awaitsVoters = node.awaitsVoters
         for place in picture.pools.indices {
             let application = picture.pools[place].application
             picture.pools[place].source = poolBoard.source(of: application, shards, at: now)

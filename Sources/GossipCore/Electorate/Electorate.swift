@@ -45,6 +45,7 @@ struct Electorate: Sendable {
     private var candidacies = Candidacies()
     private var choice = VoterChoice()
     private var admission = Admission()
+    private var readiness: Readiness
     /// Nil if the node was given no key to vote with.
     private var founding: Founding?
     private var proofs = VoterProofs()
@@ -77,6 +78,7 @@ struct Electorate: Sendable {
         hasSeeds = configuration.hasSeeds
         boot = configuration.boot
         seed = configuration.seed ^ 0x766F_7465
+        readiness = Readiness(isReturning: false, at: now)
         guard let settings = configuration.voting else { return }
         founding = Founding(settings, hasSeeds: hasSeeds, at: now)
         precondition(settings.key.id == configuration.id, "a node's id is the hash of its key")
@@ -87,6 +89,7 @@ struct Electorate: Sendable {
         core = try? Voting(
             key: settings.key, boot: boot.low, timing: settings.timing, seed: seed, rows: rows,
             lineage: settings.lineage, now: now)
+        readiness = Readiness(isReturning: core?.set != nil, at: now)
     }
 
     var nextDeadline: Instant? { core?.nextDeadline }
@@ -265,7 +268,21 @@ struct Electorate: Sendable {
     mutating func updateStatus(_ mesh: MeshView) -> Bool {
         let former = status
         status = currentStatus(mesh)
+        if !readiness.hasWaited, let attendance = attendance(mesh) { readiness.update(attendance, mesh) }
         return status != former
+    }
+
+    /// Whether the next host of a rollout has to wait for the voters (`Readiness`).
+    func awaitsVoters(hasMetSeeds: Bool, _ mesh: MeshView) -> Bool {
+        guard let attendance = attendance(mesh) else { return false }
+        return readiness.awaitsVoters(attendance, hasMetSeeds: hasMetSeeds, mesh)
+    }
+
+    private func attendance(_ mesh: MeshView) -> Readiness.Attendance? {
+        guard let settings, let set = core?.set else { return nil }
+        return Readiness.Attendance(
+            set: set, voting: activeVoters(mesh), mayVote: settings.mayVote,
+            isAdmitted: status.admitted?.contains(mesh.own.id) ?? true)
     }
 
     /// Proposes other voters if a change is due. Only the living voter with the lowest id does so, because

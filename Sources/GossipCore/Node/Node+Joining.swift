@@ -39,9 +39,18 @@ extension Node {
     /// A node with a wrong key finds seeds that do not answer. The first node of a mesh finds no other seed.
     package var hasJoined: Bool {
         if !isAlone, isSynchronised, voting.hasMajority { return true }
+        return (isAlone || isSynchronised) && hasMetSeeds
+    }
+
+    /// Whether this node has started, and the voters cannot spare another host yet (`Readiness`).
+    package var awaitsVoters: Bool {
+        voting.isResigned || electorate.awaitsVoters(hasMetSeeds: hasMetSeeds, view)
+    }
+
+    private var hasMetSeeds: Bool {
         // The name of this node may be resolved before the others.
         let knowsSeeds = contacts.areSeedsResolved && now - startedAt >= Self.lookupSpan
-        guard !configuration.hasSeeds || knowsSeeds, isAlone || isSynchronised else { return false }
+        guard !configuration.hasSeeds || knowsSeeds else { return false }
         return contacts.seeds.allSatisfy { seed in
             table.slots.contains { $0.record.gossip == seed && $0.record.state.isLiving && $0.isVerified }
         }

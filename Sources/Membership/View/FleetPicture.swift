@@ -112,6 +112,8 @@ package struct FleetPicture: Sendable {
         package var isNotifier: Bool
         /// `Node.hasJoined`.
         package var hasJoined = true
+        /// `Node.awaitsVoters`.
+        package var awaitsVoters = false
         package var isDrained = false
 
         package init(

@@ -98,6 +98,14 @@ extension Responder {
         return reply
     }
 
+    /// Whether a rollout may go on to the next host (docs/containers.md).
+    func readiness() -> Reply {
+        let status = service.picture.status
+        guard !status.hasJoined || status.awaitsVoters else { return health("joined") }
+        let reason = status.hasJoined ? "joined, but a voter is missing" : "not joined, or not in sync"
+        return .text("\(reason): see `member-agent doctor`", status: .serviceUnavailable)
+    }
+
     func metrics() -> Reply {
         let text = NodeMetrics.render(
             service.assessment, counters, refusals, service.vitals, version: configuration.version)

@@ -97,12 +97,7 @@ struct Responder: Sendable {
         case .checkAction: checkAction(call, loop)
         case .undrain: undrain(call, loop)
         case .action, .cancelAction: action(call, loop)
-        case .joined:
-            .now(
-                service.picture.status.hasJoined
-                    ? health("joined")
-                    : .text(
-                        "not joined, or not in sync: see `member-agent doctor`", status: .serviceUnavailable))
+        case .joined: .now(readiness())
         case .health: .now(health("ok"))
         case .ready: .now(ready())
         case .page: .now(page.shell(call, gate, isSecure: configuration.certificate != nil))
