@@ -8,6 +8,8 @@ struct CloneWatch: Hashable, Sendable {
     private var rises = 0
     private var refutedAt: Instant?
     private var reportedAt: Instant?
+    /// Whether the last report came from an answer of the clone.
+    private var wasMet = false
 
     static let refutationInterval = Instant.Span.seconds(1)
     static let reportInterval = Instant.Span.seconds(60)
@@ -17,13 +19,15 @@ struct CloneWatch: Hashable, Sendable {
     /// - Returns: whether to report a clone now.
     mutating func noteOtherBoot(isAhead: Bool, at now: Instant) -> Bool {
         if isAhead { rises += 1 }
-        return isAhead && rises >= 2 && mayReport(at: now)
+        return isAhead && rises >= 2 && mayReport(isMet: false, at: now)
     }
 
     /// Whether to report a clone now. That is once a minute at most.
-    mutating func mayReport(at now: Instant) -> Bool {
-        if let reportedAt, now - reportedAt < Self.reportInterval { return false }
-        reportedAt = now
+    /// - Parameter isMet: whether the clone itself answered. That corrects a report from its record at once, because the
+    ///   advertised address may have been copied too.
+    mutating func mayReport(isMet: Bool, at now: Instant) -> Bool {
+        if let reportedAt, now - reportedAt < Self.reportInterval, wasMet || !isMet { return false }
+        (reportedAt, wasMet) = (now, isMet)
         return true
     }
 

@@ -14,7 +14,11 @@ extension Node {
                 hasAsked = true
                 var answer = BootAnswer(
                     challenge: call.challenge, startedAt: startedAtWall ?? wall, bootTag: own.bootTag)
-                if let key = configuration.voting?.key { answer.signature = key.sign(answer.statement) }
+                if let key = configuration.voting?.key {
+                    answer.signature = key.sign(answer.statement)
+                    answer.uptime = .init(
+                        milliseconds: uptime, signature: key.sign(answer.statement(uptime: uptime)))
+                }
                 answers = [.boot(answer)]
             case .boot(let answer) where isOfClone(answer):
                 hasAnswered = true
@@ -33,15 +37,21 @@ extension Node {
     private func isOfClone(_ answer: BootAnswer) -> Bool {
         guard answer.challenge == bootQuestion.challenge, answer.bootTag != own.bootTag else { return false }
         // Without a key, as in some tests, nobody can sign.
-        return configuration.voting?.key.publicKey.verifies(answer.signature, of: answer.statement) ?? true
+        guard let key = configuration.voting?.key.publicKey else { return true }
+        return key.verifies(answer.signature, of: answer.statement)
+            && answer.uptime.map { key.verifies($0.signature, of: answer.statement(uptime: $0.milliseconds)) }
+                ?? true
     }
+
+    /// In milliseconds.
+    private var uptime: UInt64 { UInt64(clamping: (now - startedAt).nanoseconds / 1_000_000) }
 
     /// Another boot is alive. The later one has to end.
     private mutating func meetClone(
         _ answer: BootAnswer, at source: Address, into outbox: inout Outbox
     ) {
-        let isLater = answer.isBefore(startedAtWall ?? wall, own.bootTag)
-        guard isLater || clones.mayReport(at: now) else { return }
+        let isLater = answer.isBefore(startedAtWall ?? wall, own.bootTag, uptime: uptime)
+        guard isLater || clones.mayReport(isMet: true, at: now) else { return }
         outbox.events.append(.cloned(at: source, isLater: isLater))
     }
 

@@ -23,7 +23,8 @@ extension Node {
         if isOwn, offered.state == .alive { return }
         if isOwn, offered.state <= .dead { prober.wasSuspected() }
         guard refute(offered.incarnation, into: &outbox) else { return }
-        if offered.bootTag != own.bootTag, offered.gossip != own.gossip {
+        // Also to this node's own address: a clone with a copied `--advertise` reaches the original there.
+        if offered.bootTag != own.bootTag {
             send(.call(bootQuestion), to: offered.gossip, into: &outbox)
         }
     }

@@ -31,6 +31,7 @@
 //     19 candidacy      challenge 8 | candidacy (Candidacy.swift)
 //     20 affiliation    challenge 8 | affiliation (Affiliation.swift) | key 32 | signature 64
 //     21 boot           challenge 8 | started at varint | boot tag 4 | signature 64
+//                       tail: uptime 8 | signature 64
 //     22 sealed message sender's key 32 | tag 16 | the encrypted message
 //
 // Integers are little-endian. Varints are LEB128 in their shortest form, so each value has only one encoding.
@@ -163,6 +164,9 @@ extension BootAnswer: WireValue {
         sink.varint(startedAt.milliseconds)
         sink.word32(bootTag)
         signature.write(to: &sink)
+        guard let uptime else { return }
+        sink.word64(uptime.milliseconds)
+        uptime.signature.write(to: &sink)
     }
 
     init(from reader: inout WireReader) throws(WireError) {
@@ -170,6 +174,8 @@ extension BootAnswer: WireValue {
         startedAt = WallTime(milliseconds: try reader.varint())
         bootTag = try reader.word32()
         signature = try Signature(from: &reader)
+        guard reader.remaining >= Uptime.wireBytes else { return }
+        uptime = Uptime(milliseconds: try reader.word64(), signature: try Signature(from: &reader))
     }
 }
 

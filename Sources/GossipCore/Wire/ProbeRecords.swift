@@ -56,6 +56,20 @@ struct BootAnswer: Hashable, Sendable {
     var bootTag: UInt32
     /// By the key of the node. A clone has it, too, and nobody else.
     var signature = Signature(bytes: [UInt8](repeating: 0, count: Signature.wireBytes))
+    /// The tail. Release 0.4.0 does not send it.
+    var uptime: Uptime?
+
+    /// How long the sender has run, by its monotonic clock.
+    struct Uptime: Hashable, Sendable {
+        var milliseconds: UInt64
+        /// Of `BootAnswer.statement(uptime:)`.
+        var signature: Signature
+
+        static let wireBytes = 8 + Signature.wireBytes
+    }
+
+    /// Uptimes that differ by no more than this many milliseconds prove no order, because the answer was under way.
+    private static let uptimeTolerance: UInt64 = 1_000
 
     /// The bytes that are signed.
     var statement: [UInt8] {
@@ -63,9 +77,17 @@ struct BootAnswer: Hashable, Sendable {
             + VotingRows.bytes(UInt64(bootTag))
     }
 
-    /// The order in which boots started. Both compare the same values, so exactly one of them is later.
-    func isBefore(_ startedAt: WallTime, _ bootTag: UInt32) -> Bool {
-        (self.startedAt.milliseconds, self.bootTag) < (startedAt.milliseconds, bootTag)
+    func statement(uptime milliseconds: UInt64) -> [UInt8] { statement + VotingRows.bytes(milliseconds) }
+
+    /// Whether the sender started before the receiver, which has these values.
+    ///
+    /// Uptimes decide, because a wall clock may be wrong. If they are about equal, both compare the same start times. A delay
+    /// only makes the sender look younger, so the two never both find that they are later.
+    func isBefore(_ startedAt: WallTime, _ bootTag: UInt32, uptime own: UInt64) -> Bool {
+        if let other = uptime?.milliseconds, max(own, other) - min(own, other) > Self.uptimeTolerance {
+            return other > own
+        }
+        return (self.startedAt.milliseconds, self.bootTag) < (startedAt.milliseconds, bootTag)
     }
 }
 

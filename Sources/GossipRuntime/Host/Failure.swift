@@ -13,8 +13,9 @@ package enum Failure: Error, Equatable, CustomStringConvertible {
         case .copy(let address):
             """
             The node at \(address) has the same identity, and started earlier: one of the two state directories is a copy. \
-            So this node stopped, and does not start again. Give it an empty state directory, and it becomes a node of its own. \
-            If the other one is the copy, stop that one, and delete the file `copy-of` in this state directory.
+            So this node stopped, and does not start again. If this is the copy, rename its state directory, give it a name and \
+            an advertised address of its own, and start it with --join: it becomes a new node. If the other one is the copy, \
+            stop that one, and delete the file `copy-of` in this state directory.
             """
         }
     }

@@ -41,12 +41,18 @@ enum OwnProblems {
         let own = evidence.picture.status.own.name
         var problems: [Problem] = []
         if let address = evidence.findings.clone {
+            // Until the two meet, this node knows only the address that the other one advertises.
+            let isOwnAddress = address == evidence.picture.status.own.gossip
+            let place: Phrase =
+                isOwnAddress ? "with the same advertised address" : "at \(address.description)"
             problems.append(
                 Problem(
-                    .clone, own, .warning,
-                    "A copy of node \(node: own) was started at \(address.description)",
-                    why: "It has a copy of this node's state directory. Only the first of the two may run.",
-                    remedy: "Give the other one an empty state directory."))
+                    .clone, own, .warning, "A copy of node \(node: own) was started \(place)",
+                    why: "Both have the same state directory. Only the first of the two may run.",
+                    remedy: """
+                        Keep the node that ran first as it is. Stop the other one, rename its state directory, and give it a \
+                        name and an advertised address of its own. Then it can join as a new node.
+                        """))
         }
         if let address = evidence.findings.stranger {
             problems.append(

@@ -62,9 +62,9 @@ struct ChangeReporter {
             log.debug("resolving the addresses of --join")
         case .cloned(_, isLater: true): break  // The last line of this process says it.
         case .cloned(let address, isLater: false):
-            guard throttle.allows("cloned", at: Clocks.monotonic()) else { return }
+            guard throttle.allows("cloned \(address)", at: Clocks.monotonic()) else { return }
             log.error(
-                "another node was started with a copy of this node's state directory; give it an empty one",
+                "two nodes run with copies of one state directory; keep the one that ran first, and stop the other",
                 metadata: ["address": "\(address)"])
         case .nameConflict(let one, let other):
             guard throttle.allows("name \(one) \(other)", at: Clocks.monotonic()) else { return }
@@ -141,7 +141,8 @@ struct ChangeReporter {
         }
         if now.isResigned, !former.isResigned {
             log.error(
-                "the state directory is an old copy, so this node cannot vote; other voters will replace it")
+                "the state directory is an old copy, so this node cannot vote until a majority of the others repairs it; see `member-agent doctor`"
+            )
         }
         report(now.quarrel, former: former.quarrel, own: now.lineage)
     }

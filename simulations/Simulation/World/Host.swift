@@ -10,6 +10,8 @@ struct Host {
     var formerID: (id: NodeID, lostAt: UInt64)?
     var name: String
     var address: Address
+    /// The address that it gives to others, if that is not its own.
+    var advertised: Address?
     var region: String
     /// As `Options.expects`.
     var expects: Int?

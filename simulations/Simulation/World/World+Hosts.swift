@@ -20,7 +20,7 @@ extension World {
         hosts[index].disk.commit(.incarnation(incarnation))
         let host = hosts[index]
         let configuration = Configuration(
-            name: host.name, region: host.region, gossip: host.address, http: nil,
+            name: host.name, region: host.region, gossip: host.advertised ?? host.address, http: nil,
             boot: BootID(high: random.next(), low: random.next()), incarnation: incarnation,
             timing: options.timing, keyring: host.hasForeignKey ? foreignKeyring : host.keyring ?? keyring,
             hasSeeds: host.seeds.map { !$0.isEmpty } ?? (options.seeds > 0), seed: random.next(),
