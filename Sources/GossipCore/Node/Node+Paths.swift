@@ -9,6 +9,9 @@ extension Node {
     package var networkFaults: NetworkFaults {
         var faults = NetworkFaults()
         faults.isUnreachable = paths.reachability.isUnreachable(at: now)
+        faults.hiddenPeers = paths.seeds.hiddenPeers(at: now).filter { peer, address in
+            table.find(peer).map { table[$0].record.gossip != address } ?? false
+        }
         guard !isAlone else { return faults }
         faults.narrowPeer = paths.test.isNarrow ? paths.test.peer : nil
         faults.stalledPeer = paths.sync.stalledPeer

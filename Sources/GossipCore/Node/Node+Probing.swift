@@ -66,6 +66,7 @@ extension Node {
 
     private mutating func failed(_ probe: Probe, into outbox: inout Outbox) {
         prober.failed(probe)
+        paths.seeds.onMissedProbe(of: probe.target)
         switch probe.purpose {
         case .period:
             suspect(probe.target, by: own.id, into: &outbox)
@@ -84,6 +85,11 @@ extension Node {
     /// - Returns: whether it answers an open question to this sender.
     mutating func acknowledged(_ ack: Ack, by sender: NodeID, into outbox: inout Outbox) -> Bool {
         guard let probe = prober.answered(ack.challenge, by: sender) else { return false }
+        if probe.target == .unknown {
+            paths.seeds.onDialAck(from: sender, at: probe.address, now: now)
+        } else {
+            paths.seeds.onAck(from: sender)
+        }
         switch probe.purpose {
         case .period, .confirmation, .survey, .lastChance:
             // After a second ping the time means nothing, because either ping may have been answered (Karn

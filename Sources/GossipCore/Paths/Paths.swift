@@ -1,12 +1,16 @@
 /// What a node knows about the network between itself and its peers (docs/network.md).
 struct Paths: Sendable {
     var reachability: Reachability
+    var seeds: SeedWatch
     var sync = SyncWatch()
     var test = PathTest()
     /// The peers whose last datagram asked for small ones.
     private var wantSmall: Set<Address> = []
 
-    init(_ timing: Timing) { reachability = Reachability(period: timing.probePeriod) }
+    init(_ timing: Timing) {
+        reachability = Reachability(period: timing.probePeriod)
+        seeds = SeedWatch(dialPeriod: timing.dialPeriod)
+    }
 
     mutating func onDatagram(from source: Address, _ flags: PrologueFlags) {
         if flags.contains(.wantsSmall) {
@@ -30,6 +34,8 @@ struct Paths: Sendable {
 package struct NetworkFaults: Hashable, Sendable {
     /// Whether peers answer this node, but do not reach it at its advertised address.
     package var isUnreachable = false
+    /// Peers that answer only at another address than they advertise, with that address.
+    package var hiddenPeers: [NodeID: Address] = [:]
     /// A peer with which only small datagrams can be exchanged.
     package var narrowPeer: NodeID?
     /// A peer whose map stays different from this node's.

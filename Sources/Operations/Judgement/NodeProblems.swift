@@ -22,6 +22,8 @@ enum NodeProblems {
         if member.record.state == .alive, evidence.orphans[member.record.id] == nil { return nil }
         let (name, since) = (member.record.name, member.sinceWall)
         let losses = evidence.losses(of: member.record.id)
+        // It runs, and its address is a problem of its own.
+        if losses.isEmpty, evidence.findings.network.hiddenPeers[member.record.id] != nil { return nil }
         switch member.record.state {
         case .forgotten: return nil
         case .alive:
@@ -102,6 +104,7 @@ enum NodeProblems {
         // The others have handed over their votes and left.
         let isLast = status.voting.voters == [status.own.id] && status.voting.epoch?.number ?? 0 > 1
         guard evidence.findings.hasSeeds, startedAgo >= 10, !isLast,
+            evidence.findings.network.hiddenPeers.isEmpty,
             !evidence.picture.members.contains(where: {
                 $0.record.id != status.own.id && $0.record.state < .dead
             })

@@ -4,7 +4,7 @@ import Membership
 /// Problems that only this node shows, and clocks that are wrong.
 enum OwnProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
-        refusals(evidence) + secrets(evidence) + host(evidence) + clocks(evidence)
+        refusals(evidence) + secrets(evidence) + host(evidence) + clocks(evidence) + hiddenPeers(evidence)
             + [narrowPath(evidence), outOfSync(evidence)].compactMap(\.self)
     }
 
@@ -70,6 +70,26 @@ enum OwnProblems {
                     remedy: "When you are done, restart it, or run \(command: "member-agent drain --undo")"))
         }
         return problems
+    }
+
+    private static func hiddenPeers(_ evidence: Evidence) -> [Problem] {
+        let hidden = evidence.findings.network.hiddenPeers
+        guard !hidden.isEmpty else { return [] }
+        return evidence.picture.members.map(\.record).compactMap { peer in
+            guard let address = hidden[peer.id]?.description else { return nil }
+            let isShared = peer.gossip == evidence.picture.status.own.gossip
+            let own: Phrase =
+                isShared ? " This node advertises the same address, and needs that setting too." : ""
+            return Problem(
+                .hiddenNode, peer.name, .warning,
+                "Node \(node: peer.name) answers at \(address), but not at the address that it advertises",
+                why:
+                    "It advertises \(peer.gossip.description). It is probably behind NAT, as on Docker's default bridge.",
+                remedy: """
+                    Restart it with \(command: "--advertise " + address), or with that address in \
+                    \(command: "ROLLCALL_ADVERTISE").\(own)
+                    """)
+        }
     }
 
     private static func narrowPath(_ evidence: Evidence) -> Problem? {

@@ -46,6 +46,7 @@ extension Problem {
         case .otherGroupKey: "\(subject) no longer sends with another group key"
         case .disk: "Node \(node) no longer reports a disk that takes no writes"
         case .slowDisk: "Node \(node) no longer reports a slow disk"
+        case .hiddenNode: "The address of node \(node) is no longer a problem"
         case .unreachable: "Node \(node) is no longer unreachable"
         case .pathMTU: "The network of node \(node) no longer drops large datagrams"
         case .outOfSync: "Node \(node) is no longer out of sync"

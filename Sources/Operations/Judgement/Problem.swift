@@ -54,6 +54,7 @@ package struct Problem: Hashable, Sendable {
         case disk
         case slowDisk = "slow disk"
         case unreachable
+        case hiddenNode = "hidden node"
         case pathMTU = "path mtu"
         case outOfSync = "out of sync"
         case clock
@@ -159,7 +160,7 @@ extension Problem.Kind {
         switch self {
         case .notKnown, .refusedRequests, .weakSecret, .otherGroupKey, .clone, .maxShards, .drained, .pathMTU,
             .outOfSync,
-            .nodeAlone, .sharedIdentity:
+            .nodeAlone, .sharedIdentity, .hiddenNode:
             true
         default: false
         }

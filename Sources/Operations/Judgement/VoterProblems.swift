@@ -115,7 +115,9 @@ enum VoterProblems {
 
     private static func noVoters(_ evidence: Evidence) -> Problem {
         let remedy: Phrase =
-            if let founder = evidence.settings.founder {
+            if !evidence.findings.network.hiddenPeers.isEmpty {
+                "Set \(command: "advertise") on the nodes behind NAT first. They choose the voters when they reach each other."
+            } else if let founder = evidence.settings.founder {
                 """
                 Start \(founder), the first host of --join: it chooses them, unless it has --no-vote. If that host is gone, \
                 restart one other node with \(command: "--bootstrap-expect 1").
