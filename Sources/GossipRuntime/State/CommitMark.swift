@@ -34,8 +34,7 @@ final class CommitMark {
             """
             \(databasePath) went back in time: it has \(stored) commits, but had \(commits). Its write-ahead log was lost or \
             damaged, or only a part of a backup was restored. The node could give a number twice, so it does not start. \
-            If the mesh has other nodes, move the whole state directory away: this node then joins as a new one. If it was \
-            the only voter, run `member-agent recover-voters` on another node first. To continue with the older state \
+            \(StateAdvice.replacement) To continue with the older state \
             instead, delete \(path); on a single host, the newest numbers are then given again.
             """)
     }

@@ -21,8 +21,7 @@ package struct NodeIdentity: Sendable {
         let found = try NodeKey.read(path: directory.nodeKeyPath)
         if found != nil && !FileAccess.exists(directory.databasePath) {
             throw .failed(
-                "\(directory.databasePath) is missing, but node.key exists. Restore it from a backup. Or move the "
-                    + "whole state directory away: the node then starts as a new one.")
+                "\(directory.databasePath) is missing, but node.key exists. " + StateAdvice.replacement)
         }
         let store = try Store(path: directory.databasePath, mayBeNew: found == nil)
         let owner = try store.owner()
@@ -31,8 +30,7 @@ package struct NodeIdentity: Sendable {
             key = found
         } else if owner != nil {
             throw .failed(
-                "\(directory.nodeKeyPath) is missing, but state.sqlite exists. Restore it from a backup. Or move the "
-                    + "whole state directory away: the node then starts as a new one.")
+                "\(directory.nodeKeyPath) is missing, but state.sqlite exists. " + StateAdvice.replacement)
         } else {
             key = try NodeKey.make(path: directory.nodeKeyPath)
         }
@@ -51,8 +49,7 @@ package struct NodeIdentity: Sendable {
             try restored.check()
         } catch {
             throw .failed(
-                "\(directory.databasePath) is damaged (\(error)). Restore it from a backup. Or move the whole state "
-                    + "directory away: the node then starts as a new one.")
+                "\(directory.databasePath) is damaged (\(error)). " + StateAdvice.replacement)
         }
         let incarnation = try store.raiseIncarnation()
         return (NodeIdentity(key: key.signingKey, incarnation: incarnation, restored: restored), store)

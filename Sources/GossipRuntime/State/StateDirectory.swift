@@ -31,25 +31,26 @@ package final class StateDirectory: Sendable {
         do {
             try FileAccess.makeDirectory(path)
         } catch {
-            throw .failed("Cannot use the state directory \(path): \(error). Set \(setting) to another one.")
+            throw .failed(
+                "Cannot use the state directory \(path): \(error). "
+                    + StateAdvice.repair(path, after: error, setting: setting))
         }
         guard Self.isPrivate(path) else {
             throw .failed(
-                """
-                Other users of this host can write to the state directory \(path), or it is not yours. Set \(setting) \
-                to one of your own, such as \(path)/rollcall, or run the program as its owner (sudo -u).
-                """)
+                "Other users of this host can write to the state directory \(path), or it is not yours. "
+                    + StateAdvice.makePrivate(path, setting: setting))
         }
         let taken: FileDescriptor?
         do {
             taken = try FileAccess.lock(path + "/lock")
         } catch {
             throw .failed(
-                "Cannot write to the state directory \(path): \(error). Set \(setting) to another one.")
+                "Cannot write to the state directory \(path): \(error). "
+                    + StateAdvice.repair(path, after: error, setting: setting))
         }
         guard let taken else {
             throw .failed(
-                "Another node uses the state directory \(path). Stop it, or set \(setting) to another one."
+                "Another node uses the state directory \(path). Stop it first. Only for a second node on this host, set \(setting) to another one."
             )
         }
         lock = Mutex(taken)

@@ -35,9 +35,7 @@ package final class Store {
         }
         guard mayBeNew || !isNew else {
             throw .failed(
-                "\(path) is empty, but node.key exists. Restore it from a backup, together with the file "
-                    + "state.sqlite-wal from the same backup. Or move the whole state directory away: the node then "
-                    + "starts as a new one.")
+                "\(path) is empty, but node.key exists. " + StateAdvice.replacement)
         }
         do throws(SQLiteError) {
             // The journal mode must come first: it reads the header of the file.
@@ -278,7 +276,8 @@ extension Store {
             throw failure(error, path: path)
         }
         guard application == StoreSchema.applicationID else {
-            throw .failed("\(path) is the database of another program. Use another state directory.")
+            throw .failed(
+                "\(path) is the database of another program. Check that the state directory is this node's.")
         }
         guard findings == ["ok"] else {
             throw failure(SQLiteError(code: SQLITE_CORRUPT, message: findings.joined()), path: path)
@@ -312,8 +311,7 @@ extension Store {
     private static func failure(_ error: SQLiteError, path: String) -> Failure {
         if error.isDamage {
             return .failed(
-                "\(path) is damaged (\(error)). Restore it from a backup. Or move the whole state directory away: the "
-                    + "node then starts as a new one.")
+                "\(path) is damaged (\(error)). " + StateAdvice.replacement)
         }
         return .failed("Cannot use \(path): \(error).")
     }

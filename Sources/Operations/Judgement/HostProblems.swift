@@ -10,7 +10,6 @@ enum HostProblems {
         for case (let node, let host?) in zip(nodes, evidence.picture.nodeNotices.values(of: nodes, \.host)) {
             problems += [
                 diskError(node.name, host), diskDelay(node.name, host), unreachable(node, host),
-                oldCopy(node.name, host),
                 certificate(node.name, host, evidence),
             ].compactMap(\.self)
             for failure in host.webhookFailures {
@@ -62,14 +61,6 @@ enum HostProblems {
                 If the address is right, let UDP through to it. Otherwise set \(command: "advertise") to the address that \
                 the others reach, and restart the node.
                 """)
-    }
-
-    private static func oldCopy(_ name: String, _ host: HostReport) -> Problem? {
-        guard host.isResigned else { return nil }
-        return Problem(
-            .oldCopy, name, .warning, "Node \(node: name) no longer votes",
-            why: "Its state directory is an old copy.",
-            remedy: "A host without a voter takes over its vote after a minute. If there is none, add one.")
     }
 
     private static func certificate(_ name: String, _ host: HostReport, _ evidence: Evidence) -> Problem? {

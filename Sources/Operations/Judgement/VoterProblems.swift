@@ -10,6 +10,7 @@ enum VoterProblems {
             quarrel(evidence) + admission(evidence) + NearLimit.all(evidence.findings.usage).map(\.problem)
         let unable = unable(evidence, margin)
         if let unable { problems.append(unable) }
+        problems += RestoredVoters.problems(margin)
         switch status.pendingReason {
         case .noFounder: problems.append(noVoters(evidence))
         case .noMajority, .quarrel:
@@ -32,8 +33,8 @@ enum VoterProblems {
                     .voters, "", .warning, "The list of numbers is damaged",
                     why: "The disk of a voter is damaged, or was restored from an old copy.",
                     remedy: """
-                        New clusters get no number. Look for disk errors in the logs of the voters, and start the one that has \
-                        them with an empty state directory.
+                        New clusters get no number. Keep all state directories: they have the numbers. Look for disk errors in \
+                        the logs of the voters, repair that disk, and restart the voters one by one.
                         """))
         case .deciding: break
         }
@@ -62,12 +63,18 @@ enum VoterProblems {
         let effect =
             stops
             ? "The bots are stopping" : isUsed ? "Two bots may run one shard" : "New clusters get no number"
+        let remedy: Phrase =
+            RestoredVoters.needRecovery(margin)
+            ? RestoredVoters.recovery(margin)
+            : """
+            Repair the disks that failed, and start the voters that are off. The voters need \(total / 2 + 1) to decide. If \
+            too many disks are lost for good: \(command: "member-agent recover-voters --help")
+            """
         return Problem(
             .noMajority, "", isUsed ? .down : .warning,
             "\(effect): \(able) of \(.count(total, "voter", "voters")) can vote",
             why: "\(Margin.reasons(margin.voters)).",
-            remedy:
-                "Repair the disks that failed, and start the voters that are off. The voters need \(total / 2 + 1) to decide."
+            remedy: remedy
         )
     }
 
@@ -83,8 +90,10 @@ enum VoterProblems {
         guard let admitted = evidence.picture.status.voting.admitted else { return [] }
         let missing = admitted.subtracting(evidence.living.map(\.id))
         let livingAdmitted = admitted.count - missing.count
+        let wanted = max(3, evidence.picture.status.voting.voters.count)
         // Nodes of another mesh must come over before they can be admitted.
-        guard livingAdmitted < min(3, evidence.living.count), evidence.picture.status.voting.quarrel == nil
+        guard livingAdmitted < min(wanted, evidence.living.count),
+            evidence.picture.status.voting.quarrel == nil
         else { return [] }
         let off = evidence.picture.members.filter {
             missing.contains($0.record.id) && $0.record.state != .forgotten && !evidence.isReplaced($0)
@@ -107,7 +116,8 @@ enum VoterProblems {
             Problem(
                 .voters, "admitted", .warning,
                 "Only \(.count(livingAdmitted, "living node can be a voter", "living nodes can be voters"))",
-                why: "If one more is lost, bots may get no shards.",
+                why: livingAdmitted < 3
+                    ? "If one more is lost, bots may get no shards." : "A missing voter cannot be replaced.",
                 remedy: "\(forget)\(start)\(admit)"
             )
         ]
