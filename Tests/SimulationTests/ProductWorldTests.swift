@@ -1,8 +1,8 @@
-import GossipCore
 import Membership
 import Operations
 import Testing
 
+@testable import GossipCore
 @testable import Simulation
 
 /// `simulate --shards --story product --seeds 10000` runs more seeds.
@@ -50,6 +50,27 @@ struct ProductWorldTests {
         world.run(seconds: 60) { $0.checker.isAllServed }
         #expect(world.checker.isAllServed && world.hosts.allSatisfy { $0.writesFailSince == nil })
         #expect(world.checker.violation == nil)
+    }
+
+    @Test(
+        "After a partition, every node has its majority again, and notices a crash in time",
+        arguments: 1...6 as ClosedRange<UInt64>)
+    func afterPartition(seed: UInt64) {
+        var world = ProductWorld(seed: seed, hosts: seed.isMultiple(of: 2) ? 3 : 8)
+        world.run(seconds: 10)
+        world.addProcess(at: 0, shards: 2, isNamed: true)
+        world.run(seconds: 10)
+        var sides = world.hosts.indices.map { UInt8($0 % 3) }
+        for (rank, voter) in world.voters.enumerated() { sides[voter] = UInt8(rank % 3) }
+        world.partition(sides: sides)
+        world.run(seconds: 80)
+        world.heal()
+        world.run(seconds: 18)
+        #expect(world.mesh.hosts.allSatisfy { $0.voting.hasMajority })
+        #expect(world.mesh.hosts.allSatisfy { $0.node?.prober.health.score == 0 })
+        world.crashHost(2)
+        world.run(seconds: 12)
+        #expect(world.mesh.picture(0)?.members.contains { $0.record.state == .dead } == true)
     }
 
     @Test("The bounds notice a spare that does not take over, but only while it reaches a majority")

@@ -6,6 +6,7 @@ struct Prober: Sendable {
     private let timing: Timing
     /// When the last probe that succeeded began.
     private var heardAt = Instant.zero
+    private var hurriesUntil = Instant.zero
 
     /// How often a member is pinged before it becomes a suspect. With 30 % loss, one probe of a healthy member
     /// in 180 fails.
@@ -32,6 +33,9 @@ struct Prober: Sendable {
 
     /// The protocol period. It is longer while this node is slow itself.
     var period: Instant.Span { health.scaled(timing.probePeriod) }
+
+    /// When to probe the next member.
+    func nextProbe(after now: Instant) -> Instant { now + (now < hurriesUntil ? timing.probePeriod : period) }
 
     var isSurveying: Bool { probes.probes.contains { $0.purpose == .survey } }
 
@@ -131,6 +135,10 @@ struct Prober: Sendable {
             health.probeFailed(nacksExpected: probe.nacksExpected, nacks: probe.nacks)
         }
     }
+
+    /// This node reaches a majority again. If it was cut off, its score is at the top though it is not slow, and would take
+    /// 45 periods to fall. So it probes at the plain pace for a while. Its timeouts stay long until probes succeed.
+    mutating func hurry(at now: Instant) { hurriesUntil = now + timing.probePeriod * (2 * health.max) }
 
     /// Others suspect this node.
     mutating func wasSuspected() { health.wasSuspected() }

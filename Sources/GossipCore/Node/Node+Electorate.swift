@@ -59,7 +59,12 @@ extension Node {
         repeat {
             withElectorate(into: &outbox) { electorate, mesh in electorate.react(mesh) }
         } while electorate.isStale
+        let hadMajority = voting.hasMajority
         guard electorate.updateStatus(view) else { return }
+        if voting.hasMajority, !hadMajority {
+            prober.hurry(at: now)
+            schedule[.probe] = schedule[.probe].map { min($0, prober.nextProbe(after: now)) }
+        }
         outbox.events.append(.votersChanged)
         if voting.isVoter || voting.quarrel != nil, schedule[.choose] == nil { schedule[.choose] = now }
     }

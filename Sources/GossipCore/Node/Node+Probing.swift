@@ -14,7 +14,7 @@ extension Node {
         guard own.state == .alive, let target = ring.target(of: own.id, in: wall.milliseconds / length) else {
             return
         }
-        schedule[.probe] = now + prober.period
+        schedule[.probe] = prober.nextProbe(after: now)
         probe(target, for: .period, into: &outbox)
     }
 
