@@ -15,8 +15,9 @@ struct ProgramShards: Sendable {
     private static let freePatience = Instant.Span.seconds(15)
     /// During a resize, a node does not know yet whether there will be a shard.
     private static let resizePatience = Instant.Span.seconds(60)
-    /// How often a running program asks for a further shard. Spares ask more often, and need no restart for it.
-    private static let furtherShardPeriod = Instant.Span.seconds(10)
+    /// How often a running program asks for a further shard. Spares ask more often, and need no restart for it. The
+    /// coordinator counts the place as a spare for 5 s after each request.
+    private static let furtherShardPeriod = Instant.Span.seconds(4)
     /// How often a spare asks. A dead bot's shard may be dark for this much longer.
     private static let sparePeriod = Instant.Span.milliseconds(400)
 

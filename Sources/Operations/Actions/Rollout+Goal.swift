@@ -108,7 +108,7 @@ extension Rollout {
     {
         let count = Phrase.count(shards, "shard", "shards").plain
         guard former != shards else { return ["\(pool.name) has \(count) already"] }
-        let missing = shards - pool.sessions.count - pool.spares
+        let missing = pool.missingBots(for: shards)
         return ["\(pool.name) \(verb) from \(former) to \(count)"]
             + (shards > former && missing > 0
                 ? ["Start \(Phrase.count(missing, "more bot", "more bots").plain)"] : [])
@@ -147,7 +147,8 @@ extension Rollout {
         if let other = pool.restart, shard == nil, other.leader != picture.status.own.name {
             throw Refusal("a rolling restart is under way at \(other.leader)")
         }
-        guard pool.sessions.contains(where: { shard == nil || $0.shard == shard }) else {
+        guard pool.sessions.contains(where: { $0.state == .held && (shard == nil || $0.shard == shard) })
+        else {
             throw Refusal(shard.map { "shard \($0) has no bot" } ?? "no shard has a bot")
         }
         return [pool]

@@ -80,14 +80,32 @@ package struct StepCheck {
     /// A stepwise resize stops each bot, and counts on it to come back.
     func resize(_ pool: ShardPool, to shards: Int, _ mode: ResizeMode) -> Lack? {
         guard pool.resize == nil, shards != pool.size?.shards, !pool.holders.isEmpty else { return nil }
-        let stranded = pool.holders.filter { $0.isRunning && drained.contains($0.home) }
-        guard mode != .live, let first = stranded.first else { return identifies(shards, in: pool) }
+        guard mode != .live else { return identifies(shards, in: pool) }
+        guard let first = pool.holders.first(where: { $0.isRunning && drained.contains($0.home) }) else {
+            return bots(for: shards, in: pool) ?? identifies(shards, in: pool)
+        }
+        let stranded = pool.holders.filter { $0.isRunning && $0.home == first.home }
         let place = first.homeName ?? "another node"
         return Lack(
             awaited: "the end of a drain",
             reason: """
-                the bots of \(pool.name(of: stranded.filter { $0.home == first.home })) would get no new shard, because \(place) \
+                the bots of \(pool.name(of: stranded)) would get no new shard, because \(place) \
                 is drained. There, run `member-agent drain --evacuate` or `member-agent drain --undo`
+                """)
+    }
+
+    /// A resize may pause for more bots, but not while a process has shards of both numbers.
+    private func bots(for shards: Int, in pool: ShardPool) -> Lack? {
+        let missing = pool.missingBots(for: shards)
+        let processes = pool.sessions.map(\.report.process).filter { $0 != 0 }
+        guard shards > pool.size?.shards ?? 0, missing > 0, Set(processes).count < processes.count else {
+            return nil
+        }
+        return Lack(
+            awaited: "more bots",
+            reason: """
+                processes with several shards cannot wait halfway. First start bots for \
+                \(Phrase.count(missing, "more shard", "more shards").plain)
                 """)
     }
 
@@ -170,6 +188,8 @@ extension ShardPool {
 
     /// The shards whose bots have not been told to stop.
     var sessions: [Holder] { holders.filter { $0.state != .grace } }
+
+    func missingBots(for shards: Int) -> Int { shards - holders.count { $0.state == .held } - spares }
 
     /// A shard, and those that are known to belong to the same process.
     func shards(ofProcessOf holder: Holder) -> [Holder] {

@@ -32,7 +32,7 @@ struct Failover: Sendable {
     /// Shards that were taken away, and until when the best spare is waited for.
     private var vacated: [Int: Instant] = [:]
 
-    /// Spares ask at least every 2 s, and a running `exec` every 10 s for a further shard.
+    /// Spares ask at least every 2 s, and a running `exec` every 4 s for a further shard; in release 0.4.0 every 10 s.
     private static let spareLife = Instant.Span.seconds(15)
     private static let eagerSpareLife = Instant.Span.seconds(5)
     private static let reportLife = Instant.Span.seconds(3)

@@ -76,6 +76,8 @@ struct HarmChecker {
                 ? "a shard still runs at its host" : nil
         case .resize(_, let shards, _):
             return world.record?.size?.shards ?? shards == shards ? nil : "the pool has another size"
+        // The news of a crash takes a moment.
+        case .restart where world.now - world.lastFaultAt <= 2: return nil
         case .restart(_, let shard):
             let chosen = holders.filter { shard == nil || $0.run?.shard.number == shard }
             if chosen.count < (shard == nil ? world.record?.size?.shards ?? 0 : 1) {

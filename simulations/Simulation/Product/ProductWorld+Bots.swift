@@ -102,7 +102,8 @@ extension ProductWorld {
             if fault == .crashLoops, now > run.connectedAt + 1 { return restartProcess(of: bot, at: now + 1) }
             if let program = bots[bot].program, now >= run.connectedAt + (program.crashesAfter ?? .infinity) {
                 note("crashes of new code", "bot \(bot)")
-                return program.kind == .exec ? endProgram(of: bot) : restartProcess(of: bot, at: now + 2)
+                lastFaultAt = now
+                return endProgram(of: bot)
             }
             if let refusal = refusal(of: bot) { bots[bot].set(refusal) }
         }
