@@ -2,6 +2,7 @@ import Testing
 
 @testable import member_agent
 @testable import GossipRuntime
+@testable import Membership
 
 @Suite("Numbers of an Argus control plane")
 struct ArgusNumbersTests {
@@ -20,6 +21,25 @@ struct ArgusNumbersTests {
             #"{"version": 1, "counters": {"asia": 4, "eu": 1}, "entries": [\#(entries.joined(separator: ","))]}"#
         let slots = try numbers(file).slots.map { "\($0.fleet) \($0.number) \($0.identity ?? "-")" }
         #expect(slots == ["asia 1 a", "asia 2 -", "asia 3 c", "asia 4 -", "eu 1 -", "us 1 b"])
+    }
+
+    @Test("High numbers take few requests")
+    func highNumbers() throws {
+        let numbers = try numbers(#"{"counters": {"eu": 2600}, "entries": [\#(cluster("a", "eu", 2_501))]}"#)
+        let slots = numbers.slots.map { "\($0.unused?.text ?? "") \($0.number) \($0.identity ?? "-")" }
+        #expect(
+            slots == ["1-999 1000 -", "1001-1999 2000 -", "2001-2499 2500 -", " 2501 a", "2502-2599 2600 -"])
+        #expect(numbers.count == 2_600)
+    }
+
+    @Test("Beyond the limit, the refusal names the fleet and its number")
+    func tooHigh() throws {
+        func file(_ number: Int) -> String {
+            #"{"counters": {}, "entries": [\#(cluster("a", "eu", number))]}"#
+        }
+        #expect(try numbers(file(50_001)).count == 50_001)
+        let failure = #expect(throws: Failure.self) { try numbers(file(50_002)) }
+        #expect(failure.map { "\($0)" }?.contains("eu go up to 50002") == true)
     }
 
     @Test("The view will do, too")

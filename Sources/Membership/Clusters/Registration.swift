@@ -11,6 +11,8 @@ package struct Registration: Hashable, Sendable {
     package var lease: String?
     /// Whether it only claims a number for a bot that is yet to come. The cluster is down, and leased to nobody.
     package var isReservation = false
+    /// Numbers that are used up before this cluster gets its own.
+    package var unused: UnusedNumbers?
 
     package init(identity: String, fleet: String, version: String, scrapeTarget: String, lease: String?) {
         self.identity = identity

@@ -14,6 +14,14 @@ extension Responder {
         }
         let more = gate.corsHeaders(call.head)
         registration.isReservation = call.target.first("reserve") == "yes"
+        if registration.isReservation, let text = call.target.first("unused") {
+            guard let unused = UnusedNumbers(text) else {
+                let sentence =
+                    "unused must be FIRST-LAST, a range of at most \(UnusedNumbers.countMax) numbers"
+                return .now(.text(sentence, status: .badRequest))
+            }
+            registration.unused = unused
+        }
         return later(loop) { [service, registration] in
             guard await service.waitForImport() else { return Self.importing }
             return switch await service.register(registration) {

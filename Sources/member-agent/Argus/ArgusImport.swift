@@ -58,7 +58,7 @@ final class ArgusImport: Sendable {
                     metadata: ["identity": "\(identity)"])
             }
             try FileAccess.writeSecret([], to: markPath)
-            log.notice("imported Argus's numbers", metadata: ["numbers": "\(numbers.slots.count)"])
+            log.notice("imported Argus's numbers", metadata: ["numbers": "\(numbers.count)"])
         } catch is CancellationError {
             return
         } catch {
@@ -83,9 +83,11 @@ final class ArgusImport: Sendable {
     private func checkConflicts(_ picture: FleetPicture) throws(Failure) {
         let slots = Dictionary(grouping: numbers.slots) { Array($0.fleet.utf8) }
         for cluster in picture.fleets.flatMap(\.clusters) {
-            guard let number = cluster.number,
-                let slot = slots[Array(cluster.fleet.utf8)]?.dropFirst(Int(number.value) - 1).first
+            guard let number = cluster.number.map({ Int($0.value) }),
+                var slot = slots[Array(cluster.fleet.utf8)]?.first(where: { $0.number >= number })
             else { continue }
+            // It may be one of the unused numbers before the slot's own.
+            slot.number = number
             if slot.holder != cluster.identity { throw slot.conflict }
         }
     }
@@ -94,7 +96,7 @@ final class ArgusImport: Sendable {
         var registration = Registration(
             identity: slot.holder, fleet: slot.fleet, version: slot.version, scrapeTarget: slot.scrapeTarget,
             lease: nil)
-        registration.isReservation = true
+        (registration.isReservation, registration.unused) = (true, slot.unused)
         while true {
             switch await node.register(registration) {
             case .numbered(let number, _): return Int(number.value)

@@ -11,10 +11,15 @@ struct ArgusNumbers: Equatable {
         /// A running bot does not register again, so it would not send these two.
         var version = ""
         var scrapeTarget = ""
+        /// The numbers right before it that no cluster has either. Only a slot without a cluster has them, so that a node
+        /// that ignores them gives no cluster a wrong number.
+        var unused: UnusedNumbers?
+
+        var count: Int { 1 + (unused?.range.count ?? 0) }
 
         /// The identity to register: a placeholder if the number only has to stay taken.
         var holder: String {
-            identity ?? "unused \(String(decoding: fleet.utf8.prefix(232), as: UTF8.self)) #\(number)"
+            identity ?? UnusedNumbers.placeholder(number, in: fleet)
         }
 
         var conflict: Failure {
@@ -26,12 +31,15 @@ struct ArgusNumbers: Equatable {
         }
     }
 
-    /// All numbers of a fleet from 1 on, one fleet after the other.
+    /// With their `unused`, all numbers of a fleet from 1 on, one fleet after the other.
     private(set) var slots: [Slot] = []
     /// Clusters that moved to a fleet where another one has their number.
     private(set) var homeless: [String] = []
 
-    /// The most numbers that are taken over: as many as a mesh has clusters.
+    /// How many numbers there are, used or not.
+    var count: Int { slots.reduce(0) { $0 + $1.count } }
+
+    /// The most clusters that are taken over: as many as a mesh has.
     static let countMax = 5_000
 
     /// The file has the last snapshot of every cluster.
@@ -59,14 +67,36 @@ struct ArgusNumbers: Equatable {
                 homeless.append(cluster.holder)
             }
         }
+        let count = holders.values.reduce(0) { $0 + $1.count }
+        guard count <= Self.countMax else {
+            throw .failed(
+                "\(path) has \(count) clusters, and only \(Self.countMax) can be taken over. Let the bots get new numbers."
+            )
+        }
+        var room = UnusedNumbers.totalMax
         for (fleet, holders) in holders.sorted(by: { $0.key < $1.key }) {
             let last = max(counters[fleet] ?? 0, holders.keys.max() ?? 0)
-            guard last <= Self.countMax - slots.count else {
+            guard last - holders.count <= room else {
                 throw .failed(
-                    "\(path) has over \(Self.countMax) numbers. That many cannot be taken over: let the bots get new ones."
-                )
+                    """
+                    In \(path), the numbers of \(fleet.text) go up to \(last). An import can pass over \
+                    \(UnusedNumbers.totalMax) unused numbers in all fleets together. Let the bots get new numbers.
+                    """)
             }
-            slots += (0..<last).map { holders[$0 + 1] ?? Slot(fleet: fleet.text, number: $0 + 1) }
+            room -= last - holders.count
+            var next = 1
+            for cluster in holders.values.sorted(by: { $0.number < $1.number }) {
+                slots += Self.gap(next..<cluster.number, in: fleet) + [cluster]
+                next = cluster.number + 1
+            }
+            slots += Self.gap(next..<last + 1, in: fleet)
+        }
+    }
+
+    private static func gap(_ numbers: Range<Int>, in fleet: FleetName) -> [Slot] {
+        stride(from: numbers.lowerBound, to: numbers.upperBound, by: UnusedNumbers.countMax).map { first in
+            let last = min(first + UnusedNumbers.countMax, numbers.upperBound) - 1
+            return Slot(fleet: fleet.text, number: last, unused: UnusedNumbers(first: first, last: last - 1))
         }
     }
 

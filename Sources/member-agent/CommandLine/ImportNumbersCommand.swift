@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import GossipRuntime
+import Membership
 import NIOHTTP1
 
 struct ImportNumbersCommand: AsyncParsableCommand {
@@ -26,30 +27,30 @@ struct ImportNumbersCommand: AsyncParsableCommand {
 
     /// As many as a node accepts in a minute, without `--register-limit`.
     private static let progressStep = 60
-    /// How often a number is asked for that the voters have not decided.
+    /// How often a number is asked for that the voters have not decided, and once more for every 20 unused ones.
     private static let triesMax = 5
 
     func run() async throws {
         let numbers = try ArgusNumbers(path: path)
         let client = try client.client()
-        var unused: [String] = []
-        for (index, slot) in numbers.slots.enumerated() {
-            if index > 0, index % Self.progressStep == 0 {
-                print("\(index) of \(numbers.slots.count) numbers are taken over.")
+        var (done, shown) = (0, 0)
+        for slot in numbers.slots {
+            if done - shown >= Self.progressStep {
+                print("\(done) of \(numbers.count) numbers are taken over.")
                 StandardOutput.flush()
+                shown = done
             }
-            if slot.identity == nil { unused.append(slot.holder) }
-            guard try await reserve(slot, client) == slot.number else { throw slot.conflict }
+            let number = try await reserve(slot, client)
+            if slot.identity == nil { try await forget(slot.holder, client) }
+            guard number == slot.number else { throw slot.conflict }
+            done += slot.count
         }
-        let taken = numbers.slots.count - unused.count
+        let taken = numbers.slots.count { $0.identity != nil }
         print("\(Figures.plural(taken, "cluster keeps its number", "clusters keep their numbers")).")
         for identity in numbers.homeless {
             print("\(identity) gets a new number: in its fleet, another cluster has the old one.")
         }
-        guard !unused.isEmpty else { return }
-        print("Numbers of clusters that are gone stay unused.")
-        StandardOutput.flush()
-        for identity in unused { try await forget(identity, client) }
+        if taken < done { print("Numbers of clusters that are gone stay unused.") }
     }
 
     /// - Returns: the number, when it is decided.
@@ -62,14 +63,16 @@ struct ImportNumbersCommand: AsyncParsableCommand {
         var tries = 0
         while true {
             let response = try await client.post(
-                "/fleet/register?reserve=yes", body: body, allowing: [403, 429])
+                "/fleet/register?reserve=yes" + (slot.unused.map { "&unused=\($0.text)" } ?? ""), body: body,
+                allowing: [403, 409, 429])
+            if response.status == 409 { throw slot.conflict }
             if response.status == 403 {
                 throw Failure.failed("The node refuses \(slot.holder): \(response.text)")
             }
             if response.status == 200 {
                 if let number = try NodeClient.decode(Reply.self, from: response).number { return number }
                 tries += 1
-                if tries == Self.triesMax {
+                if tries == Self.triesMax + slot.count / 20 {
                     throw Failure.failed(
                         "The voters decide no numbers now. `member-agent doctor` says why. Then run this again."
                     )

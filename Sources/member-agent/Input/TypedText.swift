@@ -16,11 +16,14 @@ enum TypedText {
 
     /// Reads a whole file as UTF-8.
     static func read(_ path: String, bytesMax: Int = 1 << 20) throws(Defect) -> [UInt8] {
+        let tooLarge = Defect(cause: "it is larger than \(bytesMax >> 20) MiB")
+        if let size = (try? Stat(FilePath(path)))?.size, size > bytesMax { throw tooLarge }
+        // A pipe has no size, so the read has the limit too.
         let bytes: [UInt8]
         do { bytes = try FileAccess.read(path, bytesMax: bytesMax + 1) } catch {
             throw Defect(cause: error.description)
         }
-        guard bytes.count <= bytesMax else { throw Defect(cause: "it is larger than \(bytesMax >> 20) MiB") }
+        guard bytes.count <= bytesMax else { throw tooLarge }
         return utf8(bytes)
     }
 
