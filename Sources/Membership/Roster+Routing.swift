@@ -85,6 +85,9 @@ extension Roster {
         switch input {
         case .gossip(let input): node.handle(input, at: now, wall: moment.wall, into: &outbox.gossip)
         case .register(let id, let registration, let secret):
+            if let answer = skipUnusedNumbers(before: registration, at: now) {
+                return effects.append(.answer(id, .register(answer)))
+            }
             clusters.register(id, registration, secret, at: moment, into: &effects)
         case .heartbeat(let id, let heartbeat):
             clusters.heartbeat(id, heartbeat, at: moment, into: &effects)
@@ -93,7 +96,9 @@ extension Roster {
             case .connect, .beat: findings.isAskedForShards = true
             case .disconnect, .identify, .resize, .release: break
             }
-            withShards(.request(id, request, fresh: fresh), at: now)
+            let hold = Instant.Span.milliseconds(Int(clamping: settings.shardTerms.holdMilliseconds))
+            let compact = poolBoard.extras.keep(from: request, until: now + hold)
+            withShards(.request(id, compact, fresh: fresh), at: now)
         case .discord(let application, let word?): withShards(.discord(application, word), at: now)
         case .discord(_, nil): break
         case .scraped(let values): distribute(scraped: values, at: now)
@@ -101,6 +106,7 @@ extension Roster {
         case .tokenRefused(let application): withShards(.tokenRefused(application), at: now)
         case .look(let id, let subject):
             follow(for: ReportSubscription.lookSpan, at: now)
+            poolBoard.extras.onLook(until: now + ReportSubscription.lookSpan)
             subscription.look(
                 id, at: subject, isFirstHand: hearsHomes, otherVoters, at: now, into: &effects)
         case .drain:
@@ -151,6 +157,26 @@ extension Roster {
         }
     }
 
+    /// - Returns: nil once the registration can go ahead. Until then the client asks again.
+    private mutating func skipUnusedNumbers(
+        before registration: Registration, at now: Instant
+    ) -> Answer.Register? {
+        guard let unused = registration.unused, let fleet = FleetName(registration.fleet) else { return nil }
+        switch unused.progress(in: fleet, clusters.numbers) {
+        case .done: return nil
+        case .conflict: return .leasedToAnother
+        case .needs(let requests):
+            // Placeholders must not fill the map, nor pile up while the voters decide nothing.
+            guard node.entryCount < 2 * UnusedNumbers.totalMax else { return .capReached }
+            if numbers.wantCount < UnusedNumbers.countMax {
+                withNumbers { numbers, view, outbox in
+                    for request in requests { numbers.want(request, at: now, view, into: &outbox) }
+                }
+            }
+            return .pending(lease: "")
+        }
+    }
+
     /// Has each part do what is due.
     private mutating func wake(at moment: Moment, into outbox: inout RosterOutbox) {
         let now = moment.now
@@ -197,9 +223,11 @@ extension Roster {
         if let due = witnesses.nextDeadline, due <= now {
             witnesses.wake(witnessingVoters, at: now, into: &effects)
         }
+        poolBoard.fetchExtras(at: now, into: &effects)
         if subscription.isAwaited {
             let isLive =
                 freshness(at: now).isLive && poolBoard.areLive(shards, at: now)
+                && !poolBoard.extras.isFetching
                 && (witnesses.hasAnswer(at: now) || hearsHomes || witnessingVoters.isEmpty)
             subscription.answerLooks(isLive: isLive, at: now, into: &effects)
         }
@@ -430,6 +458,9 @@ extension Roster {
         } else if message.first.map(Testimony.kinds.contains) == true {
             let isVoter = node.voting.voters.contains(sender)
             witnesses.take(message, from: sender, isVoter: isVoter, at: now, into: &effects)
+        } else if message.first.map(ExtraMessage.kinds.contains) == true {
+            guard let message = ExtraMessage(decoding: message) else { return }
+            poolBoard.take(message, from: sender, at: now, into: &effects)
         } else if let message = FollowMessage(decoding: message) {
             dispatch(message, from: sender, at: moment)
         }

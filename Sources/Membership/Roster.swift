@@ -86,6 +86,7 @@ package struct Roster: Sendable {
         earliest = Instant.earlier(earliest, reports.nextDeadline)
         earliest = Instant.earlier(earliest, subscription.nextDeadline)
         earliest = Instant.earlier(earliest, poolBoard.nextDeadline)
+        earliest = Instant.earlier(earliest, poolBoard.extras.nextDeadline)
         earliest = Instant.earlier(earliest, witnesses.nextDeadline)
         earliest = Instant.earlier(earliest, groupKeys.nextDeadline)
         earliest = Instant.earlier(earliest, meshLevel.nextDeadline)
@@ -116,7 +117,8 @@ package struct Roster: Sendable {
                 hasMajority: node.voting.hasMajority, pendingReason: numbers.reason(at: now, numberView),
                 entries: node.entryCount, fingerprint: node.fingerprint, traffic: node.traffic,
                 voting: node.voting, isNotifier: noticeBoard.isNotifier(clusters.homes)),
-            pools: pools, isComplete: hearsHomes && poolBoard.areFirstHand(shards, at: now),
+            pools: pools,
+            isComplete: hearsHomes && poolBoard.areFirstHand(shards, at: now) && !poolBoard.showsRemoteExtras,
             nodeNotices: noticeBoard.notices)
         picture.meshLevel = meshLevel.level
         picture.commonTime = node.commonTime

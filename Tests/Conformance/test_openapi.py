@@ -542,10 +542,14 @@ FIELDS = [(name, field) for name in ("POST /fleet/register", "POST /fleet/heartb
 
 @pytest.mark.parametrize("name, field", FIELDS)
 def test_the_node_reads_each_documented_field_of_a_body(bench, name, field):
-    """The node refuses a long list in each field, and names the field."""
-    body = {"identity": "reader", "session_id": "reader"} | {field: ["x" * 600]}
-    answer = ask(bench.node, name, body=body)
-    assert answer.status_code in (400, 422) and field in answer.text
+    """The node refuses or drops a long list in each field, and names the field."""
+    is_dropped = name == "POST /beat" and field in ("loop_delay", "gateway_state", "close_code", "hung_seconds", "extra")
+    session = bench.session(bench.node) if is_dropped else "reader"
+    answer = ask(bench.node, name, body={"identity": "reader", "session_id": session} | {field: ["x" * 17_000]})
+    if is_dropped:
+        assert (answer.status_code, answer.headers.get("Rollcall-Dropped")) == (204, field)
+    else:
+        assert answer.status_code in (400, 422) and field in answer.text
     check(name, answer)
 
 

@@ -136,6 +136,17 @@ def test_the_status_shows_the_last_beat_of_each_shard(nodes):
             wait_for_report(node, shard, expected)
 
 
+def test_an_extra_of_16_kib_is_served_at_every_node_and_a_larger_one_is_dropped(nodes):
+    shard = take(nodes[0])
+    largest = "".join(f"{number:06}" for number in range(3000))[:16_382]
+    for extra, shown, dropped in [(largest, largest, None), (largest + "x", None, "extra")]:
+        answer = beat(nodes[1], shard["session_id"], guild_count=7, extra=extra)
+        says(answer, 204)
+        assert answer.headers.get("Rollcall-Dropped") == dropped
+        for node in nodes:
+            wait_for_report(node, shard, {"guild_count": 7, "extra": shown})
+
+
 def test_a_beat_may_be_a_form(nodes):
     shard = take(nodes[0])
     form = {"session_id": shard["session_id"], "guild_count": 7, "latency": 0.25}

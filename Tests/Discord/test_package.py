@@ -116,6 +116,21 @@ def test_beats_say_how_late_the_event_loop_is(monkeypatch):
     assert delays[0] == 0 and 0.05 < max(delays) <= 0.2
 
 
+@pytest.mark.parametrize(("extra", "first", "sent"), [
+    ("long", answer(204, Rollcall_Dropped="extra", **FOR_A_MINUTE), [True]),
+    ("long", answer(422, '{"detail": [{"loc": ["body", "extra"]}]}'), [True, False]),
+    ({"no JSON"}, answer(204, **FOR_A_MINUTE), [False])])
+def test_a_bad_extra_is_logged_and_does_not_cost_the_shard(caplog, extra, first, sent):
+    async def beat() -> list[dict[str, Any]]:
+        beats = Answers(first, answer(204, **FOR_A_MINUTE))
+        async with beats.open() as sidecar:
+            assert await sidecar.beat(lease(), guild_count=7, extra=extra)
+        return beats.bodies
+    bodies = asyncio.run(beat())
+    assert ["extra" in body for body in bodies] == sent and bodies[-1]["guild_count"] == 7
+    assert caplog.text.count("does not get `extra`") == 1
+
+
 def test_a_bot_that_waits_for_its_turn_hears_that_its_shard_is_lost():
     async def identify() -> None:
         async with Answers(answer(404, Retry_After="0.01")).open() as sidecar:

@@ -8,10 +8,15 @@ package import Sharding
 /// `"gateway_state"?, "close_code"?, "hung_seconds"?` give the `GatewayState`.
 ///
 /// As lax as the original, whose framework is pydantic 1: "7" is 7 and "0.12" is 0.12.
+///
+/// A refused beat costs the bot its shard. So a bad field is dropped, unless the original refuses it too, or it says which
+/// bot handles events in a live resize.
 package struct BeatBody: Hashable, Sendable {
     /// nil where it is no ULID, so that no session has this name.
     package var session: SessionID?
     package var report: SessionReport
+    /// The keys of the fields that were dropped.
+    package var dropped: [String] = []
 
     package init(session: SessionID?, report: SessionReport) {
         self.session = session
@@ -57,9 +62,7 @@ package struct BeatBody: Hashable, Sendable {
             var body = try Self.body(
                 scanner, session, guilds, latency, loopDelay, extra,
                 hasNone ? [] : [(.shards, shards), (.readyFor, readyFor), (.since, since)])
-            do throws(BeatProblem) {
-                body.report.gateway = try scanner.gateway(gateway.state, gateway.code, gateway.seconds)
-            } catch { throw BeatProblems([error]) }
+            body.report.gateway = scanner.gateway(gateway.state, gateway.code, gateway.seconds, &body.dropped)
             return body
         }
     }
@@ -75,18 +78,19 @@ package struct BeatBody: Hashable, Sendable {
             problems.append(error)
         }
         do throws(BeatProblem) { body.report.guilds = try scanner.guilds(guilds) } catch {
-            problems.append(error)
+            if error == .negative { body.dropped.append("guild_count") } else { problems.append(error) }
         }
         do throws(BeatProblem) { body.report.latency = try scanner.microseconds(latency, "latency") } catch {
             problems.append(error)
         }
         do throws(BeatProblem) {
             body.report.loopDelay = try scanner.microseconds(loopDelay, "loop_delay")
-        } catch { problems.append(error) }
-        if let text = scanner.compacted(extra, bytesMax: SessionReport.extraBytesMax) {
+        } catch { body.dropped.append("loop_delay") }
+        if let text = scanner.compacted(extra, bytesMax: SessionReport.largeExtraBytesMax) {
             body.report.extra = text
         } else {
-            problems.append(.tooLong)
+            body.report.dropExtra()
+            body.dropped.append("extra")
         }
         for (field, value) in switching where value != .null {
             do throws(BeatProblem) {
@@ -139,24 +143,27 @@ extension JSONScanner {
     }
 
     /// A number that is no close code counts as unknown: libraries report -1, and that must not cost the lease.
-    fileprivate func gateway(_ state: JSONScalar, _ code: JSONScalar, _ seconds: JSONScalar)
-        throws(BeatProblem) -> GatewayState?
-    {
-        func number(_ value: JSONScalar, _ field: String) throws(BeatProblem) -> UInt64? {
-            do throws(BeatProblem) { return try guilds(value) } catch .negative { return nil } catch {
-                throw .notNumber(field)
+    fileprivate func gateway(
+        _ state: JSONScalar, _ code: JSONScalar, _ seconds: JSONScalar, _ dropped: inout [String]
+    ) -> GatewayState? {
+        func number(_ value: JSONScalar, _ field: String) -> UInt64? {
+            do throws(BeatProblem) { return try guilds(value) } catch {
+                if error != .negative { dropped.append(field) }
+                return nil
             }
         }
-        let (code, seconds) = (try number(code, "close_code"), try number(seconds, "hung_seconds"))
-        return switch state {
-        case .null: nil
-        case .text(let name) where text(name, is: "starting"): .starting
-        case .text(let name) where text(name, is: "connected"): .connected
+        let (code, seconds) = (number(code, "close_code"), number(seconds, "hung_seconds"))
+        switch state {
+        case .null: return nil
+        case .text(let name) where text(name, is: "starting"): return .starting
+        case .text(let name) where text(name, is: "connected"): return .connected
         case .text(let name) where text(name, is: "disconnected"):
-            .disconnected(code.flatMap(CloseCode.init))
+            return .disconnected(code.flatMap(CloseCode.init))
         case .text(let name) where text(name, is: "hung"):
-            .hung(seconds: UInt16(clamping: seconds ?? 0))
-        default: throw .unknownState
+            return .hung(seconds: UInt16(clamping: seconds ?? 0))
+        default:
+            dropped.append("gateway_state")
+            return nil
         }
     }
 

@@ -14,10 +14,6 @@ package enum BeatProblem: Error, Hashable, Sendable {
     case notNumber(String)
     /// A field for a live resize is no whole number.
     case notWhole(Switching.Field)
-    /// Of `extra`: over `SessionReport.extraBytesMax`.
-    case tooLong
-    /// Of `gateway_state`.
-    case unknownState
 
     /// The key of the field at fault; nil for the body itself.
     package var field: String? {
@@ -27,8 +23,6 @@ package enum BeatProblem: Error, Hashable, Sendable {
         case .notInteger, .negative: "guild_count"
         case .notNumber(let field): field
         case .notWhole(let field): field.rawValue
-        case .tooLong: "extra"
-        case .unknownState: "gateway_state"
         }
     }
 
@@ -43,8 +37,6 @@ package enum BeatProblem: Error, Hashable, Sendable {
         case .notInteger, .notWhole: "value is not a valid integer"
         case .negative: "ensure this value is greater than or equal to 0"
         case .notNumber: "value is not a valid float"
-        case .unknownState: "must be starting, connected, disconnected or hung"
-        case .tooLong: "must be at most \(SessionReport.extraBytesMax) bytes of JSON without white space"
         }
     }
 
@@ -59,8 +51,6 @@ package enum BeatProblem: Error, Hashable, Sendable {
         case .notInteger, .notWhole: "type_error.integer"
         case .negative: "value_error.number.not_ge"
         case .notNumber: "type_error.float"
-        case .unknownState: "type_error.enum"
-        case .tooLong: "value_error.any_str.max_length"
         }
     }
 }

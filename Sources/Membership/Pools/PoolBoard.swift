@@ -13,6 +13,9 @@ struct PoolBoard: Sendable {
     /// Of the pools that this node coordinates.
     private var feeds: [ApplicationID: ChangeFeed<Int>] = [:]
     private var followers: [ApplicationID: Follower] = [:]
+    var extras: LargeExtras
+    /// Whether the last picture has a large `extra` of another node's bot, which only a look fetches.
+    private(set) var showsRemoteExtras = false
     /// When the coordinated pools were read last.
     private(set) var readAt = Instant.zero
     private var painted: [ShardPool] = []
@@ -34,6 +37,7 @@ struct PoolBoard: Sendable {
         self.applications = applications
         self.own = own
         self.boot = boot
+        extras = LargeExtras(own: own)
     }
 
     var nextDeadline: Instant? { followers.values.compactMap(\.nextDeadline).min() }
@@ -55,6 +59,7 @@ extension PoolBoard {
     /// Takes what changed in the pools that this node coordinates.
     mutating func read(_ shards: inout Shards, at moment: Moment, into effects: inout Effects) {
         readAt = moment.now
+        extras.expire(at: moment.now)
         for application in shards.applications {
             guard shards.isServing(application, at: moment.now) else {
                 if feeds.removeValue(forKey: application) != nil { hasNews = true }
@@ -80,6 +85,7 @@ extension PoolBoard {
             feeds[application] = feed
             tables[application] = table
             if isNew || !changes.isEmpty { hasNews = true }
+            if !changes.isEmpty { extras.onRows() }
         }
     }
 
@@ -183,6 +189,7 @@ extension PoolBoard {
         if follower.isComplete { table.complete() }
         tables[application] = table
         if !rows.isEmpty || follower.isLapsed != wasLapsed { hasNews = true }
+        if !rows.isEmpty { extras.onRows() }
     }
 
     /// Where to ask about a pool: first the coordinator, then the other voters, since one of them may have
@@ -190,6 +197,41 @@ extension PoolBoard {
     private func sources(_ application: ApplicationID, _ shards: Shards, _ voters: [NodeID]) -> [NodeID] {
         let coordinator = shards.coordinator(of: application).flatMap { $0 == own ? nil : $0 }
         return (coordinator.map { [$0] } ?? []) + voters.filter { $0 != coordinator }
+    }
+}
+
+// Large extras.
+extension PoolBoard {
+    mutating func fetchExtras(at now: Instant, into effects: inout Effects) {
+        if extras.isRoundDue(at: now) {
+            let references = applications.flatMap { tables[$0.id]?.extras(of: $0.id) ?? [] }
+            extras.beginRound(references)
+        }
+        extras.wake(at: now, into: &effects)
+    }
+
+    mutating func take(
+        _ message: ExtraMessage, from sender: NodeID, at now: Instant, into effects: inout Effects
+    ) {
+        if case .ask(let session) = message {
+            return extras.answer(sender, about: session, at: now, into: &effects)
+        }
+        if extras.take(message, from: sender, at: now) { hasNews = true }
+    }
+
+    /// Puts the data in the place of its digest.
+    private mutating func paintExtras() {
+        showsRemoteExtras = false
+        for pool in painted.indices {
+            for place in painted[pool].holders.indices
+            where painted[pool].holders[place].report.extraDigest != nil {
+                let holder = painted[pool].holders[place]
+                let session = LargeExtras.Session(
+                    application: painted[pool].application, shard: holder.shard, since: holder.since)
+                painted[pool].holders[place].report.extra = extras.bytes(of: session, at: holder.home) ?? []
+                if holder.home != own { showsRemoteExtras = true }
+            }
+        }
     }
 }
 
@@ -221,6 +263,7 @@ extension PoolBoard {
             if let until = next.until { paintedUntil = min(paintedUntil ?? until, until) }
             return next.pool
         }
+        paintExtras()
         hasNews = false
         return painted
     }

@@ -35,6 +35,17 @@ struct PoolTable: Sendable {
         return .held(holding)
     }
 
+    /// The large extras that the rows refer to, by ascending shard.
+    func extras(of application: ApplicationID) -> [LargeExtras.Reference] {
+        let references: [LargeExtras.Reference] = holdings.compactMap { shard, holding in
+            guard let digest = holding.report.extraDigest, let home = holding.node else { return nil }
+            let session = LargeExtras.Session(
+                application: application, shard: shard, since: holding.session.madeAt)
+            return LargeExtras.Reference(session: session, home: home, digest: digest)
+        }
+        return references.sorted { $0.session.shard < $1.session.shard }
+    }
+
     /// The table after a step of the wall clock.
     func shifted(by step: Int64) -> PoolTable {
         var table = self

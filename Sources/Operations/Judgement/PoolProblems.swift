@@ -9,7 +9,21 @@ enum PoolProblems {
         guard let size = pool.size else { return connections + unknownSize(pool, evidence) }
         // Refused bots exit, so their shards are free. That is no further problem.
         let missing = pool.health.fatalCode == nil ? bots(pool, size, evidence) : []
-        return connections + missing + limits(pool, size)
+        return connections + missing + limits(pool, size) + droppedExtras(pool)
+    }
+
+    private static func droppedExtras(_ pool: ShardPool) -> [Problem] {
+        let shards = pool.holders.filter { $0.state == .held && $0.report.isExtraDropped }.map(\.shard)
+        guard !shards.isEmpty else { return [] }
+        return [
+            Problem(
+                .extra, pool.name, .warning,
+                "\(Evidence.shards(shards, of: pool)) \(shards.count == 1 ? "sends" : "send") too much extra data",
+                why: "It is dropped, and the leases are renewed as usual.",
+                remedy:
+                    "Keep the field \"extra\" of a beat within \(SessionReport.largeExtraBytesMax >> 10) KiB of JSON."
+            )
+        ]
     }
 
     /// Names the application, if there are several.

@@ -66,6 +66,7 @@ package struct Problem: Hashable, Sendable {
         case shardStarting = "shard starting"
         case crashLoop = "crash loop"
         case botToken = "bot token"
+        case extra
         case notKnown = "not known"
         case upgrade
         case outdatedNode = "outdated node"
@@ -174,7 +175,7 @@ extension Problem.Kind {
     var isOfPool: Bool {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
-            .crashLoop, .botToken, .spares:
+            .crashLoop, .botToken, .extra, .spares:
             true
         default: false
         }

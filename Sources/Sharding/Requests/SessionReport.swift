@@ -7,7 +7,7 @@ package struct SessionReport: Hashable, Sendable {
     package var latency: UInt64?
     /// How late the bot's event loop is on average, in microseconds.
     package var loopDelay: UInt64?
-    /// Text as it came, of at most `extraBytesMax`.
+    /// The bot's own data. Only `extraBytesMax` of it fit a message; the domain puts a digest in the place of more.
     package var extra: [UInt8] = []
     package static let extraBytesMax = 512
     /// nil unless the bot can change to another number of shards while it runs.

@@ -78,7 +78,7 @@ extension Responder {
         guard let session = beat.session else { return .now(Self.notFound) }
         var report = beat.report
         report.process = Shards.tag(call.process ?? "")
-        return ask(.beat(call.bots, session, report), call, loop)
+        return ask(.beat(call.bots, session, report), call, loop, dropped: beat.dropped)
     }
 
     func disconnect(_ call: Call, _ loop: any EventLoop) -> Answering {
@@ -135,7 +135,9 @@ extension Responder {
         return try BeatBody.parse(FormBody.json(body).span.bytes)
     }
 
-    private func ask(_ request: ShardRequest, _ call: Call, _ loop: any EventLoop) -> Answering {
+    private func ask(_ request: ShardRequest, _ call: Call, _ loop: any EventLoop, dropped: [String] = [])
+        -> Answering
+    {
         later(loop) {
             [
                 service, clusterSessions, lifelines = configuration.lifelines,
@@ -143,6 +145,9 @@ extension Responder {
             ] in
             guard let answer = await service.shard(request) else { return Self.stopping(call) }
             var reply = Self.reply(answer, to: call.route)
+            if !dropped.isEmpty {
+                reply.headers.append(("Rollcall-Dropped", dropped.joined(separator: ", ")))
+            }
             let named = call.head.headers.first(name: "rollcall-cluster").flatMap {
                 ClusterIdentity($0)?.text
             }

@@ -158,7 +158,8 @@ struct ShardsScreen {
         if hasExtra { columns.append("EXTRA") }
         var table = TextTable(columns)
         for shard in shown {
-            table.add(Self.cells(shard) + (hasExtra ? [TerminalText(shard.extra ?? "-")] : []))
+            table.add(
+                Self.cells(shard) + (hasExtra ? [TerminalText(Self.shortened(shard.extra ?? "-"))] : []))
         }
         return table.lines
     }
@@ -169,6 +170,10 @@ struct ShardsScreen {
             connection.state + (connection.closeCode.map { " (\($0))" } ?? ""),
             tones[connection.state] ?? .warning
         )
+    }
+
+    private static func shortened(_ extra: String) -> String {
+        extra.count <= 512 ? extra : String(extra.prefix(509)) + "..."
     }
 
     private static func cells(_ it: PoolShardAnswer) -> [TerminalText] {

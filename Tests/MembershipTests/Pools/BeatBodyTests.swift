@@ -30,10 +30,8 @@ struct BeatBodyTests {
     }
 
     @Test(
-        "What is no count is refused, and so is a negative one",
+        "What is no count is refused",
         arguments: [
-            ("-1", .negative), (#""-1""#, .negative), ("-1.5", .negative),
-            ("-99999999999999999999", .negative),
             ("18446744073709551616", .notInteger), ("1e300", .notInteger), ("NaN", .notInteger),
             (#""7.0""#, .notInteger), (#""""#, .notInteger), (#""-""#, .notInteger), (#""7x""#, .notInteger),
             ("[7]", .notInteger), ("{}", .notInteger),
@@ -58,7 +56,21 @@ struct BeatBodyTests {
     @Test("What is no latency is refused", arguments: [#""fast""#, #""""#, "[]", #""0x1p3""#, #""1 2""#])
     func badLatency(text: String) {
         #expect(problems(#"{"session_id": "x", "latency": \#(text)}"#) == [.notNumber("latency")])
-        #expect(problems(#"{"session_id": "x", "loop_delay": \#(text)}"#) == [.notNumber("loop_delay")])
+    }
+
+    @Test(
+        "A bad field that the original does not refuse is dropped, and the rest counts",
+        arguments: [
+            ("guild_count", "-1"), ("guild_count", #""-1""#), ("guild_count", "-1.5"),
+            ("guild_count", "-99999999999999999999"), ("loop_delay", #""fast""#), ("loop_delay", "[]"),
+            ("gateway_state", #""resuming""#), ("gateway_state", "3"), ("close_code", #""none""#),
+            ("hung_seconds", "{}"),
+        ])
+    func dropped(field: String, text: String) throws {
+        let body = try parse(#""latency": 1, "\#(field)": \#(text)"#)
+        var expected = SessionReport()
+        expected.latency = 1_000_000
+        #expect(body.dropped == [field] && body.report == expected)
     }
 
     @Test(
@@ -74,11 +86,12 @@ struct BeatBodyTests {
         #expect(report.extraJSON == (kept.isEmpty ? nil : Array(kept.utf8)))
     }
 
-    @Test("Extra data of 512 bytes is kept, of one more refused")
+    @Test("Extra data of 16 KiB is kept, of one byte more dropped")
     func longExtra() throws {
-        let text = "\"" + String(repeating: "x", count: 510) + "\""
+        let text = "\"" + String(repeating: "x", count: 16_382) + "\""
         #expect(try self.parse(#""extra": [        ], "extra": \#(text)"#).report.extra == Array(text.utf8))
-        #expect(problems(#"{"session_id": "x", "extra": [\#(text)]}"#) == [.tooLong])
+        let body = try parse(#""extra": "x\#(text.dropFirst())"#)
+        #expect(body.dropped == ["extra"] && body.report.isExtraDropped && body.report.extraJSON == nil)
     }
 
     @Test(
@@ -118,7 +131,7 @@ struct BeatBodyTests {
 
     @Test("All that is wrong is told at once")
     func several() {
-        let body = #"{"guild_count": -1, "latency": "x", "extra": "\#(String(repeating: "x", count: 600))"}"#
-        #expect(problems(body) == [.missing, .negative, .notNumber("latency"), .tooLong])
+        let body = #"{"guild_count": "x", "latency": "x", "ready_for": "x"}"#
+        #expect(problems(body) == [.missing, .notInteger, .notNumber("latency"), .notWhole(.readyFor)])
     }
 }

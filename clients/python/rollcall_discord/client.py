@@ -30,7 +30,7 @@ class Client(discord.AutoShardedClient):
     _rollcall: Runner | None = None
 
     def beat_details(self) -> dict[str, Any]:
-        """What Rollcall's view shows about this bot. You may add `extra`: any JSON of up to 512 bytes."""
+        """What Rollcall's view shows about this bot. You may add `extra`: any JSON of up to 16 KiB."""
         return {"guild_count": len(self.guilds), "latency": self.latency}
 
     async def start(self, token: str, *, reconnect: bool = True) -> None:

@@ -28,6 +28,8 @@ SHORT_RETRY_SECONDS = 0.25
 """With a short lease: after an accepted beat, and after a failed one."""
 SPARE_SECONDS = 0.5
 """Between two requests of a spare."""
+VIEW_FIELDS = ("guild_count", "latency", "loop_delay", "extra")
+"""The fields of a beat that a lease does not depend on."""
 FURTHER_PLACE_ROUNDS = 4
 """A process with room for several shards asks for the further ones only every 2 s, or when it has just got one."""
 PROBE_SECONDS = 1.0
@@ -48,6 +50,14 @@ class ShardLost(Exception):
     """The lease is over, so another bot may run the shard."""
 
 
+def _is_json(value: Any) -> bool:
+    try:
+        json.dumps(value)
+    except (TypeError, ValueError, RecursionError):
+        return False
+    return True
+
+
 @dataclass(frozen=True)
 class Answer:
     """Rollcall's answer to a request. `status` is None if there was none."""
@@ -62,6 +72,7 @@ class Answer:
     leave: str = ""
     is_host_drained: bool = False
     """Whether the sidecar on this host is drained. The bot must not take a shard from another one then."""
+    dropped: str = ""
 
     def is_unavailable(self) -> bool:
         """Whether another sidecar might do better. A proxy answers 502 or 504 for one that is down."""
@@ -117,6 +128,7 @@ class Sidecar:
         self._yields_until = 0.0
         self._waiting_places: list[int] = []
         self._grants = 0
+        self._dropped: set[str] = set()
         self._other_spelling = secret
 
     @property
@@ -228,7 +240,8 @@ class Sidecar:
                    loop_delay: float | None = None, extra: Any = None, **switching: int) -> bool:
         """Reports that the bot runs, and returns whether this extended the lease. `keep` does it in time.
 
-        Rollcall's view shows the number of guilds, the latency in seconds, and `extra`: any JSON of up to 512 bytes.
+        Rollcall's view shows the number of guilds, the latency in seconds, and `extra`: any JSON of up to 16 KiB.
+        If Rollcall does not take one of them, that is logged, and the lease is extended without it.
         `loop_delay` is how many seconds the event loop is late on average. With 0.5, Rollcall recommends more shards.
         `switching` is `max_shards`, `ready_for` and `switched_at`, for live resizes (docs/bots.md).
         """
@@ -239,7 +252,7 @@ class Sidecar:
                    "gateway_state": lease.gateway_state, "close_code": lease.close_code,
                    "latency": latency if latency is not None and math.isfinite(latency) else None} | switching
         body = {"session_id": lease.session_id} | {key: value for key, value in details.items() if value is not None}
-        answer = await self._request("POST", "/beat", timeout=min(4, seconds_left), json=body)
+        answer, body = await self._send_beat(body, timeout=min(4, seconds_left))
         if answer.status == 204:
             self._renew(lease, answer)
             await self._try_first_sidecar(lease, body)
@@ -247,6 +260,22 @@ class Sidecar:
             lease.end()
         # After any other answer the bot runs on until its lease is over.
         return answer.status == 204
+
+    async def _send_beat(self, body: dict[str, Any], timeout: float) -> tuple[Answer, dict[str, Any]]:
+        """Returns the answer and the body that got it. Details for the view must not cost the shard."""
+        unfit = [key for key in VIEW_FIELDS if not _is_json(body.get(key))]
+        body = {key: value for key, value in body.items() if key not in unfit}
+        answer = await self._request("POST", "/beat", timeout=timeout, json=body)
+        if answer.status in (413, 422) and (sent := [key for key in VIEW_FIELDS if key in body]):
+            # Older nodes refuse an `extra` of over 512 bytes.
+            unfit += [key for key in sent if f'"{key}"' in answer.text] or sent
+            body = {key: value for key, value in body.items() if key not in unfit}
+            answer = await self._request("POST", "/beat", timeout=timeout, json=body)
+        for key in unfit + answer.dropped.replace(",", " ").split():
+            if key not in self._dropped:
+                self._dropped.add(key)
+                log.warning("Rollcall does not get `%s` of the beats: it is invalid or too large. The shard is kept.", key)
+        return answer, body
 
     def _renew(self, lease: Lease, answer: Answer) -> None:
         lease.extend(answer.run_until)
@@ -338,6 +367,7 @@ class Sidecar:
                     order=response.headers.get("Rollcall-Switch", ""),
                     hold_seconds=float(response.headers.get("Rollcall-Hold-Seconds", 0)),
                     lifeline=response.headers.get("Rollcall-Lifeline", ""), leave=response.headers.get("Rollcall-Leave", ""),
+                    dropped=response.headers.get("Rollcall-Dropped", ""),
                     is_host_drained="Rollcall-Drained" in response.headers and settings.is_loopback(url))
         except asyncio.TimeoutError:
             answer = Answer(None, "no answer in time")
@@ -347,6 +377,8 @@ class Sidecar:
 
     def _log_change(self, answer: Answer, url: str, path: str) -> None:
         """Logs a problem when it begins and when it is over, not at each retry."""
+        if path == "/beat" and (answer.status == 413 or any(f'"{key}"' in answer.text for key in VIEW_FIELDS)):
+            return  # `_send_beat` says why, and repeats the beat.
         if answer.status in (200, 204):
             problem = ""
         elif answer.status is None:
