@@ -86,6 +86,13 @@ def test_kubernetes_knows_every_field(version):
         kubernetes_validate.validate(manifest, version, strict=True)
 
 
+def test_a_pod_is_ready_only_after_the_whole_wait_of_a_rollout():
+    """Kubernetes 1.33 ignores `minReadySeconds` with `Parallel`, so the probe itself has to wait."""
+    kubernetes = Kubernetes()
+    probe = kubernetes.sidecar["readinessProbe"]
+    assert (probe["successThreshold"] - 1) * probe["periodSeconds"] >= kubernetes.ready_seconds
+
+
 def test_all_files_use_the_image_of_this_version():
     version = subprocess.run([agent_binary(), "--version"], check=True, capture_output=True, text=True).stdout.strip()
     images = {Kubernetes().sidecar["image"], Compose().services["rollcall"]["image"],

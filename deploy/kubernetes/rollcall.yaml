@@ -89,10 +89,12 @@ spec:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 1
             failureThreshold: 60
-          # A node that cannot join, as with a wrong group key, stops the rollout.
+          # A node that cannot join, or has not taken over the vote of a lost disk, stops the rollout.
           readinessProbe:
             httpGet: {path: /readyz/joined, port: http}
             periodSeconds: 2
+            # 16 s. With Parallel, Kubernetes 1.33 ignores minReadySeconds, and an eviction always does.
+            successThreshold: 9
             failureThreshold: 3
           livenessProbe:
             httpGet: {path: /healthz, port: http}

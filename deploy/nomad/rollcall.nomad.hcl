@@ -48,7 +48,7 @@ job "bot" {
       min_healthy_time = "15s"
     }
 
-    # A node that cannot join, as with a wrong group key, stops the deployment.
+    # A node that cannot join, or has not taken over the vote of a lost disk, stops the deployment.
     service {
       name     = "rollcall"
       provider = "nomad"
