@@ -21,7 +21,7 @@ struct RotatedKeys {
             let text = String(decoding: try FileAccess.read(path), as: UTF8.self)
             guard let keys = RotatedKeys(text) else {
                 throw Failure.failed(
-                    "\(path) is damaged. Restore it from a backup, or set up this node again with a new join code."
+                    "\(path) is damaged. Restore it from a backup. Only if a majority of the voters runs on other hosts, you can instead set up this node again with a new join code."
                 )
             }
             return keys
