@@ -26,6 +26,7 @@ tags:
     description: The view, for browsers.
 security:
   - viewerToken: []
+  - readToken: []
   - queryToken: []
   - cookie: []
 
@@ -40,6 +41,7 @@ paths:
         of the voters is in reach.
       security: &ingest
         - ingestToken: []
+        - workerToken: []
         - queryToken: []
       parameters:
         - name: reserve
@@ -1262,6 +1264,14 @@ components:
       type: http
       scheme: bearer
       description: The viewer token (`--viewer-token`, else `--token`). It reads, and operates nodes.
+    readToken:
+      type: http
+      scheme: bearer
+      description: The read token (`--read-token`). It only reads.
+    workerToken:
+      type: http
+      scheme: bearer
+      description: The worker token (`--worker-token`). It counts as an ingest token, and as a shard secret.
     hostToken:
       type: http
       scheme: bearer
@@ -1281,14 +1291,15 @@ components:
       type: apiKey
       in: cookie
       name: rollcall_token
-      description: The viewer token, as `/?token=` set it. It reads, and is never enough for a POST.
+      description: The read or viewer token, as `/?token=` set it. It reads, and is never enough for a POST.
     shardSecret:
       type: apiKey
       in: header
       name: Authorization
       description: >-
         The bare secret of an application: `--shard-secret`, else `--token`, else `--ingest-token`; of a further application
-        `--application`. It may also stand after `Bearer`. The header must be there even if no secret is set.
+        `--application`. `--worker-token` also counts for the default one. It may stand after `Bearer`.
+        The header must be there even if no secret is set.
 
   parameters:
     Look:
@@ -1367,7 +1378,8 @@ components:
       headers: {WWW-Authenticate: {$ref: "#/components/headers/WWWAuthenticate"}}
       content: {text/plain: {schema: {$ref: "#/components/schemas/ErrorText"}, example: "unauthorized\n"}}
     OtherSite:
-      description: A browser sent this for a page of another site, which `--cors-origins` does not list.
+      description: >-
+        The token can only read, or a browser sent this for a page of another site, which `--cors-origins` does not list.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}

@@ -11,7 +11,9 @@ package struct ViewerConfiguration: Sendable {
     package var ingestTokens: [String]
     /// The tokens for everything else; several during a rotation. Without any, these routes are open.
     package var viewerTokens: [String]
-    /// The token for `Route.needsHost`.
+    /// Further tokens for the routes that only read.
+    package var readTokens: [String] = []
+    /// The token for `Permission.host`.
     package var hostToken = ""
     /// The secrets for `/connect`, `/beat` and the other routes of bots, each with its application; several for one
     /// application during a rotation. Without any, every secret stands for the default application.

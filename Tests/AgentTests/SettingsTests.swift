@@ -106,7 +106,7 @@ struct SettingsTests {
             #expect(
                 [
                     .groupKeyFile, .token, .ingestToken, .viewerToken, .shardSecret, .corsOrigins,
-                    .allowedHosts,
+                    .allowedHosts, .workerToken, .readToken,
                     .tlsCertificateFile, .tlsKeyFile,
                 ].contains(
                     setting))

@@ -7,15 +7,18 @@ final class AcceptedSecrets: Sendable {
     struct Values: Sendable {
         /// For `/fleet/...`.
         let ingest: Tokens
-        /// For all other routes, except those of bots.
+        /// For `Permission.read`: the viewer tokens and the read tokens.
+        let readers: Tokens
+        /// For `Permission.operate`.
         let viewer: Tokens
-        /// For `Route.needsHost`.
+        /// For `Permission.host`.
         let host: Tokens
         /// The applications in the order of the configuration, each with its shard secrets.
         let bots: [(tokens: Tokens, application: ApplicationID)]
 
         fileprivate init(_ configuration: ViewerConfiguration) {
             ingest = Tokens(configuration.ingestTokens)
+            readers = Tokens(configuration.viewerTokens + configuration.readTokens)
             viewer = Tokens(configuration.viewerTokens)
             host = Tokens([configuration.hostToken])
             var applications: [ApplicationID] = []

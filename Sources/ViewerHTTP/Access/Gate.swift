@@ -21,10 +21,18 @@ struct Gate: Sendable {
         of head: HTTPRequestHead, _ target: RequestTarget, _ route: Route?, remoteKey: UInt64
     ) -> Reply? {
         if let reply = preflight(head) { return reply }
-        if route?.isOpen == true { return nil }
+        let permission =
+            route?.permission ?? (target.path.utf8.starts(with: "/fleet/".utf8) ? .ingest : .read)
         let credentials = Credentials(head, target)
         let accepted = secrets.current
-        let tokens = target.path.utf8.starts(with: "/fleet/".utf8) ? accepted.ingest : accepted.viewer
+        let tokens: Tokens
+        switch permission {
+        case .open: return nil
+        case .shards: preconditionFailure("ShardGate checks the routes of bots")
+        case .ingest: tokens = accepted.ingest
+        // A reader that asks for more is told so below, and does not count as guessing.
+        case .read, .operate, .host: tokens = accepted.readers
+        }
         guard accepts(credentials, tokens, head.method) else {
             if !credentials.isMissing { secrets.countWrong(from: remoteKey) }
             // Scanners ask for paths that do not exist.
@@ -36,7 +44,10 @@ struct Gate: Sendable {
         if head.method != .GET, head.method != .HEAD, CrossSite.isForged(head, origins: corsOrigins) {
             return .failure(.forbidden, "cross-site request refused", path: target.path)
         }
-        if route?.needsHost == true, head.method == .POST,
+        if permission == .operate, head.method == .POST, !accepts(credentials, accepted.viewer, head.method) {
+            return .failure(.forbidden, "this token can only read", path: target.path)
+        }
+        if permission == .host, head.method == .POST,
             accepted.host.isOpen || !accepts(credentials, accepted.host, head.method)
         {
             return .failure(
@@ -47,14 +58,14 @@ struct Gate: Sendable {
     }
 
     /// Whether reads need a token.
-    var isViewerGated: Bool { !secrets.current.viewer.isOpen }
+    var isViewerGated: Bool { !secrets.current.readers.isOpen }
 
     /// Whether `/fleet/...` needs a token.
     var isIngestGated: Bool { !secrets.current.ingest.isOpen }
 
-    func isViewerToken(_ token: String) -> Bool {
-        let viewer = secrets.current.viewer
-        return !viewer.isOpen && viewer.accept(token)
+    func mayRead(with token: String) -> Bool {
+        let readers = secrets.current.readers
+        return !readers.isOpen && readers.accept(token)
     }
 
     /// The headers that let the page of an allowed site read the answer.

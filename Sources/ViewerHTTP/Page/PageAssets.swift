@@ -19,7 +19,7 @@ struct PageAssets: Sendable {
     /// The page. If the address contains a valid token, a redirect to the address without it, with its hash in a cookie.
     /// - Parameter isSecure: whether the node has HTTPS.
     func shell(_ call: Call, _ gate: Gate, isSecure: Bool) -> Reply {
-        if let token = call.target.first("token"), gate.isViewerToken(token) {
+        if let token = call.target.first("token"), gate.mayRead(with: token) {
             let isSecure = isSecure || call.head.headers.first(name: "x-forwarded-proto") == "https"
             return Reply(
                 status: .seeOther,

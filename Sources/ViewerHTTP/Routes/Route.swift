@@ -140,34 +140,6 @@ enum Route: Int, CaseIterable, Sendable {
     /// The value of the header `Allow` in a 405.
     var allowed: String { hasHead ? "GET, HEAD" : method.rawValue }
 
-    /// Whether it is one of shardman's routes, which have their own secrets and form of errors.
-    var isOfBots: Bool {
-        switch self {
-        case .connect, .beat, .disconnect, .handover, .identify, .shardStatus: true
-        default: false
-        }
-    }
-
-    /// Whether it needs no token and has no rate limit: probes, and the files of the page, which contain no secrets.
-    var isOpen: Bool {
-        switch self {
-        case .health, .ready, .joined, .asset: true
-        default: false
-        }
-    }
-
-    /// Whether a request is admitted only with a right secret, if one is set.
-    var provesClient: Bool { !isOpen && self != .shardStatus }
-
-    /// Whether it decides who belongs to the mesh, or stops bots. For that, a client needs the token in the node's state
-    /// directory. Bots and all other hosts have the operator's token.
-    var needsHost: Bool {
-        switch self {
-        case .rotateKey, .admit, .restart, .evacuate, .undrain, .cancelAction: true
-        default: false
-        }
-    }
-
     /// The name in `/v1/members/{name}/forget`, decoded.
     static func forgottenName(in path: Substring) -> String? {
         name(in: path.utf8, between: "/v1/members/".utf8, and: "/forget".utf8)

@@ -143,6 +143,10 @@ struct NodeClient: Sendable {
         case 401 where token == nil:
             throw .failed(
                 "The node at \(endpoint) needs a token. Run this with sudo, or set ROLLCALL_TOKEN_FILE.")
+        case 403 where response.text.contains("can only read"):
+            throw .failed(
+                "This token can only read. Run this with sudo on the node's host, or set ROLLCALL_TOKEN_FILE to the operators' token."
+            )
         case 401, 403:
             throw .failed(
                 "The node at \(endpoint) refused the token. Set its viewer token with ROLLCALL_TOKEN, "

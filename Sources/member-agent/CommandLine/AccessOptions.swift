@@ -28,7 +28,7 @@ struct AccessOptions: ParsableArguments {
 
     @Option(
         help: .init(
-            "Token for the view and commands. [ROLLCALL_VIEWER_TOKEN, ARGUS_FLEET_VIEWER_TOKEN; default: the token]",
+            "Token for the view and commands, also `drain` and `leave`. [ROLLCALL_VIEWER_TOKEN, ARGUS_FLEET_VIEWER_TOKEN; default: the token]",
             valueName: "secret"))
     var viewerToken: String?
 
@@ -37,6 +37,24 @@ struct AccessOptions: ParsableArguments {
             "File with the viewer token. [ROLLCALL_VIEWER_TOKEN_FILE, ARGUS_FLEET_VIEWER_TOKEN_FILE]",
             valueName: "path"))
     var viewerTokenFile: String?
+
+    @Option(
+        help: .init(
+            "Further token for bots: it registers clusters and takes shards, but cannot operate. [ROLLCALL_WORKER_TOKEN]",
+            valueName: "secret"))
+    var workerToken: String?
+
+    @Option(help: .init("File with the worker token. [ROLLCALL_WORKER_TOKEN_FILE]", valueName: "path"))
+    var workerTokenFile: String?
+
+    @Option(
+        help: .init(
+            "Further token for browsers and Prometheus: it can only read. [ROLLCALL_READ_TOKEN]",
+            valueName: "secret"))
+    var readToken: String?
+
+    @Option(help: .init("File with the read token. [ROLLCALL_READ_TOKEN_FILE]", valueName: "path"))
+    var readTokenFile: String?
 
     @Option(
         help: .init(
@@ -114,6 +132,10 @@ struct AccessOptions: ParsableArguments {
         values[.ingestTokenFile] = ingestTokenFile
         values[.viewerToken] = viewerToken
         values[.viewerTokenFile] = viewerTokenFile
+        values[.workerToken] = workerToken
+        values[.workerTokenFile] = workerTokenFile
+        values[.readToken] = readToken
+        values[.readTokenFile] = readTokenFile
         values[.registerLimit] = registerLimit
         values[.beatLimit] = beatLimit
         values[.readLimit] = readLimit

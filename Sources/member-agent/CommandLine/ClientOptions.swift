@@ -16,13 +16,15 @@ struct ClientOptions: ParsableArguments {
         help: .init(
             """
             Viewer token of that node. The node on this host needs none, if you may read its state directory. Flags are \
-            visible in the process list: prefer the variable or the file. [ROLLCALL_VIEWER_TOKEN, ROLLCALL_TOKEN]
+            visible in the process list: prefer the variable or the file. [ROLLCALL_VIEWER_TOKEN, ROLLCALL_TOKEN, \
+            ROLLCALL_READ_TOKEN]
             """, valueName: "secret"))
     var token: String?
 
     @Option(
         help: .init(
-            "File with the viewer token. [ROLLCALL_VIEWER_TOKEN_FILE, ROLLCALL_TOKEN_FILE]", valueName: "path"
+            "File with the viewer token. [ROLLCALL_VIEWER_TOKEN_FILE, ROLLCALL_TOKEN_FILE, ROLLCALL_READ_TOKEN_FILE]",
+            valueName: "path"
         ))
     var tokenFile: String?
 
@@ -61,11 +63,13 @@ struct ClientOptions: ParsableArguments {
         let asked = try reader.node(.http)
         // ROLLCALL_HTTP also tells the node where to bind, and that may be a wildcard address.
         let endpoint = asked?.endpoint.onThisHost
-        let token = try AccessSettings(reader).viewerTokens.first
+        let access = try AccessSettings(reader)
+        let token = access.viewerTokens.first
         var client =
             localAccess(at: endpoint, reader, environment).map { NodeClient($0, at: endpoint, token: token) }
             ?? NodeClient(
-                endpoint: endpoint ?? Endpoint(host: "127.0.0.1", port: 9190), token: token,
+                endpoint: endpoint ?? Endpoint(host: "127.0.0.1", port: 9190),
+                token: token ?? access.readTokens.first,
                 security: asked?.isSecure ?? false ? .checked : .none)
         client.verbatimTokens = reader.verbatimTokens
         return client

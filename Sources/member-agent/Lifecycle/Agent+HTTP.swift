@@ -52,7 +52,8 @@ extension Agent {
         let access = settings.access
         var configuration = ViewerConfiguration(
             host: httpAddress.ip, port: Int(httpAddress.port), version: MemberAgent.version,
-            ingestTokens: access.ingestTokens, viewerTokens: access.viewerTokens)
+            ingestTokens: access.ingestTokens + access.workerTokens, viewerTokens: access.viewerTokens)
+        configuration.readTokens = access.readTokens
         // Without any token everybody has access.
         if !access.viewerTokens.isEmpty { configuration.viewerTokens.append(localAccess.token) }
         if !access.ingestTokens.isEmpty { configuration.ingestTokens.append(localAccess.token) }

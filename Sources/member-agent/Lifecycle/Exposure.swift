@@ -25,6 +25,7 @@ struct Exposure {
 
     /// Checks that there are secrets where other hosts reach the node.
     func check(_ settings: RunSettings) throws(Failure) {
+        try Self.checkLimitedTokens(settings)
         if settings.access.isInsecure { return }
         let access = settings.access
         if !http.isLoopback && (access.ingestTokens.isEmpty || access.viewerTokens.isEmpty) {
@@ -40,6 +41,27 @@ struct Exposure {
         }
     }
 
+    /// Checks that the worker token and the read token can do no more than they promise.
+    private static func checkLimitedTokens(_ settings: RunSettings) throws(Failure) {
+        let access = settings.access
+        let ofBots = access.ingestTokens + settings.shards.applications.flatMap { $0.secrets.map(\.text) }
+        for (name, tokens, stronger) in [
+            ("worker token", access.workerTokens, access.viewerTokens),
+            ("read token", access.readTokens, access.viewerTokens + ofBots),
+        ] where !tokens.isEmpty {
+            if access.viewerTokens.isEmpty || access.ingestTokens.isEmpty {
+                throw .usage(
+                    "The \(name) needs a token for operators beside it. Set ROLLCALL_TOKEN or ROLLCALL_TOKEN_FILE too."
+                )
+            }
+            if tokens.contains(where: stronger.contains) {
+                throw .usage(
+                    "The \(name) equals another secret that can do more. Make a new one with `openssl rand -hex 24`."
+                )
+            }
+        }
+    }
+
     /// The least length of a token. Shorter ones can be guessed.
     private static let tokenBytesMin = 16
 
@@ -52,6 +74,7 @@ struct Exposure {
         var known: Set<String> = []
         for (name, secrets) in [
             ("token", settings.access.viewerTokens), ("ingest token", settings.access.ingestTokens),
+            ("worker token", settings.access.workerTokens), ("read token", settings.access.readTokens),
             ("shard secret", settings.shards.applications.flatMap { $0.secrets.map(\.text) }),
         ] {
             let short = secrets.filter { $0.utf8.count < Self.tokenBytesMin && known.insert($0).inserted }

@@ -92,7 +92,8 @@ extension RunSettings {
     private static func warnings(_ reader: SettingsReader) -> [String] {
         var warnings = Variables.warnings(reader) + ArgusSettings(reader).warnings + reader.tokenWarnings
         let secret: [Setting] = [
-            .token, .ingestToken, .viewerToken, .shardSecret, .applications, .webhookURL,
+            .token, .ingestToken, .viewerToken, .workerToken, .readToken, .shardSecret, .applications,
+            .webhookURL,
         ]
         for setting in secret where reader[setting]?.source == .flag {
             warnings.append(
@@ -108,6 +109,8 @@ extension AccessSettings {
         let shared = try reader.secrets(.token, file: .tokenFile)
         ingestTokens = try reader.secrets(.ingestToken, file: .ingestTokenFile) ?? shared ?? []
         viewerTokens = try reader.secrets(.viewerToken, file: .viewerTokenFile) ?? shared ?? []
+        workerTokens = try reader.secrets(.workerToken, file: .workerTokenFile) ?? []
+        readTokens = try reader.secrets(.readToken, file: .readTokenFile) ?? []
         registerLimit = try reader.integer(.registerLimit, default: 60, in: 0...1_000_000)
         beatLimit = try reader.integer(.beatLimit, default: 60, in: 0...1_000_000)
         readLimit = try reader.integer(.readLimit, default: 120, in: 0...1_000_000)

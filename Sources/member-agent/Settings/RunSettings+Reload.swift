@@ -8,6 +8,8 @@ extension RunSettings {
         var settings = self
         settings.access.ingestTokens = other.access.ingestTokens
         settings.access.viewerTokens = other.access.viewerTokens
+        settings.access.workerTokens = other.access.workerTokens
+        settings.access.readTokens = other.access.readTokens
         settings.groupKey = other.groupKey
         settings.secretFiles = other.secretFiles
         if access.certificate != nil, let new = other.access.certificate { settings.access.certificate = new }

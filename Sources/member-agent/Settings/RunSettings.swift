@@ -41,6 +41,10 @@ struct RunSettings: Sendable {
     var prometheus: PrometheusSettings?
     var namespace: String
     var log: LogSettings
+    /// The path of the configuration file, and whether `init` wrote it.
+    var configuration: (path: String, isFromInit: Bool)?
+    /// The command that lets this host found a mesh again; nil unless it has belonged to one, and lost its state.
+    var newMeshCommand: String?
     /// The files that have secrets.
     var secretFiles: [String] = []
     /// Warnings to log at the start.
@@ -82,6 +86,10 @@ struct AccessSettings: Hashable, Sendable {
     /// Several during a rotation; without any the API is open.
     var ingestTokens: [String]
     var viewerTokens: [String]
+    /// Accepted beside the ingest tokens and the shard secrets of the default application.
+    var workerTokens: [String] = []
+    /// Accepted beside the viewer tokens, for reads only.
+    var readTokens: [String] = []
     /// Limits are per minute; 0 for no limit.
     var registerLimit: Int
     var beatLimit: Int

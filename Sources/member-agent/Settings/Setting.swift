@@ -20,6 +20,10 @@ enum Setting: String, CaseIterable, Sendable {
     case ingestTokenFile = "ingest-token-file"
     case viewerToken = "viewer-token"
     case viewerTokenFile = "viewer-token-file"
+    case workerToken = "worker-token"
+    case workerTokenFile = "worker-token-file"
+    case readToken = "read-token"
+    case readTokenFile = "read-token-file"
     case heartbeatInterval = "heartbeat-interval"
     case ttlFactor = "ttl-factor"
     case registerLimit = "register-limit"
@@ -92,7 +96,7 @@ enum Setting: String, CaseIterable, Sendable {
         switch self {
         case .token, .tokenFile, .ingestToken, .ingestTokenFile, .viewerToken, .viewerTokenFile, .shardSecret,
             .shardSecretFile, .applications, .applicationsFile, .groupKey, .groupKeyFile, .tlsCertificateFile,
-            .tlsKeyFile:
+            .tlsKeyFile, .workerToken, .workerTokenFile, .readToken, .readTokenFile:
             true
         default: false
         }

@@ -3,7 +3,7 @@ extension SettingsReader {
     private var tokenTexts: [(text: String, origin: String)] {
         let pairs: [(Setting, Setting)] = [
             (.token, .tokenFile), (.ingestToken, .ingestTokenFile), (.viewerToken, .viewerTokenFile),
-            (.shardSecret, .shardSecretFile),
+            (.workerToken, .workerTokenFile), (.readToken, .readTokenFile), (.shardSecret, .shardSecretFile),
         ]
         return pairs.compactMap { try? verbatimSecret($0, file: $1) }
     }

@@ -83,7 +83,8 @@ extension ShardSettings {
         var own = try reader.secrets(.shardSecret, file: .shardSecretFile)
         if own == nil { own = try reader.secrets(.token, file: .tokenFile) }
         if own == nil { own = try reader.secrets(.ingestToken, file: .ingestTokenFile) }
-        return (own ?? []).map { Secret($0) }
+        let ofWorkers = try reader.secrets(.workerToken, file: .workerTokenFile) ?? []
+        return ((own ?? []) + ofWorkers).map { Secret($0) }
     }
 
     /// Reads `NAME=SECRET`. Errors do not show the text, which may be a secret without a name.

@@ -1,0 +1,37 @@
+/// What a client needs for a route (docs/secrets.md).
+enum Permission: Sendable {
+    /// No token, and there is no rate limit: probes, and the files of the page, which contain no secrets.
+    case open
+    /// A shard secret. These are shardman's routes, with their own form of errors.
+    case shards
+    /// An ingest token.
+    case ingest
+    /// A read token or a viewer token.
+    case read
+    /// A viewer token.
+    case operate
+    /// The token in the node's state directory. These routes decide who belongs to the mesh, or stop bots.
+    case host
+}
+
+extension Route {
+    /// The switch has no `default`, so that a new route does not compile until it has a permission.
+    var permission: Permission {
+        switch self {
+        case .health, .ready, .joined, .asset: .open
+        case .connect, .beat, .disconnect, .handover, .identify, .shardStatus: .shards
+        case .register, .heartbeat: .ingest
+        case .view, .cluster, .targets, .config, .status, .members, .fleets, .overview, .fleet, .oneCluster,
+            .shards, .scale, .events, .history, .availability, .action, .metrics, .page:
+            .read
+        case .leave, .drain, .forget, .forgetCluster, .resize, .testWebhooks: .operate
+        case .rotateKey, .admit, .restart, .evacuate, .undrain, .cancelAction: .host
+        }
+    }
+
+    var isOfBots: Bool { permission == .shards }
+    var isOpen: Bool { permission == .open }
+
+    /// Whether a request is admitted only with a right secret, if one is set.
+    var provesClient: Bool { !isOpen && self != .shardStatus }
+}
