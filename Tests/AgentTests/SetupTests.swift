@@ -72,6 +72,63 @@ struct SetupTests {
         #expect(settings.lineage == Self.lineage && settings.founder == nil)
     }
 
+    @Test("The code carries the webhooks and all tokens, and a fresh code replaces those of a failed attempt")
+    func sharedSettings() throws {
+        let directory = try TemporaryDirectory()
+        let (first, other) = (
+            HostSetup(directory: directory.file("a")), HostSetup(directory: directory.file("b"))
+        )
+        let choices = HostSetup.Choices(region: "asia", advertise: nil)
+        var code = try first.newMesh(maxShards: 2)
+        code.join = Self.code.join
+        try first.write(choices, code)
+        try first.change([
+            .discordWebhookFile: "https://d.example/1/t", .webhookURL: "https://j.example/",
+            .webhookContent: "<@&1> \"{news}\"",
+        ])
+        try other.write(choices, try JoinCode(text: try first.joinCode().text()))
+        let settings = try RunOptions.parse(["--config", other.configurationPath])
+            .settings(environment: ["HOME": directory.path])
+        #expect(
+            settings.notices.discord?.address.path == "/1/t" && settings.notices.content == "<@&1> \"{news}\""
+        )
+        #expect(settings.notices.generic?.address.host == "j.example")
+        #expect(
+            settings.access.workerTokens.first == code.workerToken
+                && settings.access.readTokens.first == code.readToken)
+        #expect(Set([code.token, code.workerToken, code.readToken].compactMap(\.self)).count == 3)
+        #expect(FileAccess.mode(directory.file("b/discord-webhook.url")) == 0o600)
+        try other.write(choices, Self.code, isReplacing: true)
+        #expect(try other.joinCode() == Self.code)
+    }
+
+    @Test("A change leaves comments, other settings and other applications as they are")
+    func change() throws {
+        let directory = try TemporaryDirectory()
+        let setup = HostSetup(directory: directory.path)
+        let text = """
+            // Ours {
+            {
+              "max_shards": "2,music=1", # é
+              "lineage": "a",
+              /* why */ "log_level": "debug", "advertise": "h:1"
+            }
+            """
+        _ = try directory.write(text, to: "rollcall.json")
+        let values: [Setting: String?] = [.maxShards: "4", .lineage: nil, .advertise: nil, .region: "asia"]
+        #expect(try setup.change(values) == [.advertise, .lineage, .region, .maxShards])
+        #expect(
+            String(decoding: try FileAccess.read(setup.configurationPath), as: UTF8.self) == """
+                // Ours {
+                {
+                  "region" : "asia",
+                  "max_shards" : "4,music=1", # é
+                  /* why */ "log_level": "debug", "advertise" : null
+                }
+                """)
+        #expect(try setup.change(values).isEmpty)
+    }
+
     private static let lineage = Lineage(high: 1, low: 2)
 
     @Test("A further node on a host is like the first one, with a name and ports of its own")

@@ -79,7 +79,12 @@ def test_three_hosts(hosts, stage):
     hosts.wait_voters(3)
     variables = dict(re.findall(r"^  (ARGUS_\w+)=(.*)$", said, re.MULTILINE))
     assert variables == {
-        "ARGUS_FLEET_URL": "http://127.0.0.1:9190", "ARGUS_FLEET_TOKEN": first.token, "ARGUS_FLEET_GROUP": "asia"}
+        "ARGUS_FLEET_URL": "http://127.0.0.1:9190", "ARGUS_FLEET_GROUP": "asia",
+        "ARGUS_FLEET_TOKEN": (others[0].files / "worker.token").read_text().strip()}
+    [reader] = re.findall(r"/\?token=(\S+)", said)
+    assert others[0].get("/metrics", token=reader).status_code == 200
+    assert [others[0].post("/v1/leave", {}, token=it).status_code for it in (variables["ARGUS_FLEET_TOKEN"], reader)] == [
+        401, 403]
     bot = Bot(stage, first, "bot-1", variables["ARGUS_FLEET_GROUP"], token=variables["ARGUS_FLEET_TOKEN"]).start()
     hosts.everywhere("the bot has its number", lambda node: node.numbers().get("bot-1") == ("asia", 1))
     assert time.monotonic() - began < 120
@@ -93,6 +98,9 @@ def test_three_hosts(hosts, stage):
     for wrong, reason in ((other, "set up already"), (code, "not from a voter")):
         refused = subprocess.run(line, input=wrong, capture_output=True, text=True, timeout=20, env=clean_environment())
         assert refused.returncode == 1 and reason in refused.stderr
+
+    assert "now names the mesh" in first.init()
+    assert json.loads((first.files / "rollcall.json").read_text())["lineage"] == first.status()["lineage"]
 
     # Once more changes nothing, and shows the code again.
     before = (first.files / "rollcall.json").read_bytes()

@@ -134,6 +134,14 @@ enum VoterProblems {
                 """
             } else if evidence.picture.status.voting.isFounding {
                 "Start as many nodes as --bootstrap-expect says, each with --join to another one."
+            } else if let command = evidence.settings.newMeshCommand {
+                """
+                This host was set up for a mesh, and has no state of it. It founds no other by itself. If you still have its \
+                state directory, stop the node, and put that back. Otherwise start the other hosts, and check that they reach this \
+                one (UDP port 9189) with the same group key. After `rotate-key` or `recover-voters`, give \
+                \(command: "member-agent init --join") a new code. Only if no other host has that mesh, run \
+                \(command: command), and restart the node. A new mesh gives all numbers again.
+                """
             } else if let lineage = evidence.picture.status.voting.awaitedLineage {
                 """
                 This node joins only the mesh \(lineage.description). Check that it reaches the hosts of --join (UDP port 9189). If \

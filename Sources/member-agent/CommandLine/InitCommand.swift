@@ -7,36 +7,22 @@ struct InitCommand: AsyncParsableCommand {
         commandName: "init",
         abstract: "Set up this host, and say what to run on the next one.",
         discussion: """
-            Run it as root on the first host. It asks a few questions, writes the configuration, a group key and a token, \
-            starts the service, and prints a code for all other hosts. Run it again to see the code \
-            again.
+            Run it as root on the first host. It asks a few questions, writes the configuration, a group key and the tokens, \
+            starts the service, and prints a code for all other hosts. Run it again to see the code again, or with a flag to \
+            change that setting.
             """)
 
-    @Flag(help: "Join the mesh of another host. It asks for the code that `init` printed there.")
+    @Flag(
+        help: """
+            Join the mesh of another host. It asks for the code that `init` printed there. A host that has joined takes the \
+            code's shards, failover and webhooks.
+            """)
     var join = false
 
-    @Option(help: "Region of this host. [default: it asks, else default]")
-    var region: String?
+    @OptionGroup var choices: SetupChoices
 
-    @Option(
-        help: .init(
-            "Name or address at which other hosts reach this one. [default: it asks, else the address from which this host sends]",
-            valueName: "host"))
-    var address: String?
-
-    @Option(
-        help: .init(
-            "Number of the bot's shards, if Rollcall is to give them out. Only for the first host.",
-            valueName: "n"))
-    var maxShards: Int?
-
-    @Option(
-        help: .init(
-            """
-            standard or fast: whether a spare replaces a dead host in about 75 or 15 seconds. Other hosts get it with the \
-            code. [default: it asks if --max-shards is set, else standard]
-            """, valueName: "mode"))
-    var failover: String?
+    @Flag(help: "Found a new mesh on a host that has lost its state, if no other host has the old one.")
+    var newMesh = false
 
     @Option(
         help: .init(
@@ -45,117 +31,142 @@ struct InitCommand: AsyncParsableCommand {
     var instance: String?
 
     @Option(help: .init("Where to write the files.", valueName: "path"))
-    var directory = "/etc/rollcall"
+    var directory = HostSetup.usualDirectory
 
-    @Flag(help: "Ask nothing, and use the defaults.")
-    var yes = false
+    @Option(
+        help: .init(
+            "State directory of the node. [default: that in the configuration, else that of the service]",
+            valueName: "path"))
+    var stateDir: String?
 
-    @Flag(help: "Do not start the service.")
+    @Flag(help: "Do not start or restart the service.")
     var noStart = false
 
-    private static let port: UInt16 = 9189
-    /// The nodes remember all others. The first addresses are only for the time before that.
-    private static let joinMax = 5
+    private var setup: HostSetup {
+        HostSetup(
+            directory: directory, instance: instance,
+            givenStateDirectory: stateDir.map {
+                $0.count > 1 && $0.hasSuffix("/") ? String($0.dropLast()) : $0
+            })
+    }
+
+    /// Whether this command starts the node. Otherwise it says how to.
+    private var controlsService: Bool { setup.service.isInstalled && !noStart }
 
     func validate() throws {
+        if join, newMesh { throw ValidationError("--join and --new-mesh exclude each other.") }
+        if join, choices.maxShards != nil {
+            throw ValidationError("--max-shards is for the first host. The others get it with the code.")
+        }
         guard let instance else { return }
         // It is a part of paths, of a command, and of the node's name.
         guard (1...23).contains(instance.count),
             instance.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") })
         else { throw ValidationError("--instance takes up to 23 letters, digits and hyphens.") }
-        guard !join, region == nil, address == nil, maxShards == nil, failover == nil else {
+        guard !join, !newMesh, choices.isEmpty || setup.exists else {
             throw ValidationError("--instance takes all other settings from the first node of this host.")
         }
     }
 
     func run() async throws {
-        let setup = HostSetup(directory: directory, instance: instance)
-        if setup.exists { return try await runAgain(setup) }
-        var code: JoinCode?
-        var first: HostNode?
-        if instance == nil {
-            code = try write(setup)
+        if !setup.exists {
+            try await setUp()
+        } else if join {
+            try await joinAgain()
+        } else if newMesh {
+            try await foundAgain()
         } else {
-            first = await HostNode(of: HostSetup(directory: directory))
-            try setup.writeLikeFirst(lineage: first?.lineage)
+            try await change()
         }
-        print("Wrote \(setup.configurationPath), with the group key and the token beside it.")
-        let service = HostService(unit: setup.unit)
-        guard service.isInstalled, !noStart else { return try explainStart(setup, service, code) }
+    }
+
+    // MARK: A host without a mesh
+
+    private func setUp() async throws(Failure) {
+        let code = join ? try Self.readCode() : nil
+        var invitation = try code?.usableInvitation()
+        if instance == nil {
+            try choices.write(setup, joining: code)
+            if code == nil, try !setup.hasState() { try setup.meshNote().remove() }
+            if !setup.service.isInstalled { try setup.prepareMeshNote() }
+        } else {
+            let first = await HostNode(of: HostSetup(directory: directory))
+            try setup.writeLikeFirst(lineage: first?.lineage)
+            invitation = first?.invitation
+        }
+        print("Wrote \(setup.configurationPath), with the group key and the tokens beside it.")
+        try await start(code, invitation, isAgain: false)
+    }
+
+    private func foundAgain() async throws(Failure) {
+        if let lineage = try await askNode()?.lineage {
+            throw .failed(
+                "This node belongs to the mesh \(lineage), so nothing was changed. docs/install.md says how to replace a mesh."
+            )
+        }
+        var values = try choices.changes(to: setup)
+        print(
+            "A new mesh gives all numbers again. If another host still has the old one, both may run the same shards."
+        )
+        if !choices.yes {
+            print("Type yes to continue: ", terminator: "")
+            StandardOutput.flush()
+            guard readLine() == "yes" else { throw .failed("Nothing was changed.") }
+        }
+        values.updateValue(nil, forKey: .lineage)
+        values[.bootstrapExpect] = "1"
+        try setup.change(values)
+        try setup.meshNote().remove()
+        try await start(nil, nil, isAgain: true)
+    }
+
+    /// Starts the node, and fails unless it then belongs to its mesh.
+    /// - Parameters:
+    ///   - code: with which this host joins.
+    ///   - isAgain: whether the node may be running with former settings.
+    private func start(_ code: JoinCode?, _ invitation: Invitation?, isAgain: Bool) async throws(Failure) {
+        guard controlsService else { return try explainStart(code, isAgain: isAgain) }
         print("\nThe node starts.")
         StandardOutput.flush()
-        try service.start()
-        var node = await Self.node(of: setup)
+        if isAgain { try setup.service.restart() } else { try setup.service.start() }
+        let found = await HostNode.wait(for: setup, withOthers: join)
         // A state directory that was left here may be of another mesh.
-        try code?.check(node?.lineage.description)
-        let invitation = try code?.usableInvitation() ?? first?.invitation
-        if let invitation { try await node?.accept(invitation) } else { try await node?.closeMesh() }
-        print(try await Self.checkup(service).screen(columns: nil).text(on: .plain), terminator: "")
-        try explain(setup, node, invitation)
-        if node == nil, code?.invitation != nil {
-            print(
-                """
-
-                The node has not joined the mesh yet. \(Self.joinAgain) If `rotate-key` or `recover-voters` was run after that \
-                code was made, remove \(directory) and the state directory, and use a new code.
-                """)
+        try code?.check(found?.lineage.description)
+        guard var node = found, node.hasOthers || !join else {
+            guard await HostNode.status(of: setup) != nil else { throw setup.service.startFailure }
+            throw code.map(Self.notJoined)
+                ?? .failed("The node runs, but belongs to no mesh yet. `sudo member-agent doctor` says why.")
         }
+        if let invitation { try await node.accept(invitation) } else { try await node.closeMesh() }
+        _ = try setup.record(node.lineage)
+        print(try await checkup().screen(columns: nil).text(on: .plain), terminator: "")
+        try NextSteps(setup: setup, node: node, invitation: invitation).show()
     }
 
-    /// The host is set up already.
-    private func runAgain(_ setup: HostSetup) async throws {
-        let isUnchanged = region == nil && address == nil && maxShards == nil && failover == nil
-        if join, isUnchanged { return try await admit(setup) }
-        guard !join, isUnchanged else { throw Self.isSetUp(setup) }
-        var node = await HostNode(of: setup)
-        try await node?.closeMesh()
-        print("\(instance.map { "The node \($0)" } ?? "This host") is set up. Its files were not changed.")
-        try explain(setup, node, nil)
-    }
-
-    private static func isSetUp(_ setup: HostSetup) -> Failure {
+    private static func notJoined(_ code: JoinCode) -> Failure {
         .failed(
             """
-            This host is set up already. To change a setting, edit \(setup.configurationPath), and restart the node. To join \
-            another mesh, stop the node, and remove \(setup.directory) and the state directory.
+            This host has not joined the mesh: no node answered at \(code.join.joined(separator: ", ")). Check that one runs \
+            there, and that UDP gets through both ways. Then run `sudo member-agent init --join` again. Use a new code if \
+            `rotate-key` or `recover-voters` was run after this one was made.
             """)
     }
 
-    /// Lets the node of this host become a voter. It did not run yet when a join code set this host up.
-    private func admit(_ setup: HostSetup) async throws(Failure) {
-        let code = try Self.readCode()
-        // The code is for another mesh.
-        guard code.groupKey == (try setup.joinCode().groupKey) else { throw Self.isSetUp(setup) }
-        guard let node = await HostNode(of: setup) else {
-            throw .failed(
-                "The node of this host does not run, or has not joined the mesh yet. Start it, and run this again."
-            )
-        }
-        guard let invitation = try code.usableInvitation() else {
-            throw .failed(
-                "This code is not from a voter. Run `sudo member-agent init` at a voter, and use the code that it prints."
-            )
-        }
-        try code.check(node.lineage.description)
-        try await node.accept(invitation)
-        print("This node can become a voter now.")
-    }
-
-    private static let joinAgain = """
-        When it has, run `sudo member-agent init --join` once more with the same code. Then it can become a voter.
-        """
-
     /// Says how to start the node, because this command does not.
-    /// - Parameter code: with which this host was set up.
-    private func explainStart(_ setup: HostSetup, _ service: HostService, _ code: JoinCode?) throws(Failure) {
-        try explain(setup, nil, nil)
+    private func explainStart(_ code: JoinCode?, isAgain: Bool) throws(Failure) {
+        try NextSteps(setup: setup).show()
         let command =
-            service.isInstalled
+            setup.service.isInstalled
             ? "systemctl enable --now \(setup.unit)"
-            : "member-agent run --config \(setup.configurationPath) --state-dir \(service.stateDirectory)"
-        print("\nTo start the node:\n\n  \(command)")
+            : "member-agent run --config \(setup.configurationPath) --state-dir \(try setup.stateDirectory())"
+        print("\n\(isAgain ? "Stop the node if it runs. " : "")To start the node:\n\n  \(command)")
         if code?.invitation != nil {
-            print("\nThe node joins the mesh within seconds. \(Self.joinAgain)")
+            print(
+                """
+
+                The node joins the mesh within seconds. When it has, run `sudo member-agent init --join` once more with the \
+                same code. Then it can become a voter.
+                """)
         } else if !join, instance == nil {
             print(
                 "\nWhen it runs, run `init` again before you add hosts. Then only hosts with your code can become voters."
@@ -163,51 +174,117 @@ struct InitCommand: AsyncParsableCommand {
         }
     }
 
-    /// Waits some seconds for the node of this host to join its mesh.
-    private static func node(of setup: HostSetup) async -> HostNode? {
+    // MARK: A host that is set up
+
+    private func change() async throws(Failure) {
+        let hadShards = try setup.settings()[.maxShards] != nil
+        let changed = try setup.change(try choices.changes(to: setup))
+        try await apply(changed)
+        var node = await HostNode(of: setup)
+        try await node?.closeMesh()
+        var isRecorded = false
+        do {
+            if let node { isRecorded = try setup.record(node.lineage) }
+        } catch {
+            print("The mesh could not be recorded in the configuration. \(error)")
+        }
+        if isRecorded {
+            print(
+                "\(setup.configurationPath) now names the mesh, so that this host never founds another by itself."
+            )
+        } else if changed.isEmpty {
+            print(
+                "\(instance.map { "The node \($0)" } ?? "This host") is set up. Its files were not changed.")
+        }
+        if changed.contains(.maxShards), hadShards {
+            print("A pool that has a size keeps it. To change that, run `sudo member-agent resize`.")
+        }
+        if !Set(changed).isDisjoint(with: [.maxShards, .failover, .discordWebhookFile]) {
+            print(
+                "The other hosts need the same. On one after the other, run `sudo member-agent init --join` with the code below."
+            )
+        }
+        try NextSteps(setup: setup, node: node).show()
+    }
+
+    private func joinAgain() async throws(Failure) {
+        let code = try Self.readCode()
+        let invitation = try code.usableInvitation()
+        let status = try await askNode()
+        if status?.lineage != nil { return try await follow(code, invitation) }
+        // Without an answer, only a node that never ran is known to have no mesh.
+        if status == nil {
+            let answers = await HostNode.answers(at: setup)
+            guard !answers, try !setup.hasState() else {
+                throw .failed(
+                    """
+                    No node answers with the state directory \(try setup.stateDirectory()), so nothing was changed. Start the \
+                    node, or name its directory with --state-dir, and run this again.
+                    """)
+            }
+        }
+        let changed = try choices.write(setup, joining: code)
+        if changed.isEmpty, !controlsService {
+            throw status == nil
+                ? .failed("The node of this host does not run. Start it, and run this again.")
+                : Self.notJoined(code)
+        }
+        if !changed.isEmpty {
+            print("This host had not joined a mesh. Wrote \(setup.configurationPath) for this code.")
+        }
+        try await start(code, invitation, isAgain: true)
+    }
+
+    /// Takes the settings of a code from this node's own mesh, and lets the node become a voter.
+    private func follow(_ code: JoinCode, _ invitation: Invitation?) async throws(Failure) {
+        guard code.groupKey == (try setup.joinCode().groupKey) else {
+            throw .failed(
+                """
+                This host is set up already, and this code is for another mesh or from before `rotate-key`. To move the host to \
+                another mesh, stop the node, move \(try setup.stateDirectory()) away, and run this again.
+                """)
+        }
+        guard let node = await HostNode.wait(for: setup) else { throw Self.notJoined(code) }
+        try code.check(node.lineage.description)
+        let values = code.shared.filter { $0.value != nil }.merging(try choices.changes(to: setup)) { $1 }
+        let changed = try setup.change(values)
+        if let invitation {
+            try await node.accept(invitation)
+            print("This node can become a voter now.")
+        } else if changed.isEmpty {
+            throw .failed(
+                "This code is not from a voter. Run `sudo member-agent init` at a voter, and use the code that it prints."
+            )
+        }
+        try await apply(changed)
+    }
+
+    /// Restarts the node for changed settings, if it runs. Otherwise says what to do.
+    private func apply(_ changed: [Setting]) async throws(Failure) {
+        guard !changed.isEmpty else { return }
+        print("Changed \(changed.map(\.key).joined(separator: ", ")) in \(setup.configurationPath).")
+        guard controlsService, let status = await HostNode.status(of: setup) else {
+            return print("Restart the node, so that it uses the new settings.")
+        }
+        print("The node restarts.")
+        StandardOutput.flush()
+        try setup.service.restart()
+        // The next host should go only when this one is back among the others.
+        _ = await HostNode.wait(for: setup, withOthers: status.members["alive", default: 0] > 1)
+        guard await HostNode.status(of: setup) != nil else { throw setup.service.startFailure }
+    }
+
+    /// Only the running node can say whether its state has a mesh. So this starts the service if the node has a state.
+    /// - Returns: nil if it does not run.
+    private func askNode() async throws(Failure) -> StatusAnswer? {
+        if let status = await HostNode.status(of: setup) { return status }
+        guard controlsService, try setup.hasState() else { return nil }
+        try setup.service.start()
         for _ in 0..<20 {
-            if let node = await HostNode(of: setup) { return node }
             try? await Task.sleep(for: .seconds(1))
+            if let status = await HostNode.status(of: setup) { return status }
         }
-        return nil
-    }
-
-    /// - Returns: the code with which this host was set up, or the secrets of a new mesh.
-    private func write(_ setup: HostSetup) throws(Failure) -> JoinCode {
-        if join, maxShards != nil {
-            throw .usage("--max-shards is for the first host. The others get it with the code.")
-        }
-        var code = join ? try Self.readCode() : try setup.newMesh(maxShards: maxShards)
-        let region = region ?? answer("Region of this host", usual: "default")
-        let found = HostAddress.sending(towards: code.join)
-        guard
-            let host = address
-                ?? found.map({ answer("Address at which other hosts reach this one", usual: $0.ip) })
-        else { throw .usage("The address of this host cannot be determined. Set --address.") }
-        let own = try HostAddress(host, found: found, port: Self.port)
-        code.failover = try chooseFailover(usual: code.failover)
-        let endpoint = own.endpoint.description
-        if join, code.join == [endpoint] {
-            throw .usage("This code is from \(endpoint) itself. Use one that another host prints.")
-        }
-        if !code.join.contains(endpoint), code.join.count < Self.joinMax { code.join.append(endpoint) }
-        if let note = own.note { print(note) }
-        let choices = HostSetup.Choices(
-            region: region, advertise: own.advertise?.description, gossipHasIPv6: Resolver.supportsIPv6,
-            httpHasIPv6: own.isIPv6)
-        try setup.write(choices, code)
-        return code
-    }
-
-    /// - Returns: nil for the default, so that older releases can read the configuration.
-    private func chooseFailover(usual: String?) throws(Failure) -> String? {
-        let question =
-            "Failover when a host dies: standard (75 s) or fast (15 s, for bots with rollcall-discord)"
-        let text = failover ?? usual ?? (maxShards == nil ? "standard" : answer(question, usual: "standard"))
-        guard let mode = ShardSettings.FailoverMode(rawValue: text.lowercased()) else {
-            throw .usage("--failover must be standard or fast, not '\(text)'. Nothing was written.")
-        }
-        return mode == .standard ? nil : mode.rawValue
+        throw setup.service.startFailure
     }
 
     private static func readCode() throws(Failure) -> JoinCode {
@@ -216,65 +293,17 @@ struct InitCommand: AsyncParsableCommand {
         return try JoinCode(text: readLine() ?? "")
     }
 
-    private func answer(_ question: String, usual: String) -> String {
-        yes ? usual : Question(text: question, usual: usual).ask()
-    }
-
     /// Asks the node on this host until all is well, for some seconds.
-    private static func checkup(_ service: HostService) async throws(Failure) -> Checkup {
-        var last: Result<Checkup, Failure> = .failure(
-            .failed("The node has not started yet. `journalctl -u \(service.unit)` says why."))
+    private func checkup() async throws(Failure) -> Checkup {
+        var last: Result<Checkup, Failure> = .failure(setup.service.startFailure)
         for _ in 0..<20 {
             try? await Task.sleep(for: .seconds(1))
-            guard let access = LocalAccess(in: service.stateDirectory) else { continue }
-            let client = NodeClient(access)
-            do throws(Failure) { last = .success(try await Checkup.of(client)) } catch {
+            guard let access = LocalAccess(in: try setup.stateDirectory()) else { continue }
+            do throws(Failure) { last = .success(try await Checkup.of(NodeClient(access))) } catch {
                 last = .failure(error)
             }
             if case .success(let checkup) = last, checkup.isHealthy { break }
         }
         return try last.get()
-    }
-
-    /// - Parameters:
-    ///   - node: of this host; nil if it does not run, or belongs to no mesh yet.
-    ///   - invitation: with which this host joined, if its node is no voter.
-    private func explain(_ setup: HostSetup, _ node: HostNode?, _ invitation: Invitation?) throws(Failure) {
-        var code = try setup.joinCode()
-        code.lineage = node?.lineage.description
-        let others = node?.addresses.filter { !code.join.contains($0) } ?? []
-        code.join += others.prefix(max(0, Self.joinMax - code.join.count))
-        let invitation = node?.invitation ?? invitation
-        code.invitation = invitation.map { String(decoding: Base64.encode($0.bytes), as: UTF8.self) }
-        print(
-            """
-
-            To add a host, install Rollcall there, and run:
-
-              sudo member-agent init --join
-
-            It asks for this code, which contains the secrets of the mesh:
-
-              \(try code.text())
-            """)
-        if invitation == nil || node?.isClosed == false {
-            print(
-                """
-
-                When all hosts are there, choose which of them can become voters. Run this at a voter:
-
-                  sudo member-agent admit NAME ...
-                """)
-        }
-        print(
-            """
-
-            To connect an argus-dpy bot on this host, set these variables for it:
-
-              ARGUS_FLEET_URL=\(try setup.botURL())
-              ARGUS_FLEET_TOKEN=\(code.token.prefix { $0 != "," })
-              ARGUS_FLEET_GROUP=\(try setup.region())
-            """)
-        if code.maxShards != nil { print("\nFor a shard, the bot also needs that token as SECRET_KEY.") }
     }
 }

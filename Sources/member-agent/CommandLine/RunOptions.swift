@@ -61,7 +61,7 @@ struct RunOptions: ParsableArguments {
         help: .init(
             """
             The only mesh that a new node joins, by its lineage. Without it, the node joins the first mesh that it meets. \
-            `init --join` sets it, and GET /v1/status shows it. [ROLLCALL_LINEAGE]
+            `init` sets it, and GET /v1/status shows it. [ROLLCALL_LINEAGE]
             """, valueName: "id"))
     var lineage: String?
 
@@ -152,6 +152,7 @@ struct RunOptions: ParsableArguments {
             fileLines: file?.lines ?? [:], envFile: variables)
         var settings = try RunSettings(reader, host: .current(environment: environment))
         settings.warnings += file?.warnings ?? []
+        settings.configuration = path.map { ($0, HostSetup.wrote($0)) }
         return settings
     }
 }

@@ -61,7 +61,8 @@ final class RosterMachine: StateMachine {
             runsWithoutMajority: roster.settings.shardTerms.runsWithoutMajority)
         reminder = loop.assumeIsolated().scheduleTask(in: Self.reminderDelay) {
             self.reporter.remind(
-                self.roster.node.voting, founder: founder, expected: own.voting?.bootstrapExpect ?? 0)
+                self.roster.node.voting, founder: founder, expected: own.voting?.bootstrapExpect ?? 0,
+                hasLostState: self.roster.settings.newMeshCommand != nil)
         }
     }
 

@@ -12,12 +12,15 @@ struct TypedJSON {
 
     var line: Int
     var content: Content
+    /// Where it is in the UTF-8 text: a member from its key to its end, the outermost object between its braces.
+    var span = 0..<0
 
     /// - Parameter skipped: keys whose values are checked but not kept, to save memory.
     static func parse(_ bytes: [UInt8], skipping skipped: Set<String> = []) throws(TypedText.Defect)
         -> TypedJSON
     {
-        var parser = Parser(rest: TypedText.utf8(bytes)[...], skipped: skipped)
+        let text = TypedText.utf8(bytes)
+        var parser = Parser(rest: text[...], count: text.count, skipped: skipped)
         let value = try parser.value(depth: 0)
         try parser.skipBlanks()
         guard parser.rest.isEmpty else { throw parser.expected("the end of the file") }
@@ -45,8 +48,11 @@ private struct Parser {
     typealias Defect = TypedText.Defect
 
     var rest: ArraySlice<UInt8>
+    let count: Int
     let skipped: Set<String>
     var line = 1
+
+    private var offset: Int { count - rest.count }
 
     private static let depthMax = 64
     private static let escapes = Dictionary(
@@ -66,16 +72,19 @@ private struct Parser {
         }
         guard consume("{") else { return TypedJSON(line: start, content: try word()) }
         var members: [(key: String, value: TypedJSON)] = []
+        let opening = offset
         while try hasElement(before: "}", isFirst: members.isEmpty) {
+            let keyOffset = offset
             guard consume("\"") else { throw expected("a key in double quotes") }
             let key = try string()
             try skipBlanks()
             guard consume(":") else { throw expected("a colon after the key") }
             var member = try value(depth: depth + 1)
             if skipped.contains(key), member.members != nil { member.content = .null }
+            member.span = keyOffset..<offset
             members.append((key, member))
         }
-        return TypedJSON(line: start, content: .object(members))
+        return TypedJSON(line: start, content: .object(members), span: opening..<offset - 1)
     }
 
     private mutating func hasElement(before end: String, isFirst: Bool) throws(Defect) -> Bool {

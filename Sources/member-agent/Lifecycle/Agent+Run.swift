@@ -54,6 +54,7 @@ extension Agent {
                 agent: agent, http: http, hangups: hangups, readSettings: readSettings, disk: loops.disk,
                 terminate: { ending.begin() }, log: log),
         ]
+        services.append(MeshNoteService(agent: agent, disk: loops.disk, log: log))
         if let prometheus = PrometheusService(agent, log: log) { services.append(prometheus) }
         if let certificate = agent.certificate { services.append(certificate) }
         if let notices { services.append(notices) }

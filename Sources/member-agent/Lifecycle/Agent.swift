@@ -30,18 +30,19 @@ struct Agent: Sendable {
 
     /// Starts a node. Checks that need no disk come first, so that a wrong setting changes nothing there.
     /// - Throws: a message that says what to do.
-    static func start(_ settings: RunSettings, on loops: AgentLoops, log: Logger) async throws(Failure)
+    static func start(_ given: RunSettings, on loops: AgentLoops, log: Logger) async throws(Failure)
         -> Agent
     {
-        let exposure = try Exposure(settings)
-        for warning in settings.warnings + exposure.warnings(settings) { log.warning("\(warning)") }
+        let exposure = try Exposure(given)
+        for warning in given.warnings + exposure.warnings(given) { log.warning("\(warning)") }
         var certificate: CertificateService?
-        if let files = settings.access.certificate { certificate = try CertificateService(files, log: log) }
+        if let files = given.access.certificate { certificate = try CertificateService(files, log: log) }
         let httpAddress = try await PortCheck.http(exposure.http, on: loops.http)
-        let directory = try StateDirectory(path: settings.stateDirectory)
-        try settings.groupKey.prepare(directory, isJoining: !settings.join.isEmpty)
-        let keyring = try settings.groupKey.keyring(in: directory)
+        let directory = try StateDirectory(path: given.stateDirectory)
+        try given.groupKey.prepare(directory, isJoining: !given.join.isEmpty)
+        let keyring = try given.groupKey.keyring(in: directory)
         let (identity, store) = try NodeIdentity.open(directory)
+        let settings = identity.restored.rows.isEmpty ? given.withoutState() : given
         directory.unmarkAsLeft()
         let localAccess = LocalAccess(
             http: Endpoint(host: httpAddress.ip, port: httpAddress.port), isSecure: certificate != nil)
@@ -123,6 +124,7 @@ extension RunSettings {
         settings.growHours = shards.growHours
         settings.moveAfter = .seconds(shards.moveAfter)
         settings.founder = founder?.description
+        settings.newMeshCommand = newMeshCommand
         settings.notifies = !notices.isEmpty
         settings.readsPrometheus = prometheus != nil
         settings.version = AgentVersion(MemberAgent.version)

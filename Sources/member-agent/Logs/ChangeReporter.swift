@@ -171,8 +171,13 @@ struct ChangeReporter {
     /// - Parameters:
     ///   - founder: the host that founds them; nil if `--bootstrap-expect` says who does.
     ///   - expected: `--bootstrap-expect`.
-    func remind(_ voting: VotingStatus, founder: Endpoint?, expected: Int) {
-        if voting.lineage == nil, let founder {
+    ///   - hasLostState: whether this host has belonged to a mesh before.
+    func remind(_ voting: VotingStatus, founder: Endpoint?, expected: Int, hasLostState: Bool = false) {
+        if voting.lineage == nil, hasLostState {
+            log.warning(
+                "no voters yet, so clusters get no numbers; this host has not found its mesh, and founds no other, see doctor"
+            )
+        } else if voting.lineage == nil, let founder {
             log.warning(
                 """
                 no voters yet, so clusters get no numbers; start \(founder), the first host of --join, or one node \

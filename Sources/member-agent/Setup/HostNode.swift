@@ -41,6 +41,37 @@ struct HostNode {
         self.lineage = lineage
     }
 
+    /// - Returns: nil if no node runs, or if this user may not read its state directory.
+    static func status(of setup: HostSetup) async -> StatusAnswer? {
+        guard let stateDirectory = try? setup.stateDirectory(), let access = LocalAccess(in: stateDirectory),
+            let response = try? await NodeClient(access).get("/v1/status")
+        else { return nil }
+        return try? NodeClient.decode(StatusAnswer.self, from: response)
+    }
+
+    /// Whether a node answers at the address in the configuration, whatever its state directory is.
+    static func answers(at setup: HostSetup) async -> Bool {
+        guard let settings = try? setup.settings(),
+            let (http, _) = Endpoint.ofNode(settings[.http] ?? "127.0.0.1:9190")
+        else { return false }
+        let client = NodeClient(
+            endpoint: http.onThisHost, token: nil,
+            security: settings[.tlsCertificateFile] == nil ? .none : .ownHost)
+        return (try? await client.get("/healthz", allowing: [503])) != nil
+    }
+
+    /// Waits up to 20 s for the node to belong to a mesh.
+    /// - Parameter withOthers: whether it has to know another living node too.
+    static func wait(for setup: HostSetup, withOthers: Bool = false) async -> HostNode? {
+        for _ in 0..<20 {
+            if let node = await HostNode(of: setup), node.hasOthers || !withOthers { return node }
+            try? await Task.sleep(for: .seconds(1))
+        }
+        return await HostNode(of: setup)
+    }
+
+    var hasOthers: Bool { addresses.count > 1 }
+
     /// Lets further hosts become voters; nil if this node is none.
     var invitation: Invitation? { isVoter ? Invitation(by: key, in: lineage) : nil }
 

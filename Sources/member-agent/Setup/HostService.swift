@@ -24,9 +24,17 @@ struct HostService {
     }
 
     /// Starts it now and at each boot.
-    func start() throws(Failure) {
-        guard system("systemctl enable --quiet --now \(unit).service") == 0 else {
-            throw .failed("The service did not start. `journalctl -u \(unit)` says why.")
-        }
+    func start() throws(Failure) { try control("enable --quiet --now") }
+
+    /// Starts it anew, also if it does not run.
+    func restart() throws(Failure) {
+        try control("enable --quiet")
+        try control("restart")
+    }
+
+    var startFailure: Failure { .failed("The service did not start. `journalctl -u \(unit)` says why.") }
+
+    private func control(_ verb: String) throws(Failure) {
+        guard system("systemctl \(verb) \(unit).service") == 0 else { throw startFailure }
     }
 }

@@ -10,22 +10,47 @@ import GossipRuntime
     import Darwin
 #endif
 
-/// The files with which a node starts on this host: its configuration, the group key and the token.
+/// The files with which a node starts on this host: its configuration, and the secrets beside it.
 struct HostSetup {
     let directory: String
     /// The name of a further node on this host; nil for the first.
     var instance: String?
+    /// The node's state directory, if it is neither in the configuration nor that of the service.
+    var givenStateDirectory: String?
+
+    static let usualDirectory = "/etc/rollcall"
 
     /// The name of the node's service, configuration and state directory.
     var unit: String { instance.map { "rollcall@\($0)" } ?? "rollcall" }
     var configurationPath: String { "\(directory)/\(unit).json" }
-    private var groupKeyPath: String { directory + "/group.key" }
-    private var tokenPath: String { directory + "/token" }
+    var service: HostService { HostService(unit: unit) }
+
+    /// For each setting that names a file with a secret: the file's name, and the setting for the secret itself.
+    private static let secretFiles: [Setting: (name: String, direct: Setting)] = [
+        .groupKeyFile: ("group.key", .groupKey), .tokenFile: ("token", .token),
+        .workerTokenFile: ("worker.token", .workerToken), .readTokenFile: ("read.token", .readToken),
+        .discordWebhookFile: ("discord-webhook.url", .discordWebhook),
+        .webhookURLFile: ("webhook.url", .webhookURL),
+    ]
 
     /// The user as which the service runs, if the package made one.
     private static let user = "rollcall"
 
     var exists: Bool { FileAccess.exists(configurationPath) }
+
+    /// Whether `init` of any version wrote this configuration for the first node of a host. Earlier versions left no mark,
+    /// but all of them put a space before the colon, which neither the manual nor usual tools do.
+    static func wrote(_ path: String) -> Bool {
+        guard path.split(separator: "/").last == "rollcall.json", let bytes = try? TypedText.read(path) else {
+            return false
+        }
+        let text = String(decoding: bytes, as: UTF8.self)
+        return text.contains(#""group_key_file" : ""#) && text.contains(#"/group.key""#)
+    }
+
+    static func directory(ofConfiguration path: String) -> String {
+        path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+    }
 
     /// The settings that differ between fleets or hosts.
     struct Choices {
@@ -36,44 +61,81 @@ struct HostSetup {
         var gossipHasIPv6 = false
         /// Only where needed, because a firewall for IPv4 does not cover it.
         var httpHasIPv6 = false
+        /// Whether this host founds the mesh.
+        var founds = false
     }
 
-    private struct Document: Encodable {
-        var advertise: String?
-        var failover: String?
-        var gossip = "0.0.0.0:9189"
-        var groupKeyFile: String
-        var http = "0.0.0.0:9190"
-        var join: [String]
-        var lineage: String?
-        var maxShards: Int?
-        var profile: String?
-        var region: String
-        var tokenFile: String
+    /// Empty while there is no configuration.
+    func settings() throws(Failure) -> [Setting: String] {
+        try ConfigurationText(path: configurationPath).settings()
     }
 
     /// The secrets of a new mesh. Those that this host has already stay.
     func newMesh(maxShards: Int?) throws(Failure) -> JoinCode {
-        let digits = SecureRandom.bytes(24).map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }
-        return JoinCode(
+        func token(_ setting: Setting) throws(Failure) -> String {
+            let digits = SecureRandom.bytes(24).map {
+                String($0 >> 4, radix: 16) + String($0 & 15, radix: 16)
+            }
+            return try secret(at: path(of: setting)) ?? digits.joined()
+        }
+        var code = JoinCode(
             join: [],
-            groupKey: try secret(at: groupKeyPath) ?? String(decoding: GroupKeyText.make(), as: UTF8.self),
-            token: try secret(at: tokenPath) ?? digits.joined(), maxShards: maxShards)
+            groupKey: try secret(at: path(of: .groupKeyFile))
+                ?? String(decoding: GroupKeyText.make(), as: UTF8.self),
+            token: try token(.tokenFile), maxShards: maxShards)
+        (code.workerToken, code.readToken) = (try token(.workerTokenFile), try token(.readTokenFile))
+        return code
     }
 
-    /// Writes the configuration last, so that a setup that was interrupted can be repeated.
-    func write(_ choices: Choices, _ code: JoinCode) throws(Failure) {
-        for (path, secret) in [(groupKeyPath, code.groupKey), (tokenPath, code.token)] {
-            guard let former = try self.secret(at: path), former != secret else { continue }
-            throw .failed("\(path) exists, and belongs to another mesh. Remove it to join this one.")
+    /// Sets this host up for the mesh of a code.
+    /// - Parameter isReplacing: whether the files are of an attempt that led to no mesh.
+    /// - Returns: the settings that changed.
+    @discardableResult
+    func write(_ choices: Choices, _ code: JoinCode, isReplacing: Bool = false) throws(Failure) -> [Setting] {
+        for (setting, secret) in [(Setting.groupKeyFile, code.groupKey), (.tokenFile, code.token)]
+        where !isReplacing {
+            guard let former = try self.secret(at: path(of: setting)), former != secret else { continue }
+            throw .failed(
+                "\(path(of: setting)) exists, and belongs to another mesh. Move it away to join this one.")
         }
-        var document = Document(
-            advertise: choices.advertise, groupKeyFile: groupKeyPath, join: code.join, lineage: code.lineage,
-            maxShards: code.maxShards, profile: code.profile, region: choices.region, tokenFile: tokenPath)
-        document.failover = code.failover
-        if choices.gossipHasIPv6 { document.gossip = "[::]:9189" }
-        if choices.httpHasIPv6 { document.http = "[::]:9190" }
-        try write(document, secrets: [groupKeyPath: code.groupKey, tokenPath: code.token])
+        let former = try settings()
+        let isSameMesh = try secret(.groupKeyFile, in: former) == code.groupKey
+        let own: [Setting: String?] = [
+            .advertise: choices.advertise, .region: choices.region, .join: code.join.joined(separator: ","),
+            .lineage: code.lineage, .bootstrapExpect: choices.founds ? "1" : nil,
+            .gossip: former[.gossip] ?? (choices.gossipHasIPv6 ? "[::]:9189" : "0.0.0.0:9189"),
+            .http: former[.http] ?? (choices.httpHasIPv6 ? "[::]:9190" : "0.0.0.0:9190"),
+        ]
+        let shared = code.shared.filter { $0.value != nil || !isSameMesh }
+        return try change(own.merging(shared) { $1 }.merging(code.secrets) { $1 })
+    }
+
+    /// Changes settings, and leaves the rest of the configuration as it is.
+    /// - Parameter values: nil removes a setting. For one that names a file with a secret, the value is the secret.
+    /// - Returns: the settings that changed.
+    @discardableResult
+    func change(_ values: [Setting: String?]) throws(Failure) -> [Setting] {
+        var text = try ConfigurationText(path: configurationPath)
+        let former = try text.settings()
+        var (keys, secrets) = (values, [Setting: String]())
+        for (setting, value) in values {
+            guard let file = Self.secretFiles[setting] else { continue }
+            keys.removeValue(forKey: setting)
+            guard try secret(setting, in: former) != value else { continue }
+            secrets[setting] = value
+            keys.updateValue(value.map { _ in path(of: setting) }, forKey: setting)
+            keys.updateValue(nil, forKey: file.direct)
+        }
+        if case let shards?? = values[.maxShards] {
+            // Further applications keep their numbers.
+            let others = SettingsReader.parts(former[.maxShards] ?? "").filter {
+                $0.contains("=") && !$0.hasPrefix("default=")
+            }
+            keys[.maxShards] = ([shards] + others).joined(separator: ",")
+        }
+        let changed = Set(try text.set(keys)).union(secrets.keys)
+        if !changed.isEmpty { try write(text, secrets: secrets) }
+        return Setting.allCases.filter(changed.contains)
     }
 
     /// Writes the configuration of a further node: that of the first one, with a name and ports of its own.
@@ -84,7 +146,7 @@ struct HostSetup {
             throw .usage("This host has no node yet. Run `init` without --instance first.")
         }
         let usual = [Setting.gossip: "127.0.0.1:9189", .http: "127.0.0.1:9190"]
-        var settings = try SettingsFile.read(path: first.configurationPath).merging(usual) { own, _ in own }
+        var settings = try first.settings().merging(usual) { own, _ in own }
         let port = try freePort()
         for (setting, port) in [(Setting.gossip, port), (.http, port + 1), (.advertise, port)] {
             guard let address = settings[setting].flatMap({ Endpoint($0) }) else { continue }
@@ -93,8 +155,12 @@ struct HostSetup {
         let host = RunSettings.Host.current(environment: [:]).name
         settings[.name] = "\(host.prefix(63 - unit.count))-\(instance ?? "")"
         settings[.stateDir] = nil
+        // Only the first node founds the mesh.
+        if settings[.bootstrapExpect] == "1" { settings[.bootstrapExpect] = nil }
         if let lineage { settings[.lineage] = lineage.description }
-        try write(Dictionary(uniqueKeysWithValues: settings.map { ($0.key.key, $0.value) }), secrets: [:])
+        var text = try ConfigurationText(path: configurationPath)
+        _ = try text.set(settings)
+        try write(text, secrets: [:])
     }
 
     /// A port that no configuration of this host uses, and neither the next one. The first node has 9189 and 9190, the
@@ -113,39 +179,66 @@ struct HostSetup {
         return port
     }
 
-    /// - Parameter secrets: by their path.
-    private func write(_ document: some Encodable, secrets: [String: String]) throws(Failure) {
-        let encoder = JSONEncoder()
-        encoder.keyEncodingStrategy = .convertToSnakeCase
-        encoder.outputFormatting = [.sortedKeys, .prettyPrinted, .withoutEscapingSlashes]
-        guard let configuration = try? encoder.encode(document) else {
-            throw .failed("The configuration cannot be written.")
-        }
-        let owner = geteuid() == 0 ? getpwnam(Self.user)?.pointee.pw_uid : nil
-        do {
-            if !FileAccess.exists(directory) {
-                try FileAccess.makeDirectory(directory)
-                if let owner { try FileAccess.setOwner(owner, of: directory) }
-            }
-            for (path, secret) in secrets {
-                try FileAccess.writeSecret(Array((secret + "\n").utf8), to: path, owner: owner)
-            }
-            try FileAccess.writeSecret(Array(configuration) + [0x0A], to: configurationPath, owner: owner)
-        } catch {
-            throw .failed(
-                "Cannot write to \(directory): \(error). Run this as root, or choose another --directory.")
+    /// The user of the node: the owner of its configuration, else the user of the service. nil for this user.
+    private var owner: UInt32? {
+        guard geteuid() == 0 else { return nil }
+        if let owner = FileAccess.owners(configurationPath)?.file, owner != 0 { return owner }
+        return getpwnam(Self.user)?.pointee.pw_uid
+    }
+
+    /// Writes the configuration last, so that a setup that was interrupted can be repeated.
+    private func write(_ text: ConfigurationText, secrets: [Setting: String]) throws(Failure) {
+        try makeDirectory(directory)
+        let files = secrets.map { (path(of: $0.key), Array(($0.value + "\n").utf8)) }
+        for (path, bytes) in files + [(configurationPath, text.bytes)] {
+            do { try FileAccess.writeSecret(bytes, to: path, owner: owner) } catch { throw unwritable(error) }
         }
     }
 
-    /// Of the node: that of its service, unless the configuration names another one.
+    private func makeDirectory(_ path: String) throws(Failure) {
+        guard !FileAccess.exists(path) else { return }
+        do {
+            try FileAccess.makeDirectory(path)
+            if let owner { try FileAccess.setOwner(owner, of: path) }
+        } catch {
+            throw unwritable(error)
+        }
+    }
+
+    private func unwritable(_ error: any Error) -> Failure {
+        .failed("Cannot write to \(directory): \(error). Run this as root, or choose another --directory.")
+    }
+
     func stateDirectory() throws(Failure) -> String {
-        try SettingsFile.read(path: configurationPath)[.stateDir] ?? HostService(unit: unit).stateDirectory
+        let configured = try settings()[.stateDir]
+        return givenStateDirectory ?? configured ?? service.stateDirectory
+    }
+
+    /// Whether the node has run.
+    func hasState() throws(Failure) -> Bool { FileAccess.exists(try stateDirectory() + "/state.sqlite") }
+
+    func meshNote() throws(Failure) -> MeshNote {
+        MeshNote(stateDirectory: try stateDirectory(), configuration: configurationPath)
+    }
+
+    /// Makes room for the `MeshNote` beside the configuration. A node in a container can write neither to this directory
+    /// nor beside its state.
+    func prepareMeshNote() throws(Failure) {
+        if let place = try meshNote().directories.last { try makeDirectory(place) }
+    }
+
+    /// Binds this host to the mesh of its node, so that it founds no other if it loses its state.
+    /// - Returns: whether that is new.
+    func record(_ lineage: Lineage) throws(Failure) -> Bool {
+        var values: [Setting: String?] = [.lineage: lineage.description]
+        if try settings()[.bootstrapExpect] == "1" { values.updateValue(nil, forKey: .bootstrapExpect) }
+        return try !change(values).isEmpty
     }
 
     /// What the next host needs, from the files of this one.
     /// - Parameter stateDirectory: of the node, if its configuration names none; nil for that of its service.
     func joinCode(stateDirectory: String? = nil) throws(Failure) -> JoinCode {
-        let settings = try SettingsFile.read(path: configurationPath)
+        let settings = try settings()
         guard let hosts = settings[.join], let groupKey = try currentGroupKey(settings, stateDirectory),
             let token = try secret(at: settings[.tokenFile] ?? "")
         else {
@@ -155,10 +248,16 @@ struct HostSetup {
                 `token_file`.
                 """)
         }
-        return JoinCode(
-            join: hosts.split(separator: ",").map(String.init), groupKey: groupKey, token: token,
-            maxShards: settings[.maxShards].flatMap { Int($0) }, profile: settings[.profile],
-            failover: settings[.failover])
+        let shards = SettingsReader.parts(settings[.maxShards] ?? "").compactMap { Int($0) }.first
+        var code = JoinCode(
+            join: SettingsReader.parts(hosts), groupKey: groupKey, token: token, maxShards: shards,
+            profile: settings[.profile], failover: settings[.failover])
+        code.workerToken = try secret(.workerTokenFile, in: settings)
+        code.readToken = try secret(.readTokenFile, in: settings)
+        code.discordWebhook = try secret(.discordWebhookFile, in: settings)
+        code.webhookURL = try secret(.webhookURLFile, in: settings)
+        code.webhookContent = settings[.webhookContent]
+        return code
     }
 
     /// The key in the operator's file, or its successor if the mesh has changed it.
@@ -166,10 +265,22 @@ struct HostSetup {
         _ settings: [Setting: String], _ stateDirectory: String?
     ) throws(Failure) -> String? {
         guard let path = settings[.groupKeyFile], let given = try secret(at: path) else { return nil }
-        let state = settings[.stateDir] ?? stateDirectory ?? HostService(unit: unit).stateDirectory
+        let state = givenStateDirectory ?? settings[.stateDir] ?? stateDirectory ?? service.stateDirectory
         guard let rotated = try RotatedKeys.read(in: state) else { return given }
         let keys = rotated.keys(insteadOf: try GroupKeyText.parse(Array(given.utf8), name: path))
         return keys.map { String(decoding: Base64.encode($0.bytes), as: UTF8.self) }.joined(separator: ",")
+    }
+
+    /// Where `init` writes the secret of a setting that names a file.
+    private func path(of setting: Setting) -> String {
+        guard let file = Self.secretFiles[setting] else { preconditionFailure("\(setting) names no secret") }
+        return "\(directory)/\(file.name)"
+    }
+
+    /// The secret in the file that `setting` names, or in the configuration itself.
+    private func secret(_ setting: Setting, in settings: [Setting: String]) throws(Failure) -> String? {
+        if let path = settings[setting] { return try secret(at: path) }
+        return Self.secretFiles[setting].flatMap { settings[$0.direct] }
     }
 
     /// - Returns: nil if there is no such file.
@@ -184,12 +295,12 @@ struct HostSetup {
     }
 
     func region() throws(Failure) -> String {
-        try SettingsFile.read(path: configurationPath)[.region] ?? "default"
+        try settings()[.region] ?? "default"
     }
 
     /// Where bots on this host reach the node. With a certificate, the bot needs a name in that.
     func botURL() throws(Failure) -> String {
-        let settings = try SettingsFile.read(path: configurationPath)
+        let settings = try settings()
         let address = settings[.http] ?? "127.0.0.1:9190"
         let endpoint = Endpoint(address)
         if settings[.tlsCertificateFile] != nil {

@@ -9,6 +9,12 @@ struct JoinCode: Codable, Equatable {
     var join: [String]
     var groupKey: String
     var token: String
+    /// nil in a mesh that has only the one token.
+    var workerToken: String?
+    var readToken: String?
+    var discordWebhook: String?
+    var webhookContent: String?
+    var webhookURL: String?
     var maxShards: Int?
     var profile: String?
     var failover: String?
@@ -29,6 +35,22 @@ struct JoinCode: Codable, Equatable {
         self.maxShards = maxShards
         self.profile = profile
         self.failover = failover
+    }
+
+    /// The secrets that all hosts have, by the setting that names their file.
+    var secrets: [Setting: String?] {
+        [
+            .groupKeyFile: groupKey, .tokenFile: token, .workerTokenFile: workerToken,
+            .readTokenFile: readToken,
+        ]
+    }
+
+    /// The other settings that all hosts have. A webhook is under the setting that names its file.
+    var shared: [Setting: String?] {
+        [
+            .maxShards: maxShards.map { String($0) }, .profile: profile, .failover: failover,
+            .discordWebhookFile: discordWebhook, .webhookContent: webhookContent, .webhookURLFile: webhookURL,
+        ]
     }
 
     /// Base64 of a checksum and JSON.
@@ -61,9 +83,9 @@ struct JoinCode: Codable, Equatable {
         throw .failed(
             """
             This node joined the mesh \(joined), but the code is for \(lineage). That is fine if you ran `recover-voters` \
-            since then. Otherwise somebody else has your group key. Stop this node, and remove its configuration and state \
-            directory. At a voter of your mesh, run `sudo member-agent rotate-key --without NAME` for each node that you do \
-            not recognise. Then use a new code.
+            since then. Otherwise somebody else has your group key. Stop this node, and move its state directory \
+            away. At a voter of your mesh, run `sudo member-agent rotate-key --without NAME` for each node that you do \
+            not recognise. Then run `sudo member-agent init --join` here with a new code.
             """)
     }
 

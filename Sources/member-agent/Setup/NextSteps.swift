@@ -1,0 +1,76 @@
+import GossipCore
+import GossipRuntime
+
+/// What `init` prints at its end: the join code, and the tokens for bots and people.
+struct NextSteps {
+    let setup: HostSetup
+    /// Of this host; nil if it does not run, or belongs to no mesh yet.
+    var node: HostNode?
+    /// With which this host joined, if its node is no voter.
+    var invitation: Invitation?
+
+    /// The nodes remember all others. The first addresses are only for the time before that.
+    static let joinMax = 5
+
+    func show() throws(Failure) {
+        var code = try setup.joinCode()
+        code.lineage = node?.lineage.description
+        // The configured hosts may all be gone, so at least one living node gets in.
+        let others = node?.addresses.filter { !code.join.contains($0) } ?? []
+        if !others.isEmpty {
+            code.join = Array((code.join.prefix(Self.joinMax - 1) + others).prefix(Self.joinMax))
+        }
+        let invitation = node?.invitation ?? invitation
+        code.invitation = invitation.map { String(decoding: Base64.encode($0.bytes), as: UTF8.self) }
+        print(
+            """
+
+            To add a host, install Rollcall there, and run:
+
+              sudo member-agent init --join
+
+            It asks for this code, which contains the secrets of the mesh:
+
+              \(try code.text())
+            """)
+        if invitation == nil || node?.isClosed == false {
+            print(
+                """
+
+                When all hosts are there, choose which of them can become voters. Run this at a voter:
+
+                  sudo member-agent admit NAME ...
+                """)
+        }
+        try showTokens(of: code)
+    }
+
+    private func showTokens(of code: JoinCode) throws(Failure) {
+        let url = try setup.botURL()
+        print(
+            """
+
+            To connect an argus-dpy bot on this host, set these variables for it:
+
+              ARGUS_FLEET_URL=\(url)
+              ARGUS_FLEET_TOKEN=\((code.workerToken ?? code.token).prefix { $0 != "," })
+              ARGUS_FLEET_GROUP=\(try setup.region())
+
+            """)
+        print(
+            code.maxShards != nil
+                ? "For a shard, the bot also needs that token as SECRET_KEY."
+                : "If Rollcall is to give out shards, run `sudo member-agent init --max-shards N`.")
+        if code.workerToken == nil {
+            print("That token can also stop nodes. docs/secrets.md says how to give bots one that cannot.")
+        }
+        guard let token = code.readToken else { return }
+        print(
+            """
+
+            To see the view, open this address. Its token can only read, so give that one to Prometheus too:
+
+              \(url)/?token=\(token.prefix { $0 != "," })
+            """)
+    }
+}

@@ -1,0 +1,156 @@
+import ArgumentParser
+import GossipCore
+import GossipRuntime
+
+/// The flags of `init` that become settings, and the questions that stand in for them on a new host.
+struct SetupChoices: ParsableArguments {
+    @Option(help: "Region of this host. [default: it asks, else default]")
+    var region: String?
+
+    @Option(
+        help: .init(
+            "Name or address at which other hosts reach this one. [default: it asks, else the address from which this host sends]",
+            valueName: "host"))
+    var address: String?
+
+    @Option(
+        help: .init(
+            """
+            Number of the bot's shards, if Rollcall is to give them out. Other hosts get it with the code. \
+            [default: it asks, else none]
+            """, valueName: "n"))
+    var maxShards: Int?
+
+    @Option(
+        help: .init(
+            """
+            standard or fast: whether a spare replaces a dead host in about 75 or 15 seconds. Other hosts get it with the \
+            code. [default: it asks if there are shards, else standard]
+            """, valueName: "mode"))
+    var failover: String?
+
+    @Flag(
+        help:
+            "Read the URL of a Discord webhook for alerts from standard input. Other hosts get it with the code."
+    )
+    var webhook = false
+
+    @Flag(help: "Ask nothing, and use the defaults.")
+    var yes = false
+
+    var isEmpty: Bool { region == nil && address == nil && maxShards == nil && failover == nil && !webhook }
+
+    /// Writes the files of a host that belongs to no mesh.
+    /// - Parameter given: the code of the mesh to join; nil for a new mesh.
+    /// - Returns: the settings that changed.
+    @discardableResult
+    func write(_ setup: HostSetup, joining given: JoinCode?) throws(Failure) -> [Setting] {
+        let former = try setup.settings()
+        let asks = !yes && !setup.exists
+        func answer(_ question: String, usual: String) -> String {
+            asks ? Question(text: question, usual: usual).ask() : usual
+        }
+        var code = if let given { given } else { try setup.newMesh(maxShards: maxShards) }
+        let region = region ?? answer("Region of this host", usual: former[.region] ?? "default")
+        let found = HostAddress.sending(towards: code.join)
+        let usualHost = former[.advertise].flatMap { Endpoint($0)?.host } ?? found?.ip
+        guard
+            let host = address
+                ?? usualHost.map({ answer("Address at which other hosts reach this one", usual: $0) })
+        else { throw .usage("The address of this host cannot be determined. Set --address.") }
+        let own = try HostAddress(host, found: found, port: Self.port(in: former))
+        if given == nil, maxShards == nil {
+            let text = answer("Number of shards to give out (none if the bot chooses its own)", usual: "none")
+            code.maxShards = Int(text)
+            guard code.maxShards != nil || text.lowercased() == "none" else {
+                throw .usage(
+                    "The number of shards must be a number or none, not '\(text)'. Nothing was written.")
+            }
+        }
+        var mode = failover ?? code.failover
+        if mode == nil, given == nil, code.maxShards != nil {
+            mode = answer(
+                "Failover when a host dies: standard (75 s) or fast (15 s, for bots with rollcall-discord)",
+                usual: "standard")
+        }
+        // Without the default, older releases can read the configuration.
+        code.failover = try mode.map(Self.mode).flatMap { $0 == "standard" ? nil : $0 }
+        if webhook {
+            code.discordWebhook = Self.readWebhook()
+        } else if given == nil {
+            let text = answer("URL of a Discord webhook for alerts", usual: "none")
+            code.discordWebhook = text.lowercased() == "none" ? nil : TypedText.value(text)
+        }
+        try Self.check(region: region, maxShards: code.maxShards, webhook: code.discordWebhook)
+        let endpoint = own.endpoint.description
+        if given != nil, code.join == [endpoint] {
+            throw .usage("This code is from \(endpoint) itself. Use one that another host prints.")
+        }
+        if !code.join.contains(endpoint), code.join.count < NextSteps.joinMax { code.join.append(endpoint) }
+        if let note = own.note { print(note) }
+        let choices = HostSetup.Choices(
+            region: region, advertise: own.advertise?.description, gossipHasIPv6: Resolver.supportsIPv6,
+            httpHasIPv6: own.isIPv6, founds: given == nil)
+        return try setup.write(choices, code, isReplacing: setup.exists)
+    }
+
+    /// What the flags change on a host that is set up, for `HostSetup.change`.
+    func changes(to setup: HostSetup) throws(Failure) -> [Setting: String?] {
+        let hook = webhook ? Self.readWebhook() : nil
+        try Self.check(region: region, maxShards: maxShards, webhook: hook)
+        let given: [Setting: String?] = [
+            .region: region, .maxShards: maxShards.map { String($0) }, .failover: try failover.map(Self.mode),
+            .discordWebhookFile: hook,
+        ]
+        var values = given.filter { $0.value != nil }
+        guard let address else { return values }
+        let former = try setup.settings()
+        let join = SettingsReader.parts(former[.join] ?? "")
+        let own = try HostAddress(
+            address, found: HostAddress.sending(towards: join), port: Self.port(in: former))
+        if let note = own.note { print(note) }
+        values.updateValue(own.advertise?.description, forKey: .advertise)
+        // The join code passes `join` on. Without `lineage`, a single entry is the first host itself.
+        let endpoint = own.endpoint.description
+        if former[.lineage] != nil, !join.contains(endpoint) {
+            values[.join] = (join + [endpoint]).joined(separator: ",")
+        } else if former[.lineage] == nil, join.count == 1, HostSetup.wrote(setup.configurationPath) {
+            values[.join] = endpoint
+        }
+        for setting in [Setting.gossip, .http] where own.isIPv6 {
+            guard let bound = former[setting].flatMap({ Endpoint($0) }), bound.host == "0.0.0.0" else {
+                continue
+            }
+            values[setting] = Endpoint(host: "::", port: bound.port).description
+        }
+        return values
+    }
+
+    private static func port(in settings: [Setting: String]) -> UInt16 {
+        (settings[.advertise] ?? settings[.gossip]).flatMap { Endpoint($0)?.port } ?? 9189
+    }
+
+    private static func mode(_ text: String) throws(Failure) -> String {
+        guard let mode = ShardSettings.FailoverMode(rawValue: text.lowercased()) else {
+            throw .usage("--failover must be standard or fast, not '\(text)'. Nothing was written.")
+        }
+        return mode.rawValue
+    }
+
+    private static func readWebhook() -> String {
+        print("URL of the Discord webhook: ", terminator: "")
+        StandardOutput.flush()
+        return TypedText.value(readLine() ?? "")
+    }
+
+    /// Refuses what would keep the node from starting.
+    private static func check(region: String?, maxShards: Int?, webhook: String?) throws(Failure) {
+        var flags: [Setting: String] = [.stateDir: "unused"]
+        flags[.region] = region
+        flags[.maxShards] = maxShards.map { String($0) }
+        _ = try RunSettings(SettingsReader(flags: flags, environment: [:]), host: .current(environment: [:]))
+        if let webhook, WebAddress(webhook) == nil {
+            throw .usage("The webhook must be a URL that begins with https://. Nothing was written.")
+        }
+    }
+}
