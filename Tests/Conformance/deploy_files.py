@@ -33,8 +33,8 @@ def for_ipv6(text: str) -> str:
 
 
 def header_commands(path: Path) -> list[list[str]]:
-    """The commands in the comment at the top of a file."""
-    lines = re.findall(r"^#   (.*)", path.read_text(), re.MULTILINE)
+    """The commands in the comment at the top of a file, without the line that sets shell variables."""
+    lines = re.findall(r"^#   (?![A-Z]+=)(.*)", path.read_text(), re.MULTILINE)
     return [shlex.split(line, comments=True) for line in "\n".join(lines).replace("\\\n", "").splitlines()]
 
 
@@ -42,6 +42,7 @@ def header_secrets(path: Path, discord_token: str) -> dict[str, str]:
     """The secrets that the first command of the header stores."""
     values = {"$DISCORD_TOKEN": discord_token, "$(member-agent keygen)": keygen(),
               "$(openssl rand -hex 24)": secrets.token_hex(24)}
+    values |= {f"${name}": secrets.token_hex(24) for name in re.findall(r"\b([A-Z]+)=\$\(openssl", path.read_text())}
     pairs = [word.removeprefix("--from-literal=").split("=") for word in header_commands(path)[0] if "=" in word]
     return {name: values[value] for name, value in pairs}
 
@@ -60,6 +61,11 @@ class Deployment:
         raise NotImplementedError
 
     def bot_variables(self, host: Host) -> dict[str, str]:
+        raise NotImplementedError
+
+    @property
+    def read_token(self) -> str:
+        """The token for browsers."""
         raise NotImplementedError
 
 
@@ -82,6 +88,10 @@ class Kubernetes(Deployment):
         """The port and the path that a rollout waits for."""
         probe = self.sidecar["readinessProbe"]["httpGet"]
         return {it["name"]: it["containerPort"] for it in self.sidecar["ports"]}[probe["port"]], probe["path"]
+
+    @property
+    def read_token(self) -> str:
+        return self.secrets["read-token"]
 
     def replace_group_key(self) -> None:
         self.secrets["group-key"] = keygen()
@@ -158,6 +168,10 @@ class Nomad(Deployment):
         [service] = self.group["service"]
         return labelled(self.group["network"][0]["port"])[service["port"]]["static"], service["check"][0]["path"]
 
+    @property
+    def read_token(self) -> str:
+        return self.secrets["read_tokens"]
+
     def replace_group_key(self) -> None:
         self.secrets["group_key"] = keygen()
 
@@ -191,6 +205,11 @@ class Compose(Deployment):
         self.services = yaml.safe_load(COMPOSE.read_text())["services"]
         self.discord_token = discord_token
         self.dotenv: dict[str, dict[str, str]] = {}
+        self.printed = ""
+
+    @property
+    def read_token(self) -> str:
+        return re.findall(r"/\?token=(\S+)", self.printed)[0]
 
     def nodes(self, hosts: list[Host], directory: Path) -> list[Node]:
         """Runs the commands of the header on each host."""
@@ -201,7 +220,7 @@ class Compose(Deployment):
             command = other if code else first
             assert command[:7] == "docker compose run --rm --user root rollcall".split()
             node.create()
-            output = node.run(command[7:], user=0, typed=code)
+            self.printed = output = node.run(command[7:], user=0, typed=code)
             code = code or re.findall(r"secrets of the mesh:\s+(\S+\n)", output)[0]
             lines = [line.replace("$(hostname)", node.name), *re.findall(r"ARGUS_FLEET_TOKEN=\S+", output),
                      f"DISCORD_TOKEN={self.discord_token}"]

@@ -42,7 +42,7 @@ class Site:
         # pytest shows it if the test fails.
         cleanup.callback(lambda: print(self.mesh.logs()))
         for node in self.nodes:
-            node.settings["token"] = deployment.bot_variables(node.machine)["ARGUS_FLEET_TOKEN"]
+            node.settings["token"] = deployment.read_token
             node.launch()
 
     def discord(self, shards: int) -> Fake:
@@ -144,10 +144,42 @@ def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, platform):
     patiently("the bot with Argus has a number", lambda: identity in first.numbers())
     assert len({site.deployment.bot_variables(node.machine)["ARGUS_CLUSTER_ID"] for node in site.nodes}) == 3
 
+    of_bots = site.deployment.bot_variables(first.machine)["ARGUS_FLEET_TOKEN"]
+    assert [first.post("/v1/leave", {}, token=it).status_code for it in (of_bots, first.token)] == [401, 403]
+
     # Without a lifeline, the shard would be taken for longer than this deadline.
     victim = site.holders()[min(discord.live().values(), key=lambda life: life.begin).shard]
     bots[victim].kill()
     patiently("the spare has the shard", lambda: set(site.holders().values()) == bots.keys() - {victim})
+
+
+@needs_root
+def test_the_bots_of_a_pod_are_accepted_at_each_step_of_a_token_change(deploy):
+    """The steps of docs/secrets.md. A bot that restarts before its pod has the newer secret, and its node the older one."""
+    kubernetes = Kubernetes()
+    kubernetes.addresses = dict(list(kubernetes.addresses.items())[:1])
+    [node] = deploy(kubernetes).nodes
+    node.wait_ready()
+    old, new = kubernetes.secrets["worker-token"], "new" * 8
+
+    def statuses(secret: str, token: str) -> tuple[int, int]:
+        shards = node.get("/status", headers={"Authorization": secret})
+        return shards.status_code, node.post("/fleet/heartbeat", {"identity": "a"}, token=token).status_code
+
+    def check_bot() -> None:
+        variables = kubernetes.bot_variables(node.machine)
+        shards, heartbeat = statuses(variables["SECRET_KEY"], variables["ARGUS_FLEET_TOKEN"])
+        # The node has no voters, and does not know the cluster. Only a wrong secret gets 403 or 401.
+        assert shards in (200, 503) and heartbeat in (404, 503)
+
+    for step in ({"worker-tokens": f"{new},{old}"}, {"worker-token": new}, {"worker-tokens": new}):
+        kubernetes.secrets |= step
+        check_bot()
+        node.kill()
+        node.container = kubernetes.container(node.machine)
+        node.start()
+        check_bot()
+    assert statuses(old, old) == (403, 401)
 
 
 @needs_root

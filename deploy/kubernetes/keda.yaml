@@ -45,4 +45,4 @@ metadata:
   name: rollcall
 spec:
   secretTargetRef:
-    - {parameter: token, name: rollcall, key: token}
+    - {parameter: token, name: rollcall, key: read-token}

@@ -1,11 +1,15 @@
 # A bot with two shards and a spare: three pods, each with a node beside the bot. See docs/containers.md.
 # Change what is marked with "your". Then make the secrets, once:
 #
+#   WORKER=$(openssl rand -hex 24) READ=$(openssl rand -hex 24)
 #   kubectl create secret generic rollcall --from-literal=discord-token="$DISCORD_TOKEN" \
-#     --from-literal=group-key="$(member-agent keygen)" --from-literal=token="$(openssl rand -hex 24)"
+#     --from-literal=group-key="$(member-agent keygen)" --from-literal=token="$(openssl rand -hex 24)" \
+#     --from-literal=worker-tokens="$WORKER" --from-literal=worker-token="$WORKER" \
+#     --from-literal=read-tokens="$READ" --from-literal=read-token="$READ"
 #   kubectl apply -f rollcall.yaml
 #
-# The view: kubectl port-forward bot-0 9190, then http://127.0.0.1:9190/?token=TOKEN
+# The nodes accept the lists in worker-tokens and read-tokens. Bots send worker-token, and KEDA sends read-token.
+# The view: kubectl port-forward bot-0 9190, then http://127.0.0.1:9190/?token=$READ
 apiVersion: v1
 kind: Service
 metadata:
@@ -82,6 +86,8 @@ spec:
             - {name: ROLLCALL_STATE_DIR, value: /var/lib/rollcall/state}
             - {name: ROLLCALL_GROUP_KEY_FILE, value: /etc/rollcall/group-key}
             - {name: ROLLCALL_TOKEN_FILE, value: /etc/rollcall/token}
+            - {name: ROLLCALL_WORKER_TOKEN_FILE, value: /etc/rollcall/worker-tokens}
+            - {name: ROLLCALL_READ_TOKEN_FILE, value: /etc/rollcall/read-tokens}
           ports:
             - {name: gossip, containerPort: 9189, protocol: UDP}
             - {name: http, containerPort: 9190}
@@ -117,12 +123,12 @@ spec:
             - {name: DISCORD_TOKEN, valueFrom: {secretKeyRef: {name: rollcall, key: discord-token}}}
             # For rollcall-discord.
             - {name: ROLLCALL_URL, value: "http://127.0.0.1:9190"}
-            - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: rollcall, key: token}}}
+            - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: rollcall, key: worker-token}}}
             # For argus-dpy.
             - {name: ARGUS_CLUSTER_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: ARGUS_FLEET_URL, value: "http://127.0.0.1:9190"}
             - {name: ARGUS_FLEET_GROUP, value: default} # your region
-            - {name: ARGUS_FLEET_TOKEN, valueFrom: {secretKeyRef: {name: rollcall, key: token}}}
+            - {name: ARGUS_FLEET_TOKEN, valueFrom: {secretKeyRef: {name: rollcall, key: worker-token}}}
       volumes:
         - name: secrets
           secret:
@@ -131,6 +137,8 @@ spec:
             items:
               - {key: group-key, path: group-key}
               - {key: token, path: token}
+              - {key: worker-tokens, path: worker-tokens}
+              - {key: read-tokens, path: read-tokens}
   volumeClaimTemplates:
     - metadata:
         name: state

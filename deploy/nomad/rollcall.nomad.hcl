@@ -1,9 +1,13 @@
 # A bot with two shards and a spare: three Nomad clients, each with a node beside the bot. See docs/containers.md.
 # Change what is marked with "your". Then make the secrets, once:
 #
+#   WORKER=$(openssl rand -hex 24) READ=$(openssl rand -hex 24)
 #   nomad var put nomad/jobs/bot discord_token="$DISCORD_TOKEN" \
-#     group_key="$(member-agent keygen)" token="$(openssl rand -hex 24)"
+#     group_key="$(member-agent keygen)" token="$(openssl rand -hex 24)" \
+#     worker_tokens="$WORKER" worker_token="$WORKER" read_tokens="$READ"
 #   nomad job run rollcall.nomad.hcl
+#
+# The nodes accept the lists in worker_tokens and read_tokens. Bots send worker_token. Give $READ to browsers and Prometheus.
 job "bot" {
   group "bot" {
     count = 3 # your shards plus a spare; at least 3
@@ -100,6 +104,9 @@ job "bot" {
         ROLLCALL_GROUP_KEY_FILE = "${NOMAD_SECRETS_DIR}/group-key"
         ROLLCALL_TOKEN_FILE     = "${NOMAD_SECRETS_DIR}/token"
 
+        ROLLCALL_WORKER_TOKEN_FILE = "${NOMAD_SECRETS_DIR}/worker-tokens"
+        ROLLCALL_READ_TOKEN_FILE   = "${NOMAD_SECRETS_DIR}/read-tokens"
+
         # With IPv6, write the clients as [fd00::1]:9189.
         ROLLCALL_JOIN   = "10.0.0.1:9189,10.0.0.2:9189,10.0.0.3:9189" # your clients
         ROLLCALL_GOSSIP = "0.0.0.0:9189"
@@ -131,6 +138,24 @@ job "bot" {
         gid         = 10001
       }
 
+      template {
+        destination = "secrets/worker-tokens"
+        data        = "{{ with nomadVar \"nomad/jobs/bot\" }}{{ .worker_tokens }}{{ end }}"
+        change_mode = "noop"
+        perms       = "0400"
+        uid         = 10001
+        gid         = 10001
+      }
+
+      template {
+        destination = "secrets/read-tokens"
+        data        = "{{ with nomadVar \"nomad/jobs/bot\" }}{{ .read_tokens }}{{ end }}"
+        change_mode = "noop"
+        perms       = "0400"
+        uid         = 10001
+        gid         = 10001
+      }
+
       resources {
         cpu    = 50
         memory = 64
@@ -156,8 +181,8 @@ job "bot" {
         perms       = "0400"
         data        = <<-END
           DISCORD_TOKEN={{ with nomadVar "nomad/jobs/bot" }}{{ .discord_token }}{{ end }}
-          SECRET_KEY={{ with nomadVar "nomad/jobs/bot" }}{{ .token }}{{ end }}
-          ARGUS_FLEET_TOKEN={{ with nomadVar "nomad/jobs/bot" }}{{ .token }}{{ end }}
+          SECRET_KEY={{ with nomadVar "nomad/jobs/bot" }}{{ .worker_token }}{{ end }}
+          ARGUS_FLEET_TOKEN={{ with nomadVar "nomad/jobs/bot" }}{{ .worker_token }}{{ end }}
           END
       }
 
