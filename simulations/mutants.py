@@ -1,4 +1,4 @@
-"""The rules of voting, shards and the judge, each with a mutant: the code without it. `scripts/mutants` runs them."""
+"""The rules of voting, shards, the judge and actions, each with a mutant: the code without it. `scripts/mutants` runs them."""
 
 from typing import NamedTuple
 
@@ -21,6 +21,7 @@ SHARDS = "Sources/Sharding/"
 NODE = "Sources/GossipCore/Node/"
 MEMBERSHIP = "Sources/Membership/"
 JUDGEMENT = "Sources/Operations/Judgement/"
+ACTIONS = "Sources/Operations/Actions/"
 
 MUTANTS = [
     # docs/protocol.md, Suspicion and Refutation
@@ -497,5 +498,94 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ".margin: .seconds(20)",
         "--shards --story product --seed 3",
         "INV-17",
+    ),
+    # docs/actions.md, Checks
+    Mutant(
+        "actsBesideOthers",
+        ACTIONS + "ActionLine.swift",
+        "predecessor(in: picture) == nil ? firstSince",
+        "predecessor(in: picture) != \"\" ? firstSince",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "countsDrainedVoters",
+        ACTIONS + "StepCheck.swift",
+        "$0.id != own && !drained.contains($0.id) }",
+        "$0.id != own }",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "handsVotesToFailedDisks",
+        ACTIONS + "StepCheck.swift",
+        "guard !unable.isEmpty else",
+        "guard unable.count > 9 else",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "movesWithoutSpares",
+        ACTIONS + "StepCheck.swift",
+        "guard missing > 0 else { return nil }",
+        "guard missing > 99 else { return nil }",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "takesShardsForProcesses",
+        ACTIONS + "StepCheck.swift",
+        "other.report.process == holder.report.process",
+        "other.report.process == 1",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "spendsTheReserve",
+        ACTIONS + "StepCheck.swift",
+        "budget.available < count",
+        "budget.left < count",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "leavesRunningShards",
+        ACTIONS + "StepCheck.swift",
+        "guard !running.isEmpty else",
+        "guard running.count > 99 else",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "resizesAtDrainedNodes",
+        ACTIONS + "StepCheck.swift",
+        "$0.isRunning && drained.contains($0.home)",
+        "$0.isRunning && drained.count > 99",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "drainsDuringAResize",
+        ACTIONS + "StepCheck.swift",
+        "guard let needed, !drained.contains(own)",
+        "guard let needed, drained.count > 99",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "strandsProcesses",
+        ACTIONS + "StepCheck.swift",
+        "Set(processes).count < processes.count",
+        "Set(processes).count > processes.count",
+        "--shards --story actions --seed 1",
+        "INV-18",
+    ),
+    Mutant(
+        "overlooksLateCrashes",
+        ACTIONS + "ShardMoves.swift",
+        "for holder in moved { successors",
+        "for holder in moved.prefix(0) { successors",
+        "--shards --story actions --seed 1",
+        "INV-18",
     ),
 ]

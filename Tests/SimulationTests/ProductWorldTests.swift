@@ -73,6 +73,19 @@ struct ProductWorldTests {
         #expect(world.mesh.picture(0)?.members.contains { $0.record.state == .dead } == true)
     }
 
+    @Test("The shards of a refused process move together, though they tried again one after the other")
+    func refusedProcess() {
+        var world = ProductWorld(seed: 1, hosts: 1, shards: 6)
+        for _ in 0..<3 {
+            world.addProcess(at: 0, shards: 3, isNamed: true)
+            world.run(seconds: 25)
+        }
+        world.breakProcess(of: 3, .refused)
+        world.run(seconds: 36)
+        #expect(world.bots[3...5].allSatisfy { $0.heldAt > 75 })
+        #expect(world.checker.violation == nil)
+    }
+
     @Test("The bounds notice a spare that does not take over, but only while it reaches a majority")
     func bounds() {
         for isCutOff in [false, true] {

@@ -19,6 +19,7 @@ struct PermissionTests {
                 "/v1/status", "/v1/members", "/v1/fleets", "/v1/overview", "/v1/fleet", "/v1/cluster",
                 "/v1/shards",
                 "/v1/scale", "/v1/events", "/v1/history", "/v1/availability", "/v1/action",
+                "/v1/action/check",
             ]
         ),
         (

@@ -162,6 +162,16 @@ struct Failover: Sendable {
         fatalCodes[lease.session.shard] == nil && lease.heardAt.map { now - $0 < Self.reportLife } == true
     }
 
+    /// The wait for its first turn does not count against a bot, unless that turn has failed too, and its node has just lost
+    /// another shard. Otherwise the shards of one process would each stand in line twice.
+    private func darkTime(of lease: Lease, at now: Instant) -> Instant.Span {
+        let health = lease.health
+        guard health.darkFor > .zero, !health.isStarting, let since = health.darkSince,
+            failures.contains(where: { $0.key.node == lease.node && now - $0.value < Self.spareLife })
+        else { return health.darkFor }
+        return max(health.darkFor, now - since)
+    }
+
     private func isDue(_ lease: Lease, _ backoff: IdentifyBackoff, _ patience: Instant.Span, at now: Instant)
         -> Bool
     {
@@ -179,7 +189,7 @@ struct Failover: Sendable {
         // A bot's set-up can be slow, and a snapshot can be two heartbeats old. Doubling ends futile moves.
         let factor =
             (health.isStarting ? 4 : health.isFromSnapshot ? 2 : 1) << min(moves[shard] ?? 0, 6)
-        guard health.darkFor >= patience * factor else { return false }
+        guard darkTime(of: lease, at: now) >= patience * factor else { return false }
         // A restart helps a hung bot even without a spare.
         return health.isHung || hasSpare
     }

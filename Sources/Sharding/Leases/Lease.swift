@@ -52,7 +52,10 @@ struct Lease: Sendable {
     var bot: BotPlace? { node.map { BotPlace(node: $0, instance: instance) } }
 
     /// The same for leases that are known to belong to one process.
-    var process: SessionID { cluster == 0 ? turnLeader ?? session : SessionID(high: 0, low: cluster) }
+    var process: SessionID {
+        if report.process != 0 { return SessionID(high: 0, low: UInt64(report.process)) }
+        return cluster == 0 ? turnLeader ?? session : SessionID(high: 0, low: cluster)
+    }
 
     /// Records that the bot is told now that it may run.
     mutating func promise(_ terms: ShardTerms, at now: Instant) {

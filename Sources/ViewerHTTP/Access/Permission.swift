@@ -22,7 +22,7 @@ extension Route {
         case .connect, .beat, .disconnect, .handover, .identify, .shardStatus: .shards
         case .register, .heartbeat: .ingest
         case .view, .cluster, .targets, .config, .status, .members, .fleets, .overview, .fleet, .oneCluster,
-            .shards, .scale, .events, .history, .availability, .action, .metrics, .page:
+            .shards, .scale, .events, .history, .availability, .action, .checkAction, .metrics, .page:
             .read
         case .leave, .drain, .forget, .forgetCluster, .resize, .testWebhooks: .operate
         case .rotateKey, .admit, .restart, .evacuate, .undrain, .cancelAction: .host
