@@ -349,8 +349,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "movesNoShard",
         SHARDS + "Coordinator/Failover.swift",
-        "health.darkFor >= patience * factor",
-        "health.darkFor >= patience * factor * 100",
+        "at: now) >= patience * factor",
+        "at: now) >= patience * factor * 100",
         "--shards --story liveness --seeds 10",
         "INV-16",
     ),
@@ -454,8 +454,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "countsFullDisks",
         JUDGEMENT + "Margin.swift",
-        "host.diskError != nil || host.diskDelay == .hung",
-        "host.diskDelay == .hung",
+        "if host.hasFailedDisk {",
+        "if host.diskDelay == .hung {",
         "--shards --story product --seed 7",
         "INV-17",
     ),

@@ -257,7 +257,9 @@ extension Shards {
         _ question: ShardQuestion, _ application: ApplicationID, _ asker: Asker, at now: Instant,
         into outbox: inout ShardOutbox
     ) -> Bool {
-        withPool(application, into: &outbox) { $0?.ask(question, asker, at: now, into: &$1) ?? false }
+        // A former voter cannot free the slot any more, and its successor would wait for the end of the lease.
+        if case .end = question, !voters.contains(own) { return false }
+        return withPool(application, into: &outbox) { $0?.ask(question, asker, at: now, into: &$1) ?? false }
     }
 
     private mutating func decided(

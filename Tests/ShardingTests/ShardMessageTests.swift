@@ -23,7 +23,7 @@ struct ShardMessageTests {
             .beat(session, standby), .connect(session, instance: 0, cluster: 0, can: .standBy),
             .resize(16, .live),
             .connect(session, instance: .max, cluster: 0),
-            .connect(session, instance: 0, cluster: 0, waiter: .max), .beat(session, SessionReport()),
+            .beat(session, SessionReport()),
             .beat(session, report), .end(session), .end(session, handover: [1, 2]), .giveBack(session),
             .identify(session, age: 44_000),
             .identify(
@@ -61,6 +61,28 @@ struct ShardMessageTests {
             #expect(ShardMessage(encoded: bytes) == message)
             #expect(bytes.count <= Limits.messageBytesMax)
             #expect(ShardMessage.owns(bytes))
+        }
+    }
+
+    @Test(
+        "A bot's process is a tail, which a node of the first level does not get",
+        arguments: [nil, GatewayState.connected])
+    func process(gateway: GatewayState?) {
+        var report = SessionReport()
+        (report.gateway, report.process) = (gateway, .max)
+        let application = ApplicationID(name: "default")
+        let pairs: [(ShardQuestion, plain: ShardQuestion)] = [
+            (.beat(session, report), .beat(session, SessionReport())),
+            (
+                .connect(session, instance: 0, cluster: 0, waiter: .max),
+                .connect(session, instance: 0, cluster: 0)
+            ),
+        ]
+        for (question, plain) in pairs {
+            let message = ShardMessage.question(1, application, question)
+            #expect(ShardMessage(encoded: message.encoded) == message)
+            #expect(message.atFirstLevel == .question(1, application, plain))
+            #expect(message.encoded.starts(with: message.atFirstLevel.encoded))
         }
     }
 

@@ -86,6 +86,19 @@ struct ProductWorldTests {
         #expect(world.checker.violation == nil)
     }
 
+    @Test("A shard that is given back while there is no coordinator is free with the next one")
+    func disconnectDuringTakeover() throws {
+        var world = ProductWorld(seed: 1, hosts: 3, shards: 1)
+        world.run(seconds: 10)
+        let coordinator = try #require(world.coordinator)
+        world.addProcess(at: (coordinator + 1) % 3, isNamed: false)
+        world.run(seconds: 10)
+        world.crashHost(coordinator)
+        world.giveBack(0)
+        world.run(seconds: 25)
+        #expect(world.checker.isAllServed && world.checker.violation == nil)
+    }
+
     @Test("The bounds notice a spare that does not take over, but only while it reaches a majority")
     func bounds() {
         for isCutOff in [false, true] {

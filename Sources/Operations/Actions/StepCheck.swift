@@ -39,7 +39,11 @@ package struct StepCheck {
                     "most shards are not connected, so Discord might not let \(pool.name(of: group)) in again"
             )
         }
-        return spares(for: group, in: pool, emptied: emptied) ?? identifies(group.count, in: pool)
+        // A process with a free place may take a shard, and then identifies those that it has again.
+        let sizes = Dictionary(grouping: pool.sessions.map(\.report.process).filter { $0 != 0 }) { $0 }.values
+            .map(\.count)
+        let again = min(pool.sessions.count - group.count, group.count * (sizes.max() ?? 0))
+        return spares(for: group, in: pool, emptied: emptied) ?? identifies(group.count + again, in: pool)
     }
 
     /// Bots at a drained node cannot take their shards back, so spares must.
@@ -67,12 +71,12 @@ package struct StepCheck {
     }
 
     func identifies(_ count: Int, in pool: ShardPool) -> Lack? {
-        guard let budget = pool.budget, budget.available < count else { return nil }
+        guard count > 0, let budget = pool.budget, budget.available < count else { return nil }
         let minutes = (budget.resetAt.age(of: picture.generatedAt) + 59_999) / 60_000
         return Lack(
             awaited: "identifies",
             reason: """
-                that takes \(Phrase.count(count, "identify", "identifies").plain), and the day's budget has \
+                that may take \(Phrase.count(count, "identify", "identifies").plain), and the day's budget has \
                 \(budget.available) beside its reserve. More come in \(minutes) min
                 """)
     }
@@ -157,7 +161,11 @@ package struct StepCheck {
         }
         let failed = zip(candidates, picture.nodeNotices.values(of: candidates) { $0.host.hasFailedDisk })
             .filter { $1 == true }.map { Margin.Voter(id: $0.0.id, name: $0.0.name, state: .diskFailed) }
-        let unable = voters.filter { $0.state != .voting && $0.state != .off } + failed
+        // A suspect voter counts as off here, and could still be chosen.
+        let gone = Set(picture.members.map(\.record).filter { $0.state.isGone }.map(\.id))
+        let known = Set(picture.members.map(\.record.id))
+        let unable =
+            voters.filter { $0.state != .voting && known.contains($0.id) && !gone.contains($0.id) } + failed
         guard !unable.isEmpty else { return nil }
         return Lack(
             awaited: "nodes that can take over the vote",

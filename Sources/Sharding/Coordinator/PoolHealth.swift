@@ -13,8 +13,11 @@ package struct IdentifyBudget: Hashable, Sendable {
         self.resetAt = resetAt
     }
 
-    /// Those that bots without a shard can get. The rest is kept for bots that reconnect.
-    package var available: Int { Int(clamping: left - min(left, IdentifyPacer.reserve)) }
+    /// Those that an operator's action may count on. The reserve is for bots that reconnect, and a change of coordinator loses
+    /// a batch.
+    package var available: Int {
+        max(Int(clamping: left) - Int(IdentifyPacer.reserve) - IdentifyPacer.batch, 0)
+    }
 }
 
 /// What a coordinator has found out about its pool as a whole. It is the tail of the pool's row.

@@ -20,7 +20,7 @@ package struct IdentifyPacer: Sendable {
     /// Identifies of the day that are kept for people who repair things.
     package static let reserve: UInt64 = 20
     /// Identifies that are taken from the day at a time.
-    private static let batch = 8
+    static let batch = 8
 
     /// A time in which one process may identify.
     struct Turn: Sendable {

@@ -20,6 +20,7 @@ struct BotRequests: Sendable {
         var isBeingGranted = false
         /// Whether its bot was told to ask again, and the request is kept for that.
         var isParked: Bool { isBeingGranted && id == nil }
+        var isEnd: Bool { if case .end = question { true } else { false } }
     }
 
     private let own: NodeID
@@ -37,7 +38,7 @@ struct BotRequests: Sendable {
     private static let patience = Instant.Span.seconds(3)
     /// The same for `/identify`: discord.py gives a connection attempt up after 60 s.
     private static let identifyPatience = Instant.Span.seconds(45)
-    /// How long a node tries to give back a shard that its bot did not get. A new coordinator may have to be found first.
+    /// How long a node tries to give back a shard that its bot did not get, or has left. A new coordinator may have to be found first.
     private static let returnPatience = Instant.Span.seconds(30)
     /// How long a parked connect waits for its bot. Bots ask again after a second or two.
     private static let parkingPatience = Instant.Span.seconds(5)
@@ -229,9 +230,10 @@ struct BotRequests: Sendable {
                 switch request.question {
                 case .identify: Self.identifyPatience
                 case .giveBack: Self.returnPatience
+                case .end where request.id == nil: Self.returnPatience
                 default: request.isParked ? Self.parkingPatience : Self.patience
                 }
-            if now - request.since >= patience, request.isBeingGranted, let id = request.id {
+            if now - request.since >= patience, request.isBeingGranted || request.isEnd, let id = request.id {
                 replies.append((id, .unavailable(retryAfter: 1)))
                 requests[key]?.id = nil
                 requests[key]?.since = now

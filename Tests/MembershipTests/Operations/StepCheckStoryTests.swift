@@ -131,10 +131,11 @@ struct StepCheckStoryTests {
 
     @Test("No shard is restarted with the reserve of the day's identifies")
     func spentBudget() throws {
-        var stage = stage(hosts: 1, identifies: 23, (0, 2))
+        var stage = stage(hosts: 1, identifies: 31, (0, 2))
         for goal in [all, .restart(application: Self.name, shard: 1)] {
             let refusal = #expect(throws: Rollout.Refusal.self) { try stage.begin(goal, at: 0) }
-            #expect(refusal?.reason.hasPrefix("that takes 2 identifies, and the day's budget has 1") == true)
+            #expect(
+                refusal?.reason.hasPrefix("that may take 2 identifies, and the day's budget has 1") == true)
         }
     }
 

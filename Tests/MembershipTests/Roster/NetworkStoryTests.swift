@@ -69,7 +69,11 @@ struct NetworkStoryTests {
     @Test("A node that cannot catch up says so, until it has")
     func outOfSync() {
         var world = tunnel(in: 400, out: .max, identityBytes: 250, cutSeconds: 1.5)
-        world.run(for: .seconds(150))
+        // A node judges once a second.
+        for _ in 0..<150 {
+            world.run(for: .seconds(1))
+            _ = world.assessment(4)
+        }
         #expect(problems(world, 4).contains { $0.kind == .outOfSync })
         for host in [3, 4] { world.hosts[host].datagramBytesMax = .max }
         world.run(for: .seconds(30))

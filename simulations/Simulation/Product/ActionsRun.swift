@@ -23,7 +23,7 @@ enum ActionsRun {
         var random = SeededGenerator(seed: ~seed)
         func draw(_ choices: Int...) -> Int { choices[random.below(choices.count)] }
         let (hosts, shards) = (draw(1, 2, 2, 3, 3, 3, 3, 4, 4, 5, 5, draw(6, 7)), draw(1, 2, 2, 3, 4))
-        let identifies = draw(0, 0, 0, 1) == 1 ? 20 + 2 * shards + random.below(6) : nil
+        let identifies = draw(0, 0, 0, 1) == 1 ? 20 + 2 * shards + random.below(16) : nil
         var world = ProductWorld(
             seed: seed, hosts: hosts, shards: shards, buckets: draw(1, 2, shards), identifies: identifies)
         world.sink = sink
