@@ -567,8 +567,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "drainsDuringAResize",
         ACTIONS + "StepCheck.swift",
-        "guard let needed, !drained.contains(own)",
-        "guard let needed, drained.count > 99",
+        "!= nil }), !drained.contains(own)",
+        "!= nil }), drained.count > 99",
         "--shards --story actions --seed 1",
         "INV-18",
     ),

@@ -77,12 +77,15 @@ extension Rollout {
         if !options.isForced {
             let line = ActionLine(goal.kind, of: goal.application.map { ApplicationID(name: $0) }, picture)
             if let other = line.predecessor(in: picture) { throw Refusal("\(other) is under way") }
-            if let reason = obstacle(to: goal, pools, check) ?? obstacleToEmptying(goal, pools, check) {
+            if let reason = obstacle(to: goal, pools, check) ?? laterWait(goal, pools, check) {
                 throw Refusal(reason)
             }
         }
+        let handsOver = check.isVoteNeeded || goal == .leave && check.isVoter && check.voterNames.count > 1
         let vote =
-            check.isVoteNeeded ? ["This node would hand over its vote, if another one may take it"] : []
+            handsOver
+            ? ["This node would hand over its vote. If no further node can take it, the voters become fewer"]
+            : []
         switch goal {
         case .restart(_, let shard):
             return pools.map { pool in
@@ -184,9 +187,20 @@ extension Rollout {
         }
     }
 
-    /// What an action that takes this node out of service would wait for, sooner or later.
-    private static func obstacleToEmptying(_ goal: Goal, _ pools: [ShardPool], _ check: StepCheck) -> String?
-    {
+    /// What an action that may begin would wait for, sooner or later.
+    private static func laterWait(_ goal: Goal, _ pools: [ShardPool], _ check: StepCheck) -> String? {
+        if case .resize(_, let shards, let mode) = goal, let pool = pools.first,
+            shards > pool.size?.shards ?? 0
+        {
+            let unable = pool.sessions.filter { mode == .live && $0.report.switching == nil }
+            if !unable.isEmpty {
+                return "the bots of \(pool.name(of: unable)) cannot change while they run. Leave out --live"
+            }
+            let missing = pool.missingBots(for: shards)
+            if missing > 0 {
+                return "it would wait for \(Phrase.count(missing, "more bot", "more bots").plain)"
+            }
+        }
         guard goal.application == nil else { return nil }
         for pool in pools where goal == .evacuate {
             let own = pool.sessions.filter { $0.home == check.own }

@@ -60,6 +60,8 @@ package struct Rollout: Sendable {
     /// Whether a failure has to take back that this node stands aside, or is drained.
     private var undoesDrain = false
     private var hasDrained = false
+    /// The names of the voters before this node handed over its vote.
+    private var formerVoters: [String]?
 
     /// Longer than the coordinator remembers a spare.
     private static let settlingSpan = Instant.Span.seconds(7)
@@ -244,6 +246,7 @@ package struct Rollout: Sendable {
         } else if !isAsked {
             guard check.handover == nil else { return }
             if !hasDrained { undoesDrain = !check.picture.status.isDrained }
+            formerVoters = check.voterNames
             orders.append(.prepareStop(isForGood: goal == .leave || check.isVoteNeeded))
             return phase = .voting(isAsked: true, mayStop: nil)
         } else if mayStop == nil {
@@ -251,6 +254,12 @@ package struct Rollout: Sendable {
             return phaseSince = now
         } else if check.isVoteNeeded, !options.isForced {
             return
+        }
+        if let former = formerVoters.take(), former != check.voterNames {
+            let names = Phrase.list(check.voterNames.map { "\(node: $0)" }, shown: 5).plain
+            steps.append(
+                check.voterNames.count == 1 ? "The only voter is \(names) now" : "The voters are \(names) now"
+            )
         }
         if goal == .leave { return end(.done, "This node is leaving") }
         let isDrained = exchange(&hasDrained, with: true)
@@ -261,11 +270,14 @@ package struct Rollout: Sendable {
         guard !isRefused, !check.isVoteNeeded else {
             return end(.failed, "\(result). Do not stop it yet: \(Self.voteIsNeeded)")
         }
-        end(
-            .done,
-            result
-                + (goal == .drain
-                    ? ". Its bots keep running until you stop them" : ", and its host can be switched off"))
+        guard goal == .evacuate else {
+            return end(.done, result + ". Its bots keep running until you stop them")
+        }
+        let free = check.picture.pools.filter(\.wasUsed).reduce(0) {
+            $0 + max(($1.size?.shards ?? 0) - $1.sessions.count, 0)
+        }
+        let loss = free == 0 ? "" : ". " + Phrase.count(free, "shard has", "shards have").plain + " no bot"
+        end(.done, result + ", and its host can be switched off" + loss)
     }
 
     // MARK: Its end
@@ -303,6 +315,9 @@ package struct Rollout: Sendable {
 
     private mutating func fail(_ reason: String) {
         var sentences = ["Stopped after \(progress)", reason]
+        if let shard = moves.leaving {
+            sentences.append("The bot of \(shard) was already asked to stop, and still does")
+        }
         if let home = moves.lastHome { sentences.append("Read the log of the shard's last bot, at \(home)") }
         if lack.awaited == Self.restartedSpare {
             sentences.append("Read the spares' logs. Those at a drained node do not count")

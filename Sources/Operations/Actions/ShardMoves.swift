@@ -32,6 +32,8 @@ struct ShardMoves: Sendable {
         var soak: Instant.Span?
         /// The sessions that ran before. Any may belong to the same process.
         var running: [Int: WallTime]
+        /// The shards whose bots reported a connection. For these it is not enough that the next bot beats.
+        var connected: Set<Int>
         /// Shards that have moved before, and may go along.
         var excused: [Int]
         var hadFatalCode: Bool
@@ -41,6 +43,8 @@ struct ShardMoves: Sendable {
     /// The node of the last bot on the shard that is awaited, or that has failed.
     private(set) var lastHome: String?
     private var move: Move?
+    /// The shard whose bot has been asked to leave, and has not done so yet.
+    private(set) var leaving: String?
     /// The bots that have connected a shard since it moved.
     private var successors: [Key: ShardPool.Holder] = [:]
 
@@ -58,7 +62,9 @@ struct ShardMoves: Sendable {
         }
         move = Move(
             application: pool.name, holder: holder, reason: reason, soak: soak,
-            running: Dictionary(running) { first, _ in first }, excused: excused.map(\.shard),
+            running: Dictionary(running) { first, _ in first },
+            connected: Set(pool.sessions.filter { $0.shardState == .connected }.map(\.shard)),
+            excused: excused.map(\.shard),
             hadFatalCode: pool.health.fatalCode != nil)
     }
 
@@ -93,18 +99,22 @@ struct ShardMoves: Sendable {
         let (target, name) = (move.holder, pool.name(of: [move.holder]))
         self.move?.stableSince = nil
         lastHome = sessions[target.shard]?.homeName ?? lastHome
-        if sessions[target.shard]?.since == target.since {
+        leaving = sessions[target.shard]?.since == target.since ? name : nil
+        if leaving != nil {
             return .asking(
                 .release(pool.application, shard: target.shard, since: target.since, move.reason),
                 awaited: "the bot of \(name) to stop")
         }
         guard let soak = move.soak else { return finish(["S\(name.dropFirst()) has no bot"]) }
         let shards = move.running.keys.sorted()
+        func isUp(_ holder: ShardPool.Holder) -> Bool {
+            holder.isRunning && (holder.shardState == .connected || !move.connected.contains(holder.shard))
+        }
         let moved = shards.compactMap { sessions[$0] }.filter {
-            $0.isRunning && $0.since != move.running[$0.shard]
+            isUp($0) && $0.since != move.running[$0.shard]
         }
         for holder in moved { successors[Key(application: pool.name, shard: holder.shard)] = holder }
-        if let dark = ([target.shard] + shards).first(where: { sessions[$0]?.isRunning != true }) {
+        if let dark = ([target.shard] + shards).first(where: { sessions[$0].map(isUp) != true }) {
             lastHome = sessions[dark]?.homeName ?? lastHome
             let name = pool.name(of: [dark])
             return failure(of: dark, sessions[dark], in: pool, move).map { .failed($0) }

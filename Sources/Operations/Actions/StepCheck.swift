@@ -51,17 +51,16 @@ package struct StepCheck {
         let isClosed = { (node: NodeID) in drained.contains(node) || node == emptied }
         let homeless = holders.filter { isClosed($0.home) }
         guard let place = homeless.first?.homeName else { return nil }
-        // These get a spare when their leases end.
-        let orphans = pool.holders.filter { holder in
-            (holder.state != .held || holder.shardState == .silent)
-                && !homeless.contains { $0.shard == holder.shard }
-        }
+        // These have no bot, or get a spare when their leases end.
+        let served = Set(
+            (pool.holders.filter { $0.state == .held && $0.shardState != .silent } + homeless).map(\.shard))
+        let orphans = (0..<(pool.size?.shards ?? 0)).filter { !served.contains($0) }
         let spares =
             pool.spares - pool.health.sparePlaces.filter { isClosed($0.node) }.reduce(0) { $0 + $1.count }
         let missing = homeless.count + orphans.count - spares
         guard missing > 0 else { return nil }
         let need = homeless.count == 1 ? "needs a spare" : "need \(homeless.count) spares"
-        let others = orphans.isEmpty ? "" : " beside those for \(pool.name(of: orphans)), whose bot is gone"
+        let others = orphans.isEmpty ? "" : " beside those for \(pool.name(of: orphans)), without a bot"
         return Lack(
             awaited: missing == 1 ? "a spare on another host" : "\(missing) spares on other hosts",
             reason: """
@@ -117,19 +116,25 @@ package struct StepCheck {
 
     /// What this node lacks to give out no more shards.
     var drain: Lack? {
-        let needed = picture.pools.first { pool in
-            pool.resize != nil
-                && (pool.holders.contains { $0.home == own }
-                    || pool.health.sparePlaces.contains { $0.node == own })
+        // In a resize, a bot is neither a holder nor a spare for a moment, so it is unknown which nodes are needed.
+        guard let needed = picture.pools.first(where: { $0.resize != nil }), !drained.contains(own) else {
+            return nil
         }
-        guard let needed, !drained.contains(own) else { return nil }
         return Lack(
             awaited: "the end of a resize",
-            reason: "the resize of \(needed.name) needs the bots at this node. Let it end, or turn it back")
+            reason: "the resize of \(needed.name) may need the bots at this node. Let it end, or turn it back"
+        )
     }
 
     /// What this node lacks to stop for good, beside a successor for its vote.
     var leave: Lack? {
+        if !picture.status.hasMajority, voters.count > 1, isVoter {
+            return Lack(
+                awaited: "a majority",
+                reason:
+                    "the voters have no majority, and may need this node to regain it. First follow `member-agent doctor`"
+            )
+        }
         for pool in picture.pools {
             let running = pool.holders.filter {
                 $0.home == own && ($0.isRunning || $0.shardState == .starting)
@@ -171,6 +176,9 @@ package struct StepCheck {
             awaited: "nodes that can take over the vote",
             reason: "the majority needs the vote of this node, since \(Margin.reasons(unable).plain)")
     }
+
+    var voterNames: [String] { voters.map(\.name) }
+    var isVoter: Bool { voters.contains { $0.id == own } }
 
     /// Whether another node runs that may vote, as far as this one knows. It does not know of `--no-vote`.
     var hasSuccessor: Bool {

@@ -70,6 +70,13 @@ struct Evidence {
         }
     }
 
+    /// The names of the living nodes that give out no shards.
+    var drainedNodes: [String] {
+        zip(living, picture.nodeNotices.values(of: living) { $0.isDrained }).filter { $1 == true }.map(
+            \.0.name
+        ).sorted()
+    }
+
     /// The pools with a known size that were used at least once.
     var usedPools: [ShardPool] { picture.pools.filter { $0.size != nil && $0.wasUsed } }
 

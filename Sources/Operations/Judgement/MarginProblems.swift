@@ -21,11 +21,19 @@ enum MarginProblems {
         }
         guard !missing.isEmpty, evidence.picture.status.hasMajority else { return nil }
         let one = missing.count == 1
+        let isReplaced = missing.allSatisfy { voter in
+            voter.state == .off && evidence.living.contains { $0.name == voter.name }
+        }
         return Problem(
             .margin, missingVoters.subject, .warning,
             "\(one ? "Voter" : "Voters") \(.list(missing.map { "\(node: $0.name)" })) \(one ? "does" : "do") not vote",
             why: "\(margin.hosts).",
-            remedy: """
+            remedy: isReplaced
+                ? """
+                A new node of that name runs, and takes over the vote after a minute. If only admitted nodes may vote, first \
+                \(command: "forget") the old one, and \(command: "admit") the new one.
+                """
+                : """
                 Start the voters that are off, with their state directories. Or add a host, which takes over a vote after a minute.
                 """)
     }

@@ -63,11 +63,14 @@ enum OwnProblems {
                     remedy:
                         "Compare the group key files of both hosts. Or the address belongs to another mesh."))
         }
-        if evidence.findings.isDrained {
+        for name in evidence.drainedNodes {
+            let place: Phrase = name == own ? "" : " on its host"
             problems.append(
                 Problem(
-                    .drained, own, .notice, "Node \(node: own) is drained", why: "It gives out no shards.",
-                    remedy: "When you are done, restart it, or run \(command: "member-agent drain --undo")"))
+                    .drained, name, .notice, "Node \(node: name) is drained", why: "It gives out no shards.",
+                    remedy:
+                        "When you are done, restart it, or run \(command: "member-agent drain --undo")\(place)"
+                ))
         }
         return problems
     }

@@ -64,6 +64,14 @@ enum PoolProblems {
         let missing = (0..<expected).filter { !held.contains($0) }
         let free = missing.count
         guard pool.wasUsed, !silent.isEmpty || free > 0 else { return [] }
+        let drained = free == 0 ? [] : evidence.drainedNodes
+        let undo: Phrase =
+            drained.isEmpty
+            ? ""
+            : """
+            Bots get no shard at \(.list(drained.map { "\(node: $0)" })), because of a drain. If they wait there, run \
+            \(command: "member-agent drain --undo") on that host. Otherwise:\(" ")
+            """
         if free == size.shards {
             let what = size.shards == 1 ? "its shard" : "any of its \(size.shards) shards"
             return [
@@ -72,7 +80,7 @@ enum PoolProblems {
                     "The bot\(suffix(pool)) is down: no process reports for \(shards: what, of: pool)",
                     why: "Either no process runs, or none reaches its node. Both are offline in Discord.",
                     remedy: """
-                        See whether the bot's processes run. If not, read their logs, and start them. If they do, check their \
+                        \(undo)See whether the bot's processes run. If not, read their logs, and start them. If they do, check their \
                         Rollcall secret and the address of their node.
                         """)
             ]
@@ -108,7 +116,7 @@ enum PoolProblems {
                 .botDown, pool.name, .down, shards: silent.map(\.shard) + missing, .list(what),
                 why:
                     "\(trace)The bot \(free == 0 ? "may be" : "is") offline in \(count == 1 ? "its" : "their") guilds.",
-                remedy: unknown == 0 ? restart : homes.isEmpty ? start : "\(restart) \(start)"
+                remedy: "\(undo)\(unknown == 0 ? restart : homes.isEmpty ? start : "\(restart) \(start)")"
             )
         ]
     }

@@ -84,6 +84,7 @@ extension PoolCoordinator {
         leases.grant(lease)
         released.remove(shard)
         supervisor.onGrant(of: shard, to: connect.spare)
+        if supervisor.discountSpare(at: connect.asker.node) { changed.insert(ShardRow.poolKey) }
         return nil
     }
 

@@ -21,6 +21,16 @@ struct PoolSupervisor: Sendable {
         failover.onGrant(of: shard, to: bot)
     }
 
+    /// Takes a spare out of the count at once, so that no action sees both its shard and the spare.
+    /// - Returns: whether the count has changed.
+    mutating func discountSpare(at node: NodeID) -> Bool {
+        guard let place = health.sparePlaces.firstIndex(where: { $0.node == node }) else { return false }
+        health.spares -= 1
+        health.sparePlaces[place].count -= 1
+        if health.sparePlaces[place].count == 0 { health.sparePlaces.remove(at: place) }
+        return true
+    }
+
     /// Keeps only what is known about bots, so that a broken spare still goes last.
     mutating func forgetShards() {
         let bots = failover.withoutShards

@@ -97,7 +97,11 @@ extension Responder {
 
     private var voterNames: String {
         let picture = service.picture
-        return picture.status.voting.voters.map { picture.name(of: $0) }.joined(separator: ", ")
+        let voters = picture.status.voting.voters
+        let living = voters.filter { voter in
+            picture.members.contains { $0.record.id == voter && !$0.record.state.isGone }
+        }
+        return (living.isEmpty ? voters : living).map { picture.name(of: $0) }.joined(separator: ", ")
     }
 
     /// From now on only the present voters and the nodes in `?name=NAME`, also repeated, can become voters. With `?proof=P`,

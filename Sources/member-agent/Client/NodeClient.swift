@@ -149,7 +149,7 @@ struct NodeClient: Sendable {
             )
         case 401, 403:
             throw .failed(
-                "The node at \(endpoint) refused the token. Set its viewer token with ROLLCALL_TOKEN, "
+                "The node at \(endpoint) refused the token. Use sudo on its host, or set its read token or viewer token with ROLLCALL_TOKEN, "
                     + "ROLLCALL_TOKEN_FILE or ROLLCALL_VIEWER_TOKEN.")
         case 429:
             throw .failed("Too many requests to the node at \(endpoint). Wait a minute, then try again.")

@@ -25,7 +25,8 @@ struct ForgetCommand: AsyncParsableCommand {
 
     func run() async throws {
         let client = try client.client()
-        if !action.force, let objection = try await client.check("forget", []), !objection.isSuccess {
+        if !action.force, var objection = try await client.check("forget", []), !objection.isSuccess {
+            if !action.dryRun { objection.state = "failed" }
             return try action.report(objection)
         }
         let members = try NodeClient.decode([MemberAnswer].self, from: try await client.get("/v1/members"))

@@ -49,11 +49,14 @@ struct ResizeCommand: AsyncParsableCommand {
         let query =
             ["shards=\(shards)", "restart_all=\(restartAll)", "live=\(live)"]
             + ActionOptions.parameter("application", application)
+        // A bot that has just started looks like one that does not report.
+        let former = wait ? try await pools(at: client)?.first { $0.name == application }?.shards ?? [] : []
+        let doReport = !former.isEmpty && former.allSatisfy { $0.connection?.state == "connected" }
         var answer = try await options.result(
             of: "resize", "/v1/shards/\(PercentEncoding.segment(application))/resize", query, at: client)
         if answer.state == "done", wait {
             options.say(answer.message)
-            answer = try await end(of: answer, application, shards, at: client)
+            answer = try await end(of: answer, application, shards, doReport: doReport, at: client)
         } else if answer.state == "done", !answer.message.hasSuffix("already") {
             answer.message += ". `member-agent shards` shows the progress"
         }
@@ -76,7 +79,9 @@ struct ResizeCommand: AsyncParsableCommand {
     }
 
     /// Follows the resize until every shard runs under the new number.
-    private func end(of begun: ActionAnswer, _ application: String, _ shards: Int, at client: NodeClient)
+    private func end(
+        of begun: ActionAnswer, _ application: String, _ shards: Int, doReport: Bool, at client: NodeClient
+    )
         async throws -> ActionAnswer
     {
         var (answer, printed, progressAt) = (begun, "", Clocks.monotonic())
@@ -89,7 +94,9 @@ struct ResizeCommand: AsyncParsableCommand {
             guard let pool = try await pools(at: client)?.first(where: { $0.name == application }) else {
                 continue
             }
-            let running = pool.shards.count { ["connected", "held"].contains($0.connection?.state) }
+            let running = pool.shards.count {
+                $0.connection?.state == "connected" || !doReport && $0.connection?.state == "held"
+            }
             (answer.done, answer.total) = (pool.resize?.movedShards ?? running, shards)
             let progress = "\(answer.done ?? 0) of \(Figures.plural(shards, "shard", "shards"))"
             var waiting = "Waiting for shards to connect"
@@ -106,6 +113,11 @@ struct ResizeCommand: AsyncParsableCommand {
                 return ended(
                     "failed",
                     "The resize has stopped after \(progress). \(stall) It goes on when that is repaired")
+            } else if let unable = pool.resize?.unableBots, unable > 0 {
+                return ended(
+                    "failed",
+                    "\(Figures.plural(unable, "bot", "bots")) cannot change while running. Repeat this without --live"
+                )
             } else if let missing = pool.resize?.missingBots, missing > 0 {
                 waiting = "Waiting for \(Figures.plural(missing, "more bot", "more bots"))"
             } else if pool.resize == nil, running == shards || pool.shards.isEmpty {

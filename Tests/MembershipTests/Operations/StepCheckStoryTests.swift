@@ -190,7 +190,36 @@ struct StepCheckStoryTests {
         #expect(stage.rollout?.message.contains("may or may not have begun") == true)
     }
 
-    @Test("A node without a majority forgets nobody")
+    @Test("A shard that was connected is not restarted by a bot that only beats")
+    func silentSuccessor() throws {
+        var stage = stage((1, 1), (2, 1))
+        try stage.begin(all, at: 0)
+        stage.run(seconds: 30) { $0.holder(of: 0) == nil }
+        stage.world.bots[0].reports = false
+        #expect(stage.finish() == .failed && stage.dark[1].isEmpty)
+    }
+
+    @Test("Every node names a drain as the cause of an outage")
+    func drainAsCause() throws {
+        var stage = stage((0, 2))
+        try stage.begin(.evacuate, at: 0, isForced: true)
+        #expect(stage.finish() == .done && stage.rollout?.message.hasSuffix("2 shards have no bot") == true)
+        stage.run(seconds: 15)
+        let problems = try #require(stage.mesh.assessment(1)?.judgement.problems)
+        #expect(problems.map(\.kind) == [.botDown, .drained])
+        #expect(problems[0].remedy.plain.hasPrefix("Bots get no shard at host-0, because of a drain"))
+    }
+
+    @Test("A voter that leaves says who votes now")
+    func leaving() throws {
+        var stage = stage()
+        try stage.begin(.leave, at: 0)
+        #expect(
+            stage.finish() == .done
+                && stage.rollout?.steps == ["The only voter is host-\(stage.world.voters[0]) now"])
+    }
+
+    @Test("A node without a majority forgets nobody, and as a voter does not leave")
     func forgetting() throws {
         var stage = stage()
         stage.crash(1)
@@ -199,5 +228,6 @@ struct StepCheckStoryTests {
         stage.crash(2)
         stage.run(seconds: 15)
         #expect(StepCheck(try #require(stage.mesh.assessment(0))).objectionToForgetting != nil)
+        #expect(try objection(to: .leave, at: 0, &stage)?.hasPrefix("the voters have no majority") == true)
     }
 }

@@ -66,6 +66,8 @@ struct GatewayBot {
     var hasFailed = false
     var wantsShortLease = false
     var obeysLeave = true
+    /// Whether its beats have the state of its connection.
+    var reports = true
     var fault: (kind: Fault, since: Double)?
     var run: Run?
     /// When each call is due. While its answer is awaited, this is its timeout.
@@ -85,6 +87,7 @@ struct GatewayBot {
         var report = SessionReport()
         (report.gateway, report.switching) = (run?.gateway, run?.switching)
         report.process = program?.name ?? 0
+        if !reports { report.gateway = nil }
         if let fault, fault.kind == .hangs, now - fault.since >= 10 {
             report.gateway = .hung(seconds: UInt16(clamping: Int(now - fault.since)))
         }

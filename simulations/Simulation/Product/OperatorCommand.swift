@@ -18,7 +18,7 @@ struct OperatorCommand {
     let goal: Rollout.Goal
     let startsAt: Double
     private(set) var wasDrained = false
-    /// The names of the processes when the command began, by shard.
+    /// The names of the processes when the command took its first step, by shard.
     private(set) var processes: [Int: UInt32] = [:]
     private var phase = Phase.due
 
@@ -40,6 +40,9 @@ struct OperatorCommand {
         case .looking: begin(&world)
         case .running:
             guard let rollout = world.operations[host].rollout, rollout.goal == goal else { return end() }
+            for bot in world.bots where !rollout.hasChanged {
+                if let run = bot.run { processes[run.shard.number] = bot.program?.name }
+            }
             guard rollout.state != .running else { return nil }
             world.note(
                 "\(goal.kind) \(rollout.hasChanged || rollout.state == .done ? "\(rollout.state)" : "refused")",
@@ -78,7 +81,6 @@ struct OperatorCommand {
                 try Rollout(goal, options, assessment, at: world.mesh.monotonic(at: host)))
             world.note("actions", "at host \(host): \(goal)")
             wasDrained = assessment.picture.status.isDrained
-            for bot in world.bots { if let run = bot.run { processes[run.shard.number] = bot.program?.name } }
             phase = .running
         } catch {
             guard world.now - startsAt >= 2 else { return }
