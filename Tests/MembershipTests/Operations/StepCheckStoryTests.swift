@@ -196,7 +196,7 @@ struct StepCheckStoryTests {
         try stage.begin(all, at: 0)
         stage.run(seconds: 30) { $0.holder(of: 0) == nil }
         stage.world.bots[0].reports = false
-        #expect(stage.finish() == .failed && stage.dark[1].isEmpty)
+        #expect(stage.finish() == .failed && stage.world.bots[1].heldAt < 0)
     }
 
     @Test("Every node names a drain as the cause of an outage")
