@@ -29,6 +29,7 @@ READS = ["/api/fleet/view", "/api/fleet/cluster?fleet=asia&number=1", "/api/flee
          "/v1/cluster?identity=silent", "/v1/cluster?identity=pending", "/v1/shards", "/v1/scale", "/metrics", "/healthz",
          "/readyz", "/readyz/joined", "/v1/action", "/"]
 HISTORY_READS = ["/v1/history", "/v1/availability"]
+DRY_RUN_ARGUMENTS = {"restart": ["--all"], "resize": ["8"], "forget": ["lost"]}
 
 
 def number(node: AgentPlane, identity: str, fleet: str = "asia") -> int:
@@ -81,7 +82,9 @@ class Showcase:
         for line in self.lines:
             if line.endswith(" flag --json"):
                 command = line.split()[1]
-                printed = shards.operate(self.main, command, "--json").stdout
+                acts = f"command {command} flag --dry-run" in self.lines
+                words = ["--dry-run", *DRY_RUN_ARGUMENTS.get(command, [])] if acts else []
+                printed = shards.operate(self.main, command, "--json", *words).stdout
                 for document in printed.splitlines() if command == "events" else [printed]:
                     lines.update(interface.of_json(f"command {command} --json ", json.loads(document)))
         for name, data in self.events:

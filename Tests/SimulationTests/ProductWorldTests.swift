@@ -99,6 +99,18 @@ struct ProductWorldTests {
         #expect(world.checker.isAllServed && world.checker.violation == nil)
     }
 
+    @Test("A process that keeps crashing also loses the shards that never got a turn")
+    func crashingProcess() {
+        var world = ProductWorld(seed: 1, hosts: 1, shards: 3)
+        for _ in 0..<2 {
+            world.addProcess(at: 0, shards: 3, isNamed: true)
+            world.run(seconds: 25)
+        }
+        world.breakProcess(of: 0, .crashLoops)
+        world.run(seconds: 57)
+        #expect(world.bots[3...5].allSatisfy { $0.serves != nil } && world.checker.violation == nil)
+    }
+
     @Test("The bounds notice a spare that does not take over, but only while it reaches a majority")
     func bounds() {
         for isCutOff in [false, true] {

@@ -25,6 +25,8 @@ struct Failover: Sendable {
     private var spares: [Spare: Instant] = [:]
     /// The last bot that each shard was granted to.
     private var grantees: [Int: Spare] = [:]
+    /// How often that bot has come back under its name since the shard was last connected.
+    private var returns: [Int: Int] = [:]
     /// When a shard was last taken from each bot.
     private var failures: [BotPlace: Instant] = [:]
     /// How often each shard was moved since it was last connected.
@@ -36,6 +38,7 @@ struct Failover: Sendable {
     private static let spareLife = Instant.Span.seconds(15)
     private static let eagerSpareLife = Instant.Span.seconds(5)
     private static let reportLife = Instant.Span.seconds(3)
+    private static let returnsMax = 4
     private static let failureMemory = Instant.Span.seconds(3_600)
 
     var fatalCode: CloseCode? { fatalCodes.min { $0.key < $1.key }?.value.code }
@@ -62,7 +65,7 @@ struct Failover: Sendable {
             fatalCodes[shard] = code.isFatal ? (code, now) : nil
         } else if state == .connected {
             fatalCodes[shard] = nil
-            moves[shard] = nil
+            (moves[shard], returns[shard]) = (nil, nil)
         } else if state == nil, let fatal = fatalCodes[shard], now - fatal.at > .seconds(120) {
             fatalCodes[shard] = nil
         }
@@ -75,6 +78,8 @@ struct Failover: Sendable {
     mutating func onGrant(of shard: Int, to bot: Spare) {
         spares[bot] = nil
         vacated[shard] = nil
+        let isBack = bot.place.instance != 0 && grantees[shard]?.place == bot.place
+        returns[shard] = isBack ? returns[shard, default: 0] + 1 : nil
         grantees[shard] = bot
     }
 
@@ -127,7 +132,10 @@ struct Failover: Sendable {
             leases.update(lease.session.shard) { $0.health.restartClock() }
         }
         guard let patience else { return [] }
-        let candidates = isMassFailure ? failing.filter(\.health.isHung) : failing
+        let starved = reporting.filter { lease in
+            isStarved(lease) && !failing.contains { $0.session == lease.session }
+        }
+        let candidates = isMassFailure ? failing.filter(\.health.isHung) : failing + starved
         let trial = isMassFailure ? trial(among: cut, patience, at: now) : nil
         var ended: [Int] = []
         for lease in candidates + (trial.map { [$0] } ?? [])
@@ -157,6 +165,11 @@ struct Failover: Sendable {
         return cut.first { mayMove($0, at: now) && now - ($0.health.darkSince ?? now) >= patience * 4 }
     }
 
+    /// Whether its process keeps crashing before this shard has had a turn, so that no back-off sees the loop.
+    private func isStarved(_ lease: Lease) -> Bool {
+        lease.health.isDark && returns[lease.session.shard, default: 0] >= Self.returnsMax
+    }
+
     /// Without a recent beat the state may be out of date, as while the bot's node restarts.
     private func mayMove(_ lease: Lease, at now: Instant) -> Bool {
         fatalCodes[lease.session.shard] == nil && lease.heardAt.map { now - $0 < Self.reportLife } == true
@@ -178,7 +191,7 @@ struct Failover: Sendable {
         let (shard, health) = (lease.session.shard, lease.health)
         guard mayMove(lease, at: now) else { return false }
         let hasSpare = spares.count > vacated.count
-        if hasSpare, health.isSlowed,
+        if hasSpare, health.isSlowed || isStarved(lease),
             spares.keys.contains(where: {
                 $0.place != lease.bot && !$0.abilities.contains(.lastResort)
                     && backoff.delay(of: shard, for: $0.place, at: now) == nil

@@ -118,7 +118,12 @@ struct TruthRecord {
             }, at: now)
         crashLoop.note(world.bots.contains { [.crashLoops, .refused].contains($0.fault?.kind) }, at: now)
         spare.note(hosts.contains { $0.spares > 0 }, at: now)
-        withoutSpare.note(!spare.holds, at: now)
+        // A bot that has lost a shard pauses before it asks for one.
+        let isAsked = world.bots.contains {
+            $0.run == nil && $0.fault?.kind != .killed && $0.heldAt <= now
+                && world.hosts[$0.host].reachesMajority
+        }
+        withoutSpare.note(!isAsked, at: now)
         withoutCoordinator.note(world.coordinator == nil || world.coordinator != coordinator, at: now)
         coordinator = world.coordinator
     }
