@@ -464,7 +464,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         JUDGEMENT + "Margin.swift",
         "let node, state == .voting {",
         "let node, state != .off {",
-        "--shards --story product --seed 12",
+        "--shards --story product --seed 30",
         "INV-17",
     ),
     Mutant(
@@ -472,7 +472,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         JUDGEMENT + "MarginProblems.swift",
         "member.record.state == .left ||",
         "member.record.state == .forgotten ||",
-        "--shards --story product --seed 68",
+        "--shards --story product --seed 83",
         "INV-17",
     ),
     Mutant(
@@ -499,6 +499,14 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story product --seed 3",
         "INV-17",
     ),
+    Mutant(
+        "keepsFailuresAsFormerVoter",
+        "Sources/GossipCore/Electorate/Electorate.swift",
+        "status.isVoter && $0.last",
+        "$0.last",
+        "--shards --story product --seed 221",
+        "INV-17",
+    ),
     # docs/actions.md, Checks
     Mutant(
         "actsBesideOthers",
@@ -513,7 +521,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "$0.id != own && !drained.contains($0.id) }",
         "$0.id != own }",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 21",
         "INV-18",
     ),
     Mutant(
@@ -521,7 +529,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "guard !unable.isEmpty else",
         "guard unable.count > 9 else",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 48",
         "INV-18",
     ),
     Mutant(
@@ -537,7 +545,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "other.report.process == holder.report.process",
         "other.report.process == 1",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 50",
         "INV-18",
     ),
     Mutant(
@@ -545,7 +553,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "budget.available < count",
         "budget.left < count",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 92",
         "INV-18",
     ),
     Mutant(
@@ -553,7 +561,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "guard !running.isEmpty else",
         "guard running.count > 99 else",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 12",
         "INV-18",
     ),
     Mutant(
@@ -561,7 +569,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "$0.isRunning && drained.contains($0.home)",
         "$0.isRunning && drained.count > 99",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 99",
         "INV-18",
     ),
     Mutant(
@@ -569,7 +577,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "!= nil }), !drained.contains(own)",
         "!= nil }), drained.count > 99",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 7456",
         "INV-18",
     ),
     Mutant(
@@ -577,7 +585,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "Set(processes).count < processes.count",
         "Set(processes).count > processes.count",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 149",
         "INV-18",
     ),
     Mutant(
@@ -585,7 +593,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "ShardMoves.swift",
         "for holder in moved { successors",
         "for holder in moved.prefix(0) { successors",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 70",
         "INV-18",
     ),
 ]

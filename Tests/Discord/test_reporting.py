@@ -24,15 +24,23 @@ class Stub:
     def __init__(self, directory: Path, fake: Fake) -> None:
         self.fake, self.fault = fake, directory / "fault"
         self.run_seconds, self.order = 60, ""
-        self.beats: list[dict[str, Any]] = []
+        self._beats: dict[int, dict[str, Any]] = {}
         self.is_released = False
         stub = self
+
+        arrivals: list[Any] = []
+
+        class Server(ThreadingHTTPServer):
+            def process_request(self, request: Any, client_address: Any) -> None:
+                arrivals.append(request)
+                super().process_request(request, client_address)
 
         class Handler(BaseHTTPRequestHandler):
             def do_POST(self) -> None:
                 is_beat = self.path == "/beat"
                 if is_beat and not stub.is_released:
-                    stub.beats.append(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+                    body = self.rfile.read(int(self.headers["Content-Length"]))
+                    stub._beats[arrivals.index(self.request)] = json.loads(body)
                 stub.is_released |= self.path.startswith(("/disconnect", "/handover"))
                 self.send_response(204 if is_beat else 200)
                 self.send_header("Rollcall-Run-Seconds", str(stub.run_seconds))
@@ -43,11 +51,16 @@ class Stub:
 
             do_GET = do_POST
 
-        self.server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server = Server(("127.0.0.1", 0), Handler)
         threading.Thread(target=self.server.serve_forever, args=(0.05,), daemon=True).start()
         self.bot = BotProcess("bot", directory, fake.url, {
             "ROLLCALL_URL": f"http://127.0.0.1:{self.server.server_port}", "SECRET_KEY": "SECRET", "KIND": "package",
             "ROLLCALL_HANDOVER": "1", "FAULT": str(self.fault)}, program=HERE / "answering_bot.py")
+
+    @property
+    def beats(self) -> list[dict[str, Any]]:
+        """In the order of their connections, because the threads that read them may overtake each other."""
+        return [beat for _, beat in sorted(self._beats.copy().items())]
 
     def states(self) -> list[tuple[str, int | None]]:
         return [state for state, _ in groupby((beat["gateway_state"], beat.get("close_code")) for beat in self.beats)]

@@ -57,7 +57,7 @@ extension ProductWorld {
         let accident = ActionsRun.Accident.allCases[random.below(ActionsRun.Accident.allCases.count)]
         guard let host = runningHosts.randomElement(using: &random) else { return }
         if accident == .brokenCode {
-            newCodeCrashesAfter = Double(1 + random.below(12))
+            newCodeCrashesAfter = Double(1 + random.below(40))
             return note("\(accident)", "after \(newCodeCrashesAfter ?? 0) s")
         }
         let staying = voters.filter {
@@ -86,7 +86,8 @@ extension ProductWorld {
     /// Two operators give a command each, within some seconds.
     fileprivate mutating func operate() {
         guard let size = record?.size?.shards else { return }
-        var commands = (0..<2).compactMap { index in
+        // A second restart would bring broken code to a further shard, as its operator asks.
+        var commands = (0..<(newCodeCrashesAfter == nil ? 2 : 1)).compactMap { index in
             runningHosts.randomElement(using: &random).map { host in
                 let delay = index == 0 ? 0 : [0, 0, 0.5, 2, 4, 12, 20][random.below(7)]
                 return OperatorCommand(drawGoal(size: size), at: host, startsAt: now + delay)
@@ -134,12 +135,13 @@ extension ProductWorld {
 /// Checks that a rolling restart takes no further shard once its new code has crashed.
 private struct CrashSpread {
     private var crashedAt: Double?
+    private var restarts = 0
 
     mutating func observe(_ world: ProductWorld) -> String? {
         if crashedAt == nil, world.facts.counts["crashes of new code"] != nil { crashedAt = world.now }
+        let count = world.facts.counts["processes told to restart"] ?? 0
         // A bot hears of an order with its next beat.
-        guard let crashedAt, world.now - crashedAt > 8 else { return nil }
-        let isTaken = world.bots.contains { $0.run?.leave == .restart && $0.program?.crashesAfter == nil }
-        return isTaken ? "a restart goes on after its new code has crashed" : nil
+        if world.now - (crashedAt ?? .infinity) <= 8 { restarts = count }
+        return count > restarts ? "a restart goes on after its new code has crashed" : nil
     }
 }

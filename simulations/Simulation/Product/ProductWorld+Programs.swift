@@ -16,6 +16,7 @@ extension ProductWorld {
 
     /// The process gives all its shards back, and begins anew.
     mutating func endProgram(of bot: Int) {
+        if bots[bot].run?.leave == .restart { note("processes told to restart", "bot \(bot)") }
         for other in process(of: bot) {
             giveBack(other)
             (bots[other].due[.connect], bots[other].hasFailed) = (now + 2, false)
