@@ -31,7 +31,8 @@ final class Pulse: Sendable {
     /// Other work that is due once a second runs then too, because waking the thread costs more than the work.
     static var nextBeat: NIODeadline {
         let period = UInt64(period.nanoseconds)
-        return .uptimeNanoseconds(((NIODeadline.now().uptimeNanoseconds + phase) / period + 1) * period - phase)
+        let periods = (NIODeadline.now().uptimeNanoseconds + phase) / period
+        return .uptimeNanoseconds((periods + 1) * period - phase)
     }
 
     func stop() { state.withLock { $0.isStopped = true } }

@@ -4,7 +4,7 @@ import Testing
 @testable import Membership
 @testable import Simulation
 
-@Suite("An import passes over unused numbers")
+@Suite("Numbers that Argus no longer uses are passed over")
 struct UnusedNumbersStoryTests {
     /// Asks until the answer is final.
     private func reserve(_ identity: String, after unused: String, at host: Int, _ world: inout World)
