@@ -134,14 +134,30 @@ extension ProductWorld {
 
 /// Checks that a rolling restart takes no further shard once its new code has crashed.
 private struct CrashSpread {
-    private var crashedAt: Double?
+    private var crash: (at: Double, shards: Set<Int>)?
+    private var held: Set<Int> = []
+    private var formerMessages: [String] = []
+    private var crashes = 0
     private var restarts = 0
 
     mutating func observe(_ world: ProductWorld) -> String? {
-        if crashedAt == nil, world.facts.counts["crashes of new code"] != nil { crashedAt = world.now }
-        let count = world.facts.counts["processes told to restart"] ?? 0
+        let former = exchange(&held, with: Set(world.bots.compactMap(\.run?.shard.number)))
+        let count = world.facts.counts["crashes of new code"] ?? 0
+        if count > exchange(&crashes, with: count), crash == nil {
+            crash = (world.now, former.subtracting(held))
+        }
+        // The leader may see the crash within this step.
+        let present = world.operations.compactMap(\.rollout?.message)
+        let messages = exchange(&formerMessages, with: present) + present
+        guard let (crashedAt, shards) = crash else { return nil }
+        // A process that crashes just as it is asked to stop looks as if it obeyed.
+        let isAsked = shards.contains { shard in
+            messages.contains { $0.hasPrefix("Waiting for the bot of shard \(shard) ") }
+        }
+        if isAsked, world.now - crashedAt <= 2 { crash = nil }
+        let told = world.facts.counts["processes told to restart"] ?? 0
         // A bot hears of an order with its next beat.
-        if world.now - (crashedAt ?? .infinity) <= 8 { restarts = count }
-        return count > restarts ? "a restart goes on after its new code has crashed" : nil
+        if world.now - crashedAt <= 8 { restarts = told }
+        return told > restarts ? "a restart goes on after its new code has crashed" : nil
     }
 }

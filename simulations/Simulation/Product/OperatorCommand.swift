@@ -21,6 +21,7 @@ struct OperatorCommand {
     /// The names of the processes when the command took its first step, by shard.
     private(set) var processes: [Int: UInt32] = [:]
     private var phase = Phase.due
+    private var message = ""
 
     init(_ goal: Rollout.Goal, at host: Int, startsAt: Double) {
         (self.goal, self.host, self.startsAt) = (goal, host, startsAt)
@@ -40,6 +41,9 @@ struct OperatorCommand {
         case .looking: begin(&world)
         case .running:
             guard let rollout = world.operations[host].rollout, rollout.goal == goal else { return end() }
+            if rollout.state == .running, rollout.message != exchange(&message, with: rollout.message) {
+                world.sink?("\(world.now) \(goal.kind) at host \(host): \(message)")
+            }
             for bot in world.bots where !rollout.hasChanged {
                 if let run = bot.run { processes[run.shard.number] = bot.program?.name }
             }
