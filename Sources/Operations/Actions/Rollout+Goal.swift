@@ -162,10 +162,10 @@ extension Rollout {
         let vote = check.isVoteNeeded && !check.hasSuccessor ? voteIsNeeded : nil
         switch goal {
         case .evacuate: return vote
-        case .drain: return check.drain?.reason ?? vote
-        case .leave: return check.leave?.reason ?? vote
+        case .drain: return check.drain ?? vote
+        case .leave: return check.leave ?? vote
         case .resize(_, let shards, let mode):
-            return pools.first.flatMap { check.resize($0, to: shards, mode)?.reason }
+            return pools.first.flatMap { check.resize($0, to: shards, mode) }
         case .restart(_, let shard?):
             guard let pool = pools.first, let holder = pool.sessions.first(where: { $0.shard == shard })
             else { return nil }

@@ -80,72 +80,60 @@ package struct StepCheck {
                 """)
     }
 
-    /// A stepwise resize stops each bot, and counts on it to come back.
-    func resize(_ pool: ShardPool, to shards: Int, _ mode: ResizeMode) -> Lack? {
+    /// Why a resize may not begin. A stepwise one stops each bot, and counts on it to come back.
+    func resize(_ pool: ShardPool, to shards: Int, _ mode: ResizeMode) -> String? {
         guard pool.resize == nil, shards != pool.size?.shards, !pool.holders.isEmpty else { return nil }
-        guard mode != .live else { return identifies(shards, in: pool) }
+        guard mode != .live else { return identifies(shards, in: pool)?.reason }
         guard let first = pool.holders.first(where: { $0.isRunning && drained.contains($0.home) }) else {
-            return bots(for: shards, in: pool) ?? identifies(shards, in: pool)
+            return bots(for: shards, in: pool) ?? identifies(shards, in: pool)?.reason
         }
         let stranded = pool.holders.filter { $0.isRunning && $0.home == first.home }
         let place = first.homeName ?? "another node"
-        return Lack(
-            awaited: "the end of a drain",
-            reason: """
-                the bots of \(pool.name(of: stranded)) would get no new shard, because \(place) \
-                is drained. There, run `member-agent drain --evacuate` or `member-agent drain --undo`
-                """)
+        return """
+            the bots of \(pool.name(of: stranded)) would get no new shard, because \(place) \
+            is drained. There, run `member-agent drain --evacuate` or `member-agent drain --undo`
+            """
     }
 
     /// A resize may pause for more bots, but not while a process has shards of both numbers.
-    private func bots(for shards: Int, in pool: ShardPool) -> Lack? {
+    private func bots(for shards: Int, in pool: ShardPool) -> String? {
         let missing = pool.missingBots(for: shards)
         let processes = pool.sessions.map(\.report.process).filter { $0 != 0 }
         guard shards > pool.size?.shards ?? 0, missing > 0, Set(processes).count < processes.count else {
             return nil
         }
-        return Lack(
-            awaited: "more bots",
-            reason: """
-                processes with several shards cannot wait halfway. First start bots for \
-                \(Phrase.count(missing, "more shard", "more shards").plain)
-                """)
+        return """
+            processes with several shards cannot wait halfway. First start bots for \
+            \(Phrase.count(missing, "more shard", "more shards").plain)
+            """
     }
 
     // MARK: This node
 
-    /// What this node lacks to give out no more shards.
-    var drain: Lack? {
+    /// Why this node may not be drained now.
+    var drain: String? {
         // In a resize, a bot is neither a holder nor a spare for a moment, so it is unknown which nodes are needed.
         guard let needed = picture.pools.first(where: { $0.resize != nil }), !drained.contains(own) else {
             return nil
         }
-        return Lack(
-            awaited: "the end of a resize",
-            reason: "the resize of \(needed.name) may need the bots at this node. Let it end, or turn it back"
-        )
+        return "the resize of \(needed.name) may need the bots at this node. Let it end, or turn it back"
     }
 
-    /// What this node lacks to stop for good, beside a successor for its vote.
-    var leave: Lack? {
+    /// Why this node may not leave now, even if another one takes its vote.
+    var leave: String? {
         if !picture.status.hasMajority, voters.count > 1, isVoter {
-            return Lack(
-                awaited: "a majority",
-                reason:
-                    "the voters have no majority, and may need this node to regain it. First follow `member-agent doctor`"
-            )
+            return
+                "the voters have no majority, and may need this node to regain it. First follow `member-agent doctor`"
         }
         for pool in picture.pools {
             let running = pool.holders.filter {
                 $0.home == own && ($0.isRunning || $0.shardState == .starting)
             }
             guard !running.isEmpty else { continue }
-            return Lack(
-                awaited: "the bots of this node to stop",
-                reason: """
-                    \(pool.name(of: running)) would be without a bot. First run `member-agent drain --evacuate`, or stop the \
-                    bots of this node
-                    """)
+            return """
+                \(pool.name(of: running)) would be without a bot. First run `member-agent drain --evacuate`, or stop the \
+                bots of this node
+                """
         }
         return drain
     }

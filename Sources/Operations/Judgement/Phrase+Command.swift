@@ -9,6 +9,9 @@ extension Phrase {
             separator: " ")
     }
 
+    /// These words, safe to paste into a shell.
+    package static func shell(_ words: [String]) -> String { words.map(quoted).joined(separator: " ") }
+
     private static func quoted(_ name: String) -> String {
         let isPlain = name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_.:/@".contains($0)) }
         return isPlain

@@ -1,4 +1,5 @@
 import GossipRuntime
+import Operations
 
 /// A host that has belonged to a mesh founds no other by itself (docs/install.md).
 extension RunSettings {
@@ -29,17 +30,10 @@ extension RunSettings {
             if stateDirectory != HostService(unit: "rollcall").stateDirectory {
                 words += ["--state-dir", stateDirectory]
             }
-            settings.newMeshCommand = Self.command(words)
+            settings.newMeshCommand = Phrase.shell(words)
         } else if lineage == nil {
-            settings.newMeshCommand = Self.command(["rm"] + note.files)
+            settings.newMeshCommand = Phrase.shell(["rm"] + note.files)
         }
         return settings
-    }
-
-    private static func command(_ words: [String]) -> String {
-        words.map { word in
-            word.allSatisfy { $0.isLetter || $0.isNumber || "-_./@".contains($0) }
-                ? word : "'\(word.replacing("'", with: #"'\''"#))'"
-        }.joined(separator: " ")
     }
 }

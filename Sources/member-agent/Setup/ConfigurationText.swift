@@ -1,4 +1,3 @@
-import FoundationEssentials
 import GossipRuntime
 
 /// The text of a configuration file, for changing single settings. Comments and all other lines stay as they are.
@@ -50,17 +49,12 @@ struct ConfigurationText {
 
     private static func json(_ value: String?, of setting: Setting) -> String {
         guard let value else { return "null" }
-        if setting == .join { return "[\(SettingsReader.parts(value).map(quoted).joined(separator: ", "))]" }
+        if setting == .join {
+            return "[\(SettingsReader.parts(value).map(JSONText.quoted).joined(separator: ", "))]"
+        }
         if [.maxShards, .bootstrapExpect].contains(setting), let number = Int(value) {
             return String(number)
         }
-        return quoted(value)
-    }
-
-    private static func quoted(_ text: String) -> String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = .withoutEscapingSlashes
-        guard let json = try? encoder.encode(text) else { preconditionFailure("JSON can hold any text") }
-        return String(decoding: json, as: UTF8.self)
+        return JSONText.quoted(value)
     }
 }
