@@ -201,7 +201,11 @@ extension Roster {
         if poolBoard.isDue(at: now) {
             // Also while nobody looks: voters witness what begins, and any node with a webhook may have to tell it.
             // The span is short, because every node is alone at its start, and so hears homes for a moment.
-            if noticeBoard.notifies || hearsHomes { follow(for: Follower.liveSpan, at: now) }
+            if noticeBoard.notifies || hearsHomes {
+                follow(for: Follower.liveSpan, at: now)
+            } else {
+                poolBoard.follow(until: now, shards, otherVoters, at: now, into: &effects)
+            }
             let (isUnreachable, isResigned) = (node.networkFaults.isUnreachable, node.voting.isResigned)
             noticeBoard.report(into: &effects) {
                 ($0.isUnreachable, $0.isResigned) = (isUnreachable, isResigned)

@@ -54,6 +54,11 @@ struct Follower: Sendable {
         !isLapsed && completeAt.map { now - $0 <= Self.liveSpan } ?? false
     }
 
+    /// The age of what is here, up to the time for which it counts as live.
+    func lag(at now: Instant) -> Instant.Span {
+        min(max(now - (completeAt ?? .zero), .zero), Self.liveSpan)
+    }
+
     /// Follows until `end`, because somebody is interested.
     /// - Parameter sources: the first is asked first.
     mutating func follow(

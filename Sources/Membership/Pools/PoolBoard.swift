@@ -13,6 +13,8 @@ struct PoolBoard: Sendable {
     /// Of the pools that this node coordinates.
     private var feeds: [ApplicationID: ChangeFeed<Int>] = [:]
     private var followers: [ApplicationID: Follower] = [:]
+    /// Until when somebody is interested in the pools.
+    private var wantedUntil = Instant.zero
     var extras: LargeExtras
     /// Whether the last picture has a large `extra` of another node's bot, which only a look fetches.
     private(set) var showsRemoteExtras = false
@@ -132,26 +134,25 @@ extension PoolBoard {
 
     /// How well this node knows each pool that it shows.
     func knowledge(_ shards: Shards, at now: Instant) -> [ApplicationID: Findings.Knowledge] {
-        var knowledge = Dictionary(
-            uniqueKeysWithValues: applications.map { ($0.id, Findings.Knowledge.present) })
-        for application in foreign(shards, at: now) {
-            let follower = followers[application]
-            let isFollowing = follower?.isFollowing ?? false
+        applications.map(\.id).reduce(into: [:]) { knowledge, application in
+            let isWanted = now < wantedUntil || followers[application]?.isFollowing == true
             knowledge[application] =
-                follower?.isLive(at: now) == true ? .present : isFollowing ? .former : .absent
+                source(of: application, shards, at: now) != .stale ? .present : isWanted ? .former : .absent
         }
-        return knowledge
     }
 
-    /// Follows the pools that other nodes coordinate, because somebody looks.
+    /// Follows the pools that other nodes coordinate, because somebody looks. Call it again before each `read`, since a pool
+    /// of this node may have gone to another one.
     /// - Parameter voters: the other voters that can be asked.
     mutating func follow(
         until end: Instant, _ shards: Shards, _ voters: [NodeID], at now: Instant, into effects: inout Effects
     ) {
+        wantedUntil = max(wantedUntil, end)
+        guard now < wantedUntil else { return }
         for application in foreign(shards, at: now) {
             let sources = sources(application, shards, voters)
             followers[application, default: Follower(.pool(application))]
-                .follow(until: end, sources, at: now, into: &effects)
+                .follow(until: wantedUntil, sources, at: now, into: &effects)
             // This node was the coordinator until just now.
             if feeds[application] != nil { followers[application]?.isLapsed = false }
         }
@@ -250,11 +251,11 @@ extension PoolBoard {
         paintedUntil = nil
         painted = applications.map { application in
             // An old table would show shards without bots.
-            let isKept =
-                shards.isServing(application.id, at: readAt)
-                || followers[application.id]?.isLapsed == false
+            let isOwn = shards.isServing(application.id, at: readAt)
+            let isKept = isOwn || followers[application.id]?.isLapsed == false
+            let lag = isOwn ? .zero : followers[application.id]?.lag(at: readAt) ?? .zero
             let table = isKept ? tables[application.id] ?? PoolTable() : PoolTable()
-            let next = table.painted(application, at: wall, node: node) { hash in
+            let next = table.painted(application, at: wall, lag: lag, node: node) { hash in
                 guard hash != 0, let index = self.clusters.byHash[hash] else { return nil }
                 let record = clusters[index]
                 return ShardPool.Cluster(

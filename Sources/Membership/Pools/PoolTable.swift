@@ -85,7 +85,8 @@ struct PoolTable: Sendable {
     /// - Parameter cluster: finds one by its hash (`Shards.hash`).
     /// - Returns: the pool, and until when it stays as it is if nothing is heard.
     func painted(
-        _ application: ShardApplication, at wall: WallTime, node: (NodeID) -> NodeName,
+        _ application: ShardApplication, at wall: WallTime, lag: Instant.Span = .zero,
+        node: (NodeID) -> NodeName,
         cluster: (UInt64) -> ShardPool.Cluster?
     ) -> (pool: ShardPool, until: WallTime?) {
         var pool = ShardPool(
@@ -103,7 +104,7 @@ struct PoolTable: Sendable {
         for holding in holdings.values where wall < holding.freeAt {
             let next = wall < holding.endsAt ? holding.endsAt : holding.freeAt
             var holder = Self.holder(holding, at: wall, holding.node.map(node), cluster(holding.cluster))
-            let (state, end) = holding.state(at: wall, isNodeGone: holder.state == .lost)
+            let (state, end) = holding.state(at: wall, lag: lag, isNodeGone: holder.state == .lost)
             (holder.shardState, holder.count, holder.connectedAt) = (
                 state, holding.count, holding.connectedAt
             )

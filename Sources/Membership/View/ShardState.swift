@@ -21,14 +21,20 @@ extension ShardHolding {
     private static let loginMilliseconds: UInt64 = 2_000
 
     /// The state, and when it changes if nothing is heard.
-    func state(at wall: WallTime, isNodeGone: Bool) -> (state: ShardState, until: WallTime?) {
+    /// - Parameter lag: the age of this copy. A beat may have reached the coordinator since then.
+    func state(at wall: WallTime, lag: Instant.Span = .zero, isNodeGone: Bool) -> (
+        state: ShardState, until: WallTime?
+    ) {
         if isOver || endsAt <= wall { return (.free, nil) }
         let promise = endsAt.milliseconds - min(endsAt, heardAt).milliseconds
         let reports = report.gateway != nil && !isFromSnapshot
         let silence = min(
             reports ? Self.reporterSilenceMilliseconds : Self.silenceMilliseconds, promise / 4 * 3)
-        let silentAt = WallTime(milliseconds: heardAt.milliseconds + silence)
-        if isNodeGone || silentAt <= wall { return (.silent, nil) }
+        let dueAt = heardAt.milliseconds + silence
+        if isNodeGone || dueAt + UInt64(lag.nanoseconds / 1_000_000) <= wall.milliseconds {
+            return (.silent, nil)
+        }
+        let silentAt = WallTime(milliseconds: dueAt > wall.milliseconds ? dueAt : wall.milliseconds + 200)
         switch report.gateway {
         case .starting: return (.starting, silentAt)
         case .connected: return (.connected, silentAt)
