@@ -34,7 +34,7 @@ package struct Judge: Sendable {
         var assessment = Assessment(picture, judge(picture))
         if assessment.judgement != last { (last, revision) = (assessment.judgement, revision + 1) }
         assessment.picture.version += revision
-        assessment.testimony = testimony(at: picture.now)
+        assessment.testimony = testimony(of: picture)
         return assessment
     }
 
@@ -128,9 +128,11 @@ package struct Judge: Sendable {
         return problem.kind == .clusterDisconnected ? reports.note(key, age: age) : mesh.note(key, age: age)
     }
 
-    private func testimony(at now: Instant) -> Testimony {
+    private func testimony(of picture: FleetPicture) -> Testimony {
         var testimony = Testimony()
-        let logs = [mesh, reports] + pools.values.map(\.log)
+        let now = picture.now
+        // A new voter has not seen the pools yet.
+        let logs = [mesh, reports] + picture.pools.map { pools[$0.application]?.log ?? OnsetLog() }
         testimony.isComplete = logs.allSatisfy { $0.isCurrent(at: now) }
         for log in logs where log.isCurrent(at: now) {
             testimony.onsets.merge(log.onsets) { first, _ in first }
