@@ -34,7 +34,7 @@ extension PoolCoordinator {
         let rank = IdentifyPacer.Rank(
             isPreparing: resize.isLive
                 && (lease?.health.gateway == .connected || lease?.report.switching?.isStandby == true),
-            isRetry: supervisor.backoff.isRetrying(session.shard),
+            isRetry: supervisor.backoff.isRetrying(session.shard) || lease?.health.hasFailedTurn == true,
             round: (sessions.map(\.shard).min() ?? 0) / size.buckets)
         let since = now + Instant.Span(nanoseconds: -Int64(clamping: min(age, 600_000)) * 1_000_000)
         let waiting = IdentifyPacer.Waiting(

@@ -120,9 +120,10 @@ struct LeaseTable: Sendable {
         return lowestFree < min(size, leases.count) ? lowestFree : nil
     }
 
-    /// The latest turn to identify among the shards of a bucket.
+    /// The latest turn to identify among the shards of a bucket, apart from those that a new lease would not wait for.
     func lastTurn(in bucket: Int, of buckets: Int) -> Instant? {
-        stride(from: bucket, to: leases.count, by: buckets).lazy.compactMap { leases[$0]?.turnAt }.max()
+        stride(from: bucket, to: leases.count, by: buckets).lazy.compactMap { leases[$0] }
+            .filter { $0.phase == .held && !$0.health.hasFailedTurn }.compactMap(\.turnAt).max()
     }
 
     /// Whether the register has this lease, with its present count of shards.

@@ -8,8 +8,17 @@ struct LivenessBounds {
         var since: Double
         var bound: Double
         var cause: String
-        /// The other shards of its identify bucket that were dark meanwhile. Each may be ahead of it.
+        /// The other shards that were dark meanwhile.
         var rivals: Set<Int> = []
+
+        /// How many turns may come first: those of its own bucket, or those that a shard of an earlier round waits for.
+        func turns(before shard: Int, buckets: Int) -> Int {
+            rivals.map { rival in
+                let queue = rivals.count { $0 % buckets == rival % buckets }
+                return rival % buckets == shard % buckets
+                    ? queue : rival / buckets < shard / buckets ? queue - 1 : 0
+            }.max() ?? 0
+        }
 
         /// After a change of coordinator, a further fault, or a time in which no bound held.
         mutating func beginAnew(at now: Double, _ cause: String) {
@@ -52,10 +61,9 @@ struct LivenessBounds {
             if !Self.conditionsHold(for: shard, dark: dark, world) {
                 outage.beginAnew(at: now, "its conditions returned")
             }
-            let buckets = world.buckets
-            outage.rivals.formUnion(dark.filter { $0 != shard && $0 % buckets == shard % buckets })
+            outage.rivals.formUnion(dark.filter { $0 != shard })
             outages[shard] = outage
-            let bound = outage.bound + Self.turn * Double(outage.rivals.count)
+            let bound = outage.bound + Self.turn * Double(outage.turns(before: shard, buckets: world.buckets))
             if now - outage.since > bound {
                 return "INV-16: shard \(shard) has no bot \(bound) s after \(outage.cause)"
             }
