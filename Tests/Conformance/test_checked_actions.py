@@ -1,9 +1,13 @@
 """Commands check before they act, with real nodes and `exec` (docs/actions.md). The simulator has the many cases."""
 
 import json
+import re
+
+import pytest
 
 import shards
 import test_exec
+from test_restore import remedy
 from waiting import eventually
 
 start = test_exec.start
@@ -68,3 +72,22 @@ def test_a_spare_that_went_to_another_node_returns_when_its_host_is_drained(new_
     own.start()
     assert own.post("/v1/drain", None, token=own.token).status_code == 204
     eventually("it is no spare any more", lambda: pool(voter)["spares"] == 0, within=30)
+
+
+@pytest.mark.long
+def test_a_shard_that_a_drain_left_without_a_bot_runs_again_as_doctor_says(new_mesh, start):
+    mesh = new_mesh(**POOL | {"max_shards": 1}).grow(2)
+    voter, own = mesh.nodes
+    assert own.register("a", "asia").json()["number"] == 1
+    program = start(own, SCRIPT)
+    eventually("it runs", program.log.read_text, within=30)
+    assert result(own, "drain", "--evacuate", "--force")[0] == "done"
+
+    advice = remedy(voter, "no process reports")
+    [(name, command)] = re.findall(r"no shard at (\S+), .* run member-agent (.+?) on that host", advice)
+    assert name == own.name
+    assert shards.operate(own, *command.split()).returncode == 0
+    eventually("it runs again", lambda: len(program.log.read_text().splitlines()) == 2, within=30)
+    mesh.everywhere("no shard lacks a bot", lambda node: {
+        it["kind"] for it in node.native("/v1/overview")["problems"]} <= {"cluster down"})
+    mesh.same_everywhere("the numbers are kept", lambda node: node.numbers(), {"a": ("asia", 1)})

@@ -7,8 +7,10 @@ import os
 import re
 import shlex
 import shutil
+import sqlite3
 import subprocess
 import tempfile
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -48,6 +50,22 @@ def check_whole(mesh, numbers: dict) -> None:
     mesh.everywhere("it votes", lambda node: node.status()["is_voter"] and is_ready(node), within=90)
     mesh.same_everywhere("the numbers are kept", lambda node: node.numbers(), numbers)
     mesh.everywhere("nothing is wrong", is_healthy, within=60)
+
+
+def recover(mesh, advice: str):
+    """Recovers the voters at the node that the advice names, and returns that node."""
+    [name] = re.findall(r"stop all nodes. On (\S+), run member-agent recover-voters", advice)
+    [first] = [node for node in mesh.nodes if node.name == name]
+    for node in mesh.nodes:
+        node.terminate()
+    done = stopped(first, "recover-voters", answer="recover\n")
+    [adopt] = re.findall(r"member-agent (adopt \w+)", done.stdout)
+    first.start()
+    for node in mesh.nodes:
+        if node is not first:
+            assert stopped(node, *adopt.split(), answer="yes\n").returncode == 0
+            node.start()
+    return first
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
@@ -94,19 +112,31 @@ def test_a_mesh_restored_from_backups_taken_in_turn_is_recovered_as_doctor_says(
 
     [advice] = {remedy(node, "1 of 3 voters can vote") for node in voters.nodes}
     assert not any(map(is_ready, voters.nodes))
-    [name] = re.findall(r"On (\S+), run member-agent recover-voters", advice)
-    [first] = [node for node in voters.nodes if node.name == name]
-    for node in voters.nodes:
-        node.terminate()
-    done = stopped(first, "recover-voters", answer="recover\n")
-    [adopt] = re.findall(r"member-agent (adopt \w+)", done.stdout)
-    first.start()
-    for node in voters.nodes:
-        if node is not first:
-            assert stopped(node, *adopt.split(), answer="yes\n").returncode == 0
-            node.start()
+    first = recover(voters, advice)
     check_whole(voters, numbers)
     assert eventually("numbers go on", lambda: first.register("new", "f0").json()["number"]) == 3
+
+
+@pytest.mark.long
+def test_a_damaged_list_of_numbers_is_written_anew_as_doctor_says(voters):
+    assert [number(voters.nodes[0], identity) for identity in ("one", "two", "six")] == [1, 2, 3]
+    voters.everywhere("all numbers are here", lambda node: len(node.numbers()) == 3)
+    numbers = voters.nodes[0].numbers()
+    for node in voters.nodes:
+        node.terminate()
+    for node in voters.nodes:
+        # Old copies can leave slots of two histories. In this one, the third slot repeats the first cluster.
+        with closing(sqlite3.connect(node.state_dir / "state.sqlite")) as state, state:
+            for key, value in state.execute("SELECT key, value FROM voting").fetchall():
+                if value.endswith(b"\x03six"):
+                    state.execute("UPDATE voting SET value = ? WHERE key = ?", (value[:-3] + b"one", key))
+    voters.launch()
+    asked = voters.nodes[-1]
+    assert asked.register("new", "asia").json()["number"] is None
+
+    recover(voters, remedy(asked, "The list of numbers is damaged"))
+    assert number(asked, "new") == 4
+    check_whole(voters, numbers | {"new": ("asia", 4)})
 
 
 @pytest.mark.long

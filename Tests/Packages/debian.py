@@ -30,10 +30,12 @@ def run(*command: str | Path | int, check: bool = True, **options) -> subprocess
     return done
 
 
-def get(process: int, path: str) -> str:
-    """Asks a node in the network of this process."""
-    code = "import sys, urllib.request as r; print(r.urlopen(sys.argv[1], timeout=5).read().decode())"
-    asked = run("nsenter", "--net", f"--target={process}", sys.executable, "-c", code, f"http://127.0.0.1:9190{path}")
+def get(process: int, path: str, body: str = "", token: str = "") -> str:
+    """Asks a node in the network of this process. With a body, the request is a POST."""
+    code = ("import sys, urllib.request as r; url, body, token = sys.argv[1:]; "
+            "headers = {'Authorization': f'Bearer {token}', 'Content-Type': 'application/json'} if token else {}; "
+            "print(r.urlopen(r.Request(url, body.encode() or None, headers), timeout=10).read().decode())")
+    asked = run("nsenter", "--net", f"--target={process}", sys.executable, "-c", code, f"http://127.0.0.1:9190{path}", body, token)
     return asked.stdout.strip()
 
 

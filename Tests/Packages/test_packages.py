@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 import shutil
+from pathlib import Path
 
 import pytest
 from debian import get, run
@@ -80,6 +82,31 @@ def test_one_command_sets_up_a_node(booted):
     assert state == "rollcall 700"
 
 
+def follow(debian, section: str) -> None:
+    """Runs the commands of a section of disks.md. The test is root already."""
+    manual = (Path(__file__).parents[2] / "docs/disks.md").read_text()
+    commands = re.search(rf"## {section}\n.*?```\n(.*?)```", manual, re.DOTALL).group(1)
+    debian.run("sh", "-ec", commands.replace("sudo ", ""))
+    eventually("the node is ready", lambda: get(debian.init, "/readyz") == "ready")
+
+
+def number(debian, identity: str) -> int:
+    token = (debian.root / "etc/rollcall/token").read_text().strip()
+    body = json.dumps({"identity": identity, "fleet": "asia"})
+    return eventually("it has a number", lambda: json.loads(get(debian.init, "/fleet/register", body, token))["number"])
+
+
+def test_a_backup_is_taken_and_restored_as_the_manual_says(booted):
+    assert number(booted, "a") == 1
+    follow(booted, "Backup")
+    assert booted.run("stat", "--format=%a", "/var/backups/rollcall.tar.gz") == "600"
+    booted.run("sh", "-c", "systemctl stop rollcall && echo damaged >/var/lib/rollcall/state.sqlite")
+    follow(booted, "Restore")
+    assert [number(booted, identity) for identity in "ba"] == [2, 1]
+    booted.run("member-agent", "doctor")
+    booted.run("rm", "-r", "/var/lib/rollcall.old", "/var/backups/rollcall.tar.gz")
+
+
 def test_a_reload_reads_the_token_again(booted):
     (booted.root / "etc/rollcall/token").write_text("other\n")
     booted.run("systemctl", "reload", "rollcall")
@@ -93,6 +120,25 @@ def test_the_same_command_sets_up_a_second_node(booted):
     assert "All 2 nodes are alive." in members and "-music" in members
     members = booted.run("member-agent", "members", "--json")
     assert [member["admitted"] for member in json.loads(members)] == [True, True]
+
+
+def test_a_node_without_its_state_and_lineage_finds_its_mesh_by_the_second_state_directory(booted):
+    eventually("it has noted its peer", (booted.root / "var/lib/rollcall.mesh/peers").exists)
+    path = booted.root / "etc/rollcall/rollcall.json"
+    settings = path.read_text()
+    path.write_text(json.dumps({key: value for key, value in json.loads(settings).items() if key != "lineage"}))
+    booted.run("systemctl", "stop", "rollcall", "rollcall@music")
+    booted.run("mv", "/var/lib/rollcall", "/var/lib/aside")
+    booted.run("systemctl", "start", "rollcall")
+    eventually("it waits", lambda: "It founds no other" in " ".join(booted.run("member-agent", "doctor", check=False).split()),
+               within=60)
+
+    booted.run("systemctl", "stop", "rollcall")
+    booted.run("sh", "-c", "rm -r /var/lib/rollcall && mv /var/lib/aside /var/lib/rollcall")
+    path.write_text(settings)
+    booted.run("systemctl", "start", "rollcall", "rollcall@music")
+    eventually("both are back", lambda: "All 2 nodes are alive." in booted.run("member-agent", "members", check=False))
+    assert number(booted, "b") == 2
 
 
 def test_an_upgrade_restarts_running_nodes_and_keeps_their_state(booted):

@@ -33,8 +33,10 @@ enum VoterProblems {
                     .voters, "", .warning, "The list of numbers is damaged",
                     why: "The disk of a voter is damaged, or was restored from an old copy.",
                     remedy: """
-                        New clusters get no number. Keep all state directories: they have the numbers. Look for disk errors in \
-                        the logs of the voters, repair that disk, and restart the voters one by one.
+                        New clusters get no number. Keep all state directories: they have the numbers. To write the list anew, \
+                        stop all nodes. On \(node: margin.voters.first?.name ?? status.own.name), run \
+                        \(command: "member-agent recover-voters"), and start the node. On each other node, run the \
+                        \(command: "adopt") command that it prints, and start the node.
                         """))
         case .deciding: break
         }
