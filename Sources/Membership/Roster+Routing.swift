@@ -206,9 +206,10 @@ extension Roster {
             } else {
                 poolBoard.follow(until: now, shards, otherVoters, at: now, into: &effects)
             }
-            let (isUnreachable, isResigned) = (node.networkFaults.isUnreachable, node.voting.isResigned)
+            let (faults, isResigned) = (node.networkFaults, node.voting.isResigned)
             noticeBoard.report(into: &effects) {
-                ($0.isUnreachable, $0.isResigned) = (isUnreachable, isResigned)
+                ($0.isUnreachable, $0.isResigned) = (faults.isUnreachable, isResigned)
+                $0.cutRegion = faults.cutRegion
             }
             poolBoard.read(&shards, at: moment, into: &effects)
         }
@@ -329,6 +330,7 @@ extension Roster {
             meshLevel: meshLevel.level, members: node.members, voters: node.voting.voters,
             notices: noticeBoard.notices)
         node.avoidAsVoters(Set(progress.outdated.map(\.id)))
+        node.preferForVoters(region: noticeBoard.notices.mainRegion)
         guard let key = meshLevel.review(progress, node.voting, at: moment.now), let attestor = node.attestor
         else { return }
         effects.append(.put(key, payload: attestor.attest(key, []), token: nil))
@@ -540,6 +542,7 @@ extension Roster {
         conditions.time = node.commonTime
         conditions.isLevelSettling = meshLevel.isSettling(at: now)
         conditions.moveAfter = settings.moveAfter
+        conditions.isBusy = node.isBusy
         conditions.decisionTime = node.decisionTime
         conditions.mayGrow = settings.growHours?.contains(conditions.time) ?? true
         conditions.mayExtendRegisters =

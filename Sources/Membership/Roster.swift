@@ -224,6 +224,6 @@ extension Roster {
         return NumberView(
             voting: voting, candidates: candidates, book: clusters.numbers,
             isSynchronised: node.isSynchronised, attestor: node.attestor,
-            hasLaps: mayPrune && shards.oldVoters.isEmpty)
+            hasLaps: mayPrune && shards.oldVoters.isEmpty, isBusy: node.isBusy)
     }
 }

@@ -35,6 +35,8 @@ package struct Settings: Hashable, Sendable {
     package var readsPrometheus = false
     /// The host that founds the voters if there are none; nil if `--bootstrap-expect` says who does.
     package var founder: String?
+    /// The region that should have the majority of the voters if one must.
+    package var mainRegion: String?
     /// The command that lets this host found a mesh again; nil unless it has belonged to one, and lost its state.
     package var newMeshCommand: String?
     /// The version of the program, which this node tells the others; nil tells nothing.

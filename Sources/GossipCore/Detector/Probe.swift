@@ -29,4 +29,6 @@ struct Probe: Hashable, Sendable {
     /// How many relays were asked first, and how many nacks came (Lifeguard 3.1).
     var nacksExpected = 0
     var nacks = 0
+    /// Whether this node heard another member before it pinged the target for the last time.
+    var hasWitness = false
 }

@@ -2,10 +2,9 @@
 /// through k random members (SWIM 3.1). All this takes longer while the node's own health is bad (Lifeguard 3.1).
 struct Prober: Sendable {
     private(set) var health: LocalHealth
+    var strain = Strain()
     private var probes = ProbeTable()
     private let timing: Timing
-    /// When the last probe that succeeded began.
-    private var heardAt = Instant.zero
     private var hurriesUntil = Instant.zero
 
     /// How often a member is pinged before it becomes a suspect. With 30 % loss, one probe of a healthy member
@@ -37,10 +36,15 @@ struct Prober: Sendable {
     /// When to probe the next member.
     func nextProbe(after now: Instant) -> Instant { now + (now < hurriesUntil ? timing.probePeriod : period) }
 
+    /// Whether half of the room for probes is free.
+    var hasRoomForDials: Bool { probes.probes.count < Limits.probesMax / 2 }
+
     var isSurveying: Bool { probes.probes.contains { $0.purpose == .survey } }
 
-    /// Whether another member has answered meanwhile. Otherwise this node may be the one that is cut off.
-    func hasHeardOthers(during probe: Probe) -> Bool { heardAt >= probe.startedAt }
+    /// How long a ping may take: longer while this node is slow, or the mesh is busy.
+    private func timeout(at now: Instant) -> Instant.Span {
+        timing.probeTimeout * (1 + max(health.score, min(strain.points(at: now), health.max)))
+    }
 
     func isProbing(_ target: NodeID, for purpose: Probe.Purpose) -> Bool {
         probes.index(target: target, purpose: purpose) != nil
@@ -54,7 +58,7 @@ struct Prober: Sendable {
         insert(
             Probe(
                 challenge: challenge, target: target, address: address, purpose: purpose, startedAt: now,
-                deadline: now + health.scaled(timing.probeTimeout),
+                deadline: now + timeout(at: now),
                 pingsMax: purpose == .lastChance ? Self.lastPings : Self.pings))
     }
 
@@ -85,7 +89,7 @@ struct Prober: Sendable {
             probes.remove(at: index)
             return .failed(probe)
         }
-        let next = now + health.scaled(timing.probeTimeout)
+        let next = now + timeout(at: now)
         probes.update(index) { probe in
             probe.pings += 1
             probe.deadline = next
@@ -126,14 +130,19 @@ struct Prober: Sendable {
     // MARK: Local health
 
     mutating func succeeded(_ probe: Probe) {
-        heardAt = max(heardAt, probe.startedAt)
-        if probe.purpose == .period || probe.purpose == .survey { health.probeSucceeded() }
+        if probe.purpose == .period { health.probeSucceeded() }
+        guard probe.purpose == .survey else { return }
+        for index in probes.probes.indices where probes[index].pings < probes[index].pingsMax {
+            probes.update(index) { $0.hasWitness = true }
+        }
     }
 
     mutating func failed(_ probe: Probe) {
         if probe.purpose == .period {
             health.probeFailed(nacksExpected: probe.nacksExpected, nacks: probe.nacks)
         }
+        // The silent relays were dead. If all answer a survey instead, it was this node that did not hear.
+        if probe.purpose == .survey, probe.hasWitness { health.probeSucceeded() }
     }
 
     /// This node reaches a majority again. If it was cut off, its score is at the top though it is not slow, and would take

@@ -125,6 +125,8 @@ struct Electorate: Sendable {
 
     mutating func avoid(_ members: Set<NodeID>) { choice.avoided = members }
 
+    mutating func prefer(region: String?) { choice.spread.main = region }
+
     /// A member died, left or was dropped.
     mutating func memberIsGone(_ member: NodeID) { _ = foreigners.remove(member) }
 
@@ -180,7 +182,10 @@ struct Electorate: Sendable {
     ) {
         var isProposed = false
         step(mesh) { core, wants in
-            guard core.isVoting else { return }
+            // A voter that hears no majority may still be heard, and its ballots would defeat those of the others.
+            guard core.isVoting, let set = core.set,
+                set.voters.count(where: { !mesh.isGone($0.id) }) >= set.majority
+            else { return }
             isProposed = core.propose(key, change, for: span, at: mesh.now, into: &wants)
         }
         if !isProposed { requests.append(.emit(.decided(key, .unknown))) }

@@ -8,6 +8,7 @@ struct VoterChoice: Sendable {
 
     /// Members that should not vote, because their release is too old for this mesh.
     var avoided: Set<NodeID> = []
+    var spread = RegionSpread()
     /// This node, while it hands over its vote.
     var leaving: NodeID?
     /// Voters that will stop soon.
@@ -26,7 +27,8 @@ struct VoterChoice: Sendable {
     /// - Parameter voting: the voters of `set` that are here and vote.
     mutating func update(_ set: VoterSet, voting: [NodeID], _ mesh: MeshView) {
         for voter in set.voters {
-            if voting.contains(voter.id) {
+            // Without a majority this node may be the one that is away.
+            if voting.contains(voter.id) || set.voters.count(where: { mesh.isHere($0.id) }) < set.majority {
                 absences[voter.id] = nil
             } else if absences[voter.id] == nil {
                 absences[voter.id] = mesh.now
@@ -96,9 +98,9 @@ struct VoterChoice: Sendable {
             // Two of five are gone, and no candidate can replace them. A set of the other three can lose one
             // more.
             let here = set.voters.filter { !gone.contains($0) }
-            return set.voters.count == 5 && here.count == 3 ? here : nil
+            return set.voters.count == 5 && here.count == 3 ? here : saferThree(of: here, in: set, mesh)
         }
-        if set.voters.count < 5 {
+        if set.voters.count < 5, mayGrow(set, by: eligible, mesh) {
             switch nominate(
                 2, of: eligible, beside: set.voters, timing, mesh, using: &random, into: &requests)
             {
@@ -107,18 +109,49 @@ struct VoterChoice: Sendable {
             case .nobody: break
             }
         }
-        // Voters on one host fail together, and so may those in one region. The new voter must have been there for
-        // a while.
+        // Voters on one host fail together, and so may those in one region.
         let free = eligible.filter { member in
-            mesh.now - mesh.since(member) >= timing.candidateAge
+            isOldEnough(member, for: set, timing, mesh)
                 && !set.voters.contains { mesh.host(of: $0.id) == mesh.host(of: member) }
         }
-        guard let (out, others) = move(in: set, to: free, mesh),
+        guard let (out, others) = move(in: set, to: free, mesh) else {
+            return saferThree(of: set.voters, in: set, mesh)
+        }
+        let kept = set.voters.filter { $0 != out }
+        guard
             case .chosen(let next) = nominate(
-                1, of: others, beside: set.voters.filter { $0 != out }, timing, mesh, using: &random,
-                into: &requests)
+                1, of: others, beside: kept, timing, mesh, using: &random, into: &requests)
         else { return nil }
-        return set.voters.filter { $0 != out } + next
+        return kept + next
+    }
+
+    /// Three voters in three regions are safer than five of which one region has three.
+    private func mayGrow(_ set: VoterSet, by eligible: [NodeID], _ mesh: MeshView) -> Bool {
+        let grown =
+            mesh.regions(of: set.voters) + best(2, of: eligible, beside: set.voters, mesh).map(mesh.region)
+        return grown.count < 5 || spread.saferThree(of: grown, size: 5) == nil
+    }
+
+    /// Three of the five voters, if they survive the loss of more regions.
+    /// - Parameter here: the voters that are not gone.
+    private func saferThree(of here: [VoterKey], in set: VoterSet, _ mesh: MeshView) -> [VoterKey]? {
+        guard here.count > 3 else { return nil }
+        let last = drained.union(avoided)
+        let ordered = here.filter { !last.contains($0.id) } + here.filter { last.contains($0.id) }
+        return spread.saferThree(of: mesh.regions(of: ordered), size: set.voters.count)?.map { ordered[$0] }
+    }
+
+    /// A member must have been here for a while, but not for long if its vote would spread the voters over more regions. So
+    /// they return to a region soon after its outage.
+    private func isOldEnough(_ member: NodeID, for set: VoterSet, _ timing: VotingTiming, _ mesh: MeshView)
+        -> Bool
+    {
+        let age = mesh.now - mesh.since(member)
+        guard age < timing.candidateAge else { return true }
+        guard age >= Self.urgentAge, let (crowded, _) = crowdedRegion(of: set, mesh) else { return false }
+        let regions = mesh.regions(of: set.voters)
+        return spread.exposure(regions) > 0 && crowded != mesh.region(of: member)
+            && spread.isBetter(mesh.region(of: member), than: crowded, among: regions)
     }
 
     /// Whether to begin a new epoch with the same voters. In it, a voter that resigned is a new one: it copies the registers
@@ -148,12 +181,13 @@ struct VoterChoice: Sendable {
     /// The voter to replace, and the members that may replace it, so that the voters are spread better.
     /// - Parameter free: members on hosts without voters.
     private func move(in set: VoterSet, to free: [NodeID], _ mesh: MeshView) -> (VoterKey, [NodeID])? {
-        if let out = sharer(in: set, mesh) { return (out, free) }
-        guard let (region, count) = crowdedRegion(of: set, mesh),
+        if !free.isEmpty, let out = sharer(in: set, mesh) { return (out, free) }
+        guard let (region, _) = crowdedRegion(of: set, mesh),
             let out = set.voters.last(where: { $0.id != mesh.own.id && mesh.region(of: $0.id) == region })
         else { return nil }
-        // A move between regions that differ by one would bring nothing.
-        return (out, free.filter { count >= voters(of: set, in: mesh.region(of: $0), mesh) + 2 })
+        let regions = mesh.regions(of: set.voters)
+        let targets = Set(free.map(mesh.region)).filter { spread.isBetter($0, than: region, among: regions) }
+        return targets.isEmpty ? nil : (out, free.filter { targets.contains(mesh.region(of: $0)) })
     }
 
     /// The region with the most voters, if there are several in it.
@@ -187,6 +221,9 @@ struct VoterChoice: Sendable {
 
     /// After `forget`, an operator has this long to admit a replacement before the voters shrink.
     private static let replacementPatience = Instant.Span.seconds(120)
+
+    /// Long enough for a member that has returned to have the map.
+    private static let urgentAge = Instant.Span.seconds(3)
 
     /// How many members are called at a time: those that would be chosen, and more in case they decline.
     private static let callsAtOnce = 8
@@ -225,7 +262,7 @@ struct VoterChoice: Sendable {
                 if nominee.isSilent(at: mesh.now, after: timing.choicePeriod) { continue }
                 if let answer = nominee.answer {
                     guard answer.mayVote, answer.lineage == set.lineage,
-                        answer.expects > 1 || mesh.now - slot.since >= timing.candidateAge
+                        answer.expects > 1 || isOldEnough(id, for: set, timing, mesh)
                     else { continue }
                 }
             }
@@ -235,8 +272,8 @@ struct VoterChoice: Sendable {
     }
 
     /// The best candidates, chosen one after the other: first those on the hosts with the fewest voters, then
-    /// in the regions with the fewest, then those that have been here longest. If there are three hosts, none gets a
-    /// second voter: its owner could start more nodes there, and get a majority.
+    /// in the regions with the fewest, the main one first, then those that have been here longest. If there are three hosts,
+    /// none gets a second voter: its owner could start more nodes there, and get a majority.
     private func best(
         _ count: Int, of eligible: [NodeID], beside kept: [VoterKey], _ mesh: MeshView
     ) -> [NodeID] {
@@ -249,7 +286,7 @@ struct VoterChoice: Sendable {
         var left = eligible.map { id in
             (
                 host: hosts.index(of: mesh.host(of: id)), region: regions.index(of: mesh.region(of: id)),
-                since: mesh.since(id), id: id
+                rank: mesh.region(of: id) == spread.main ? 0 : 1, since: mesh.since(id), id: id
             )
         }
         let mayShare = mesh.hostCount < 3
@@ -257,8 +294,13 @@ struct VoterChoice: Sendable {
         while chosen.count < count,
             let best = left.indices.min(by: { first, second in
                 let (first, second) = (left[first], left[second])
-                return (hosts.counts[first.host], regions.counts[first.region], first.since, first.id)
-                    < (hosts.counts[second.host], regions.counts[second.region], second.since, second.id)
+                return (
+                    hosts.counts[first.host], regions.counts[first.region], first.rank, first.since, first.id
+                )
+                    < (
+                        hosts.counts[second.host], regions.counts[second.region], second.rank, second.since,
+                        second.id
+                    )
             }), mayShare || hosts.counts[left[best].host] == 0
         {
             hosts.add(to: left[best].host)
@@ -281,6 +323,8 @@ extension MeshView {
     }
 
     fileprivate func region(of id: NodeID) -> String { record(of: id)?.region ?? "" }
+
+    fileprivate func regions(of voters: [VoterKey]) -> [String] { voters.map { region(of: $0.id) } }
 }
 
 /// Counts the voters of each host, or of each region.

@@ -34,6 +34,9 @@ extension Node {
     /// These members do not become voters, and are replaced as voters if there are other candidates.
     package mutating func avoidAsVoters(_ members: Set<NodeID>) { electorate.avoid(members) }
 
+    /// If one region must have the majority of the voters, it should be this one.
+    package mutating func preferForVoters(region: String?) { electorate.prefer(region: region) }
+
     /// Prepares a planned stop; nil takes that back.
     package mutating func prepare(_ departure: Departure?) {
         electorate.departure = departure

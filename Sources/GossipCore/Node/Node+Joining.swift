@@ -1,8 +1,8 @@
 /// How a node finds the others. It dials seeds, dead members and members of its last run, for ever, at a
 /// bounded rate.
 extension Node {
-    /// Members from the store that are dialled in one gossip period.
-    private static let verifyBatch = 4
+    /// Members from the store that are pinged in one gossip period.
+    private static let verifyBatch = 40
     private static let lookupSpan = Instant.Span.seconds(5)
 
     /// Runs once a dial period. It dials a random absent member, and has the seeds resolved when that is due.
@@ -79,13 +79,17 @@ extension Node {
         return chosen
     }
 
-    /// Dials the members from the store, a few at a time.
+    /// Pings the members from the store, many at a time. One that has changed meanwhile, or gives no answer, is dialled later.
     mutating func verifyNext(into outbox: inout Outbox) {
         guard own.state == .alive else { return }
         var dialled = 0
-        while dialled < Self.verifyBatch, let id = contacts.takeStored() {
+        while dialled < Self.verifyBatch, prober.hasRoomForDials, link.gossip.isHalfFull,
+            let id = contacts.takeStored()
+        {
             guard let position = table.find(id), !table[position].isVerified else { continue }
-            dial(id, into: &outbox)
+            dial(
+                id, at: table[position].record.gossip, position: position, reconciles: dialled == 0,
+                into: &outbox)
             dialled += 1
         }
         if contacts.hasStored { schedule[.verify] = now + configuration.timing.gossipPeriod }
@@ -119,7 +123,8 @@ extension Node {
     /// Sends a ping with this node's record, the target's record if it is not alive, and the first frame of a
     /// reconciliation. So one round trip shows both sides who is there, and begins to find what they lack.
     private mutating func dial(
-        _ target: NodeID, at address: Address, position: Int?, into outbox: inout Outbox
+        _ target: NodeID, at address: Address, position: Int?, reconciles: Bool = true,
+        into outbox: inout Outbox
     ) {
         let challenge = random.next()
         // If there is no room for the probe, the fingerprint in the answer is not compared. The news in it
@@ -144,6 +149,7 @@ extension Node {
             }
         }
         appendLineage(to: &datagram, in: &outbox)
+        guard reconciles else { return finishGossip(datagram, in: &outbox) }
         let opening = Reconciler.opening(replica.index)
         for ranges in opening.ranges { datagram.append(.ranges(ranges), in: &outbox) }
         for items in opening.items { datagram.append(.items(items), in: &outbox) }

@@ -3,7 +3,7 @@ extension Node {
     /// The pings of these checks bypass the failure detector, because a lost one must not make anybody a suspect.
     private enum Check: UInt64 {
         case fingerprint = 1
-        case small, fullSize
+        case small, fullSize, link
     }
 
     package var networkFaults: NetworkFaults {
@@ -15,6 +15,7 @@ extension Node {
         guard !isAlone else { return faults }
         faults.narrowPeer = paths.test.isNarrow ? paths.test.peer : nil
         faults.stalledPeer = paths.sync.stalledPeer
+        faults.cutRegion = paths.link.cutRegion
         return faults
     }
 
@@ -39,6 +40,25 @@ extension Node {
             if !isPeer(peer) { paths.test.stop() }
             if paths.test.onPeriod() { send(.small, to: peer, into: &outbox) }
         }
+        if let region = paths.link.region {
+            let peers = aliveMembers { $0 == region }.shuffled(using: &random)
+            if peers.isEmpty { return paths.link.stop() }
+            paths.link.onRound()
+            for place in 0..<LinkWatch.pingsPerRound {
+                send(.link, to: peers[place % peers.count], into: &outbox)
+            }
+        }
+    }
+
+    /// The members that are alive, of the regions that fit. O(n).
+    func aliveMembers(inRegion isFit: (String) -> Bool) -> [NodeID] {
+        table.slots.indices.filter { table[$0].shownState == .alive && isFit(table[$0].record.region) }
+            .map { table[$0].record.id }
+    }
+
+    /// The region of a member, unless it is this node's.
+    func foreignRegion(of member: NodeID) -> String? {
+        table.find(member).map { table[$0].record.region }.flatMap { $0 == own.region ? nil : $0 }
     }
 
     /// Learns from the answer to an ordinary probe or dial.
@@ -58,6 +78,7 @@ extension Node {
         case .small where peer == paths.test.peer && link.gossip.allows(Limits.datagramBytesMax):
             for _ in 0..<paths.test.onSmallAck() { send(.fullSize, to: peer, into: &outbox) }
         case .fullSize where peer == paths.test.peer: paths.test.stop()
+        case .link where foreignRegion(of: peer) == paths.link.region: paths.link.stop()
         default: break
         }
     }

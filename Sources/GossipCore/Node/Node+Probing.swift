@@ -1,5 +1,8 @@
 /// The probes of the failure detector (SWIM 3.1 and 4.3, Lifeguard 3.1).
 extension Node {
+    /// Whether a burst of changes is spreading (`Strain`). Work that can wait should.
+    package var isBusy: Bool { prober.strain.points(at: now) > 0 }
+
     /// Starts the protocol periods. The first one begins at a random moment, so that nodes that started
     /// together do not probe in step.
     mutating func startProbing() {
@@ -57,11 +60,22 @@ extension Node {
     private mutating func askRelays(for probe: Probe, into outbox: inout Outbox) {
         ring.pick(configuration.timing.indirectProbes, except: probe.target, using: &random)
         let request = PingRequest(challenge: probe.challenge, target: probe.target, address: probe.address)
-        for relay in ring.picked {
+        for relay in relays(to: probe.target) {
             guard let position = table.find(relay) else { continue }
             send(.pingRequest(request), to: table[position].record.gossip, into: &outbox)
         }
         prober.noteRelays(ring.picked.count, for: probe.challenge)
+    }
+
+    /// The members that were picked. If the link to the target's region is cut, only a third region can help, so one of them
+    /// is from there.
+    private mutating func relays(to target: NodeID) -> [NodeID] {
+        guard let region = foreignRegion(of: target), !ring.picked.isEmpty,
+            ring.picked.allSatisfy({ foreignRegion(of: $0) ?? region == region })
+        else { return ring.picked }
+        let home = own.region
+        let third = aliveMembers { $0 != region && $0 != home }.randomElement(using: &random)
+        return third.map { ring.picked.dropLast() + [$0] } ?? ring.picked
     }
 
     private mutating func failed(_ probe: Probe, into outbox: inout Outbox) {
@@ -73,7 +87,8 @@ extension Node {
             survey(after: probe, into: &outbox)
         case .confirmation: suspect(probe.target, by: own.id, into: &outbox)
         case .survey:
-            if prober.hasHeardOthers(during: probe) { suspect(probe.target, by: own.id, into: &outbox) }
+            // Without a witness this node may be the one that is cut off.
+            if probe.hasWitness { suspect(probe.target, by: own.id, into: &outbox) }
         case .lastChance: lastChanceFailed(probe.target, into: &outbox)
         case .relay(let asker, let challenge):
             send(.nack(Nack(challenge: challenge)), to: asker, into: &outbox)
@@ -106,7 +121,9 @@ extension Node {
 
     /// Takes the answer of a relay: the target is there.
     mutating func acknowledged(_ ack: IndirectAck) {
-        if let probe = prober.answered(ack) { succeeded(probe) }
+        guard let probe = prober.answered(ack) else { return }
+        if let region = foreignRegion(of: probe.target) { paths.link.onDetour(to: region) }
+        succeeded(probe)
     }
 
     private mutating func succeeded(_ probe: Probe) {

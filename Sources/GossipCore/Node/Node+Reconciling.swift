@@ -7,6 +7,7 @@ extension Node {
         if replica.holds(entry) || isObsolete(entry) { return }
         guard isCredible(entry) else { return electorate.keepIfEarly(entry) }
         guard takeShare(for: entry), replica.merge(entry, at: wall) else { return }
+        if catchUp.wasSynchronised { prober.strain.onEntry(at: now) }
         outbox.events.append(.entry(entry))
         if belongsOnDisk(entry) { outbox.persist.append(PersistRequest(change: .entry(entry), token: nil)) }
         if !isReconciliation || catchUp.isSynchronised {

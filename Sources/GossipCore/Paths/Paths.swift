@@ -4,6 +4,7 @@ struct Paths: Sendable {
     var seeds: SeedWatch
     var sync = SyncWatch()
     var test = PathTest()
+    var link = LinkWatch()
     /// The peers whose last datagram asked for small ones.
     private var wantSmall: Set<Address> = []
 
@@ -38,6 +39,8 @@ package struct NetworkFaults: Hashable, Sendable {
     package var hiddenPeers: [NodeID: Address] = [:]
     /// A peer with which only small datagrams can be exchanged.
     package var narrowPeer: NodeID?
+    /// A region whose members live, but answer only through other nodes.
+    package var cutRegion: String?
     /// A peer whose map stays different from this node's.
     package var stalledPeer: NodeID?
 

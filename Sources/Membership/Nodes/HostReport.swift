@@ -17,6 +17,8 @@ package struct HostReport: Hashable, Sendable {
     package private(set) var diskDelay: DiskDelay?
     /// Whether the probes of others do not arrive at its address.
     package var isUnreachable = false
+    /// `NetworkFaults.cutRegion`.
+    package var cutRegion: String?
     /// `VotingStatus.isResigned`.
     package var isResigned = false
     /// When clients accept its certificate for HTTPS.
@@ -38,10 +40,11 @@ package struct HostReport: Hashable, Sendable {
 }
 
 /// ```
-/// flags 1       1 disk error, 2 hung disk, 4 unreachable, 8 resigned, 16 another webhook works
+/// flags 1       1 disk error, 2 hung disk, 4 unreachable, 8 resigned, 16 another webhook works, 32 a region is cut
 /// disk          error: varint length, UTF-8 | slow: varint ms, 0 if it is not
 /// certificate   start, end: varint ms, 0 without one
 /// webhooks      count 1, each: setting, reason: varint length, UTF-8
+/// cut region    with flag 32: varint length, UTF-8
 /// ```
 extension HostReport {
     static let textBytesMax = 100
@@ -51,7 +54,7 @@ extension HostReport {
     func write(to writer: inout PayloadWriter, textBytes: Int) {
         writer.byte(
             (diskError == nil ? 0 : 1) | (diskDelay == .hung ? 2 : 0) | (isUnreachable ? 4 : 0)
-                | (isResigned ? 8 : 0) | (hasOtherWebhook ? 16 : 0))
+                | (isResigned ? 8 : 0) | (hasOtherWebhook ? 16 : 0) | (cutRegion == nil ? 0 : 32))
         writer.text(diskError ?? "", max: textBytes)
         if case .slow(let milliseconds) = diskDelay {
             writer.varint(UInt64(milliseconds))
@@ -65,6 +68,7 @@ extension HostReport {
         for failure in webhookFailures.prefix(Self.webhooksMax) {
             for text in [failure.setting, failure.reason] { writer.text(text, max: textBytes) }
         }
+        if let cutRegion { writer.text(cutRegion, max: Limits.nameBytesMax) }
     }
 
     init?(from reader: inout PayloadReader) {
@@ -82,5 +86,6 @@ extension HostReport {
             else { return nil }
             webhookFailures.append(WebhookFailure(setting: setting, reason: reason))
         }
+        if flags & 32 != 0 { cutRegion = reader.text(max: Limits.nameBytesMax) }
     }
 }

@@ -9,7 +9,8 @@ package import Sharding
 /// format 1         1
 /// boot tag 4
 /// flags 1          1 can send notifications, 2 renews leases without a majority, 4 can read Prometheus,
-///                  8 is drained, 16 leads or has led a rolling restart, 32 reports on its host, 64 leads an action
+///                  8 is drained, 16 leads or has led a rolling restart, 32 reports on its host, 64 leads an action,
+///                  128 names a main region
 /// version          varint length, ASCII
 /// keys             varint count, as many hints of 4; the first one seals
 /// promise, grace   varint, milliseconds
@@ -21,6 +22,7 @@ package import Sharding
 /// restart          with flag 16: application 8 | serial varint | state 1
 /// host             with flag 32 (`HostReport`)
 /// ticket           with flag 64 (`ActionTicket`)
+/// main region      with flag 128: varint length, UTF-8
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -46,6 +48,7 @@ package struct NodeNotice: Hashable, Sendable {
     package var restart: RestartOrder?
     package var host = HostReport()
     package var ticket: ActionTicket?
+    package var mainRegion: String?
     /// What the node promises to the bots that hold shards.
     package var terms = ShardTerms()
     /// The applications whose shards the node gives out.
@@ -89,6 +92,7 @@ package struct NodeNotice: Hashable, Sendable {
         prometheus = settings.readsPrometheus ? PrometheusStatus() : nil
         (level, commit) = (settings.featureLevel, settings.commit)
         terms = settings.shardTerms
+        mainRegion = settings.mainRegion
         applications = settings.applications.prefix(Self.applicationsMax).map {
             Application(
                 id: $0.id, hasToken: $0.hasToken, shards: $0.shards, buckets: $0.buckets, growsTo: $0.growsTo,
@@ -111,13 +115,14 @@ extension NodeNotice {
     private func encoded(hostTextBytes: Int) -> [UInt8] {
         let hasReport = host != HostReport() && level >= Feature.sharedProblems.level
         let ticket = level >= Feature.actionsInTurn.level ? ticket : nil
+        let mainRegion = level >= Feature.regions.level ? mainRegion : nil
         var writer = PayloadWriter()
         writer.byte(Self.format)
         writer.word32(bootTag)
         writer.byte(
             (notifies ? 1 : 0) | (terms.runsWithoutMajority ? 2 : 0) | (prometheus == nil ? 0 : 4)
                 | (isDrained ? 8 : 0) | (restart == nil ? 0 : 16) | (hasReport ? 32 : 0)
-                | (ticket == nil ? 0 : 64))
+                | (ticket == nil ? 0 : 64) | (mainRegion == nil ? 0 : 128))
         writer.text(version?.text ?? "", max: AgentVersion.bytesMax)
         writer.varint(UInt64(keys.count))
         for key in keys { writer.word32(key.rawValue) }
@@ -146,6 +151,7 @@ extension NodeNotice {
             }
             if hasReport { host.write(to: &writer, textBytes: hostTextBytes) }
             ticket?.write(to: &writer)
+            if let mainRegion { writer.text(mainRegion, max: Limits.nameBytesMax) }
         }
         return writer.bytes
     }
@@ -191,6 +197,9 @@ extension NodeNotice {
             host = HostReport(from: &reader) ?? HostReport()
         }
         if flags & 64 != 0, level >= Feature.actionsInTurn.level { ticket = ActionTicket(from: &reader) }
+        if flags & 128 != 0, level >= Feature.regions.level {
+            mainRegion = reader.text(max: Limits.nameBytesMax)
+        }
     }
 
     private static func application(_ reader: inout PayloadReader) -> Application? {

@@ -36,6 +36,18 @@ package struct NodeNotices: Sendable, Sequence {
         }
     }
 
+    /// What the members report about their hosts in their present notices. It is empty if none has anything to report.
+    package func hostReports(of members: [MemberRecord]) -> [(member: MemberRecord, host: HostReport)] {
+        let empty = HostReport()
+        guard notices.indices.contains(where: { notices[$0].notice.host != empty }) else { return [] }
+        return members.compactMap { member in
+            guard let place = find(member.id), notices[place].notice.bootTag == member.bootTag else {
+                return nil
+            }
+            return (member, notices[place].notice.host)
+        }
+    }
+
     /// The settings of all nodes for a pool. If their sizes differ, the latest notice counts. A node that is gone still
     /// tells that there is a pool, but nothing else.
     func wish(for application: ApplicationID, isHere: (NodeID) -> Bool) -> PoolWish {
@@ -56,6 +68,12 @@ package struct NodeNotices: Sendable, Sequence {
         (wish.shards, wish.buckets, wish.growsTo) = (shards.value, buckets.value, growsTo.value)
         wish.identifies = identifies.value
         return wish
+    }
+
+    /// `--main-region`, as the latest notice has it. A node that is gone counts until it is forgotten.
+    package var mainRegion: String? {
+        notices.indices.filter { notices[$0].notice.mainRegion != nil }
+            .max { notices[$0].stamp < notices[$1].stamp }.flatMap { notices[$0].notice.mainRegion }
     }
 
     /// A setting as the latest notice has it.

@@ -146,6 +146,7 @@ struct NumberAuthority: Sendable {
             case .want(let request):
                 guard var want = wants[request], want.dueAt == due else { continue }
                 want.again(at: now)
+                if view.isBusy { want.dueAt = now + Self.retryMax }
                 wants[request] = want
                 deadlines.add(.want(request), at: want.dueAt)
                 ask(request, at: now, view, into: &outbox)
@@ -162,7 +163,7 @@ struct NumberAuthority: Sendable {
         _ request: NumberRequest, at now: Instant, _ view: NumberView, into outbox: inout NumberOutbox
     ) {
         let order = ProposerOrder.of(view.candidates, for: request.fleet)
-        guard let voter = patience.choose(among: order, at: now) else { return }
+        guard let voter = patience.choose(among: order, isBusy: view.isBusy, at: now) else { return }
         patience.asked(voter, at: now)
         if voter == own {
             serve(request, for: own, at: now, view, into: &outbox)

@@ -14,6 +14,8 @@ struct NumberView: Sendable {
 
     /// Whether the mesh and all voters have `Feature.pruning`.
     var hasLaps = false
+    /// `Node.isBusy`.
+    var isBusy = false
 
     /// Why no number can be decided now; nil if this node knows of no reason.
     var obstacle: PendingReason? {

@@ -6,6 +6,7 @@ struct VoterPatience: Sendable {
     /// A proposer that is still deciding answers the second request (`NumberAuthority.retryMin`), after a
     /// round trip. Where it is busy, a second proposer would only delay both.
     static let patience = Instant.Span.seconds(1)
+    static let patienceWhileBusy = Instant.Span.seconds(4)
     static let avoidance = Instant.Span.seconds(5)
 
     /// For each voter, when the first and the last request since its last answer were sent.
@@ -31,9 +32,10 @@ struct VoterPatience: Sendable {
     }
 
     /// The first of `order` that is not passed over. If all are, the one whose time ends first.
-    mutating func choose(among order: [NodeID], at now: Instant) -> NodeID? {
+    mutating func choose(among order: [NodeID], isBusy: Bool = false, at now: Instant) -> NodeID? {
         for voter in order {
-            if let (first, last) = unanswered[voter], now - first >= Self.patience,
+            if let (first, last) = unanswered[voter],
+                now - first >= (isBusy ? Self.patienceWhileBusy : Self.patience),
                 now - last < Self.avoidance
             {
                 unanswered[voter] = nil

@@ -21,11 +21,12 @@ package enum Feature: String, CaseIterable, Sendable {
     case actions
     case sharedProblems = "shared problems"
     case actionsInTurn = "actions in turn"
+    case regions
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
-        case .sharedProblems, .actionsInTurn: FeatureLevel(3)
+        case .sharedProblems, .actionsInTurn, .regions: FeatureLevel(3)
         }
     }
 }

@@ -91,6 +91,14 @@ struct RunOptions: ParsableArguments {
 
     @Option(
         help: .init(
+            """
+            With two regions, the one that gets the majority of the voters. Its bots outlive the loss of the other. \
+            [ROLLCALL_MAIN_REGION]
+            """, valueName: "region"))
+    var mainRegion: String?
+
+    @Option(
+        help: .init(
             "Network between the nodes, for the timing: local, lan or wan. [ROLLCALL_PROFILE; default: lan]",
             valueName: "profile"))
     var profile: String?
@@ -132,6 +140,7 @@ struct RunOptions: ParsableArguments {
         values[.groupKeyFile] = groupKeyFile
         values[.stateDir] = stateDir
         values[.region] = region
+        values[.mainRegion] = mainRegion
         values[.profile] = profile
         values[.rollbackWindow] = rollbackWindow
         values.merge(access.values) { $1 }

@@ -40,6 +40,8 @@ final class RosterMachine: StateMachine {
     /// Building pictures of news may take at most a four-hundredth of the loop's time, with one picture a second at least.
     static let picturePeriodMin = Instant.Span.milliseconds(5)
     static let picturePeriodMax = Instant.Span.seconds(1)
+    /// In a burst of changes the pause is longer by up to this.
+    static let picturePeriodWhileBusy = Instant.Span.seconds(2)
     static let pictureCostFactor = 400
     /// While clients wait for them, they may take a hundredth.
     static let answerCostFactor = 100
@@ -242,6 +244,7 @@ extension RosterMachine {
         var pause = min(max(share, Self.picturePeriodMin), Self.picturePeriodMax)
         let isIdle = answersAwaitingPicture.isEmpty && !Self.hasNews(&roster)
         if isIdle { pause = Self.picturePeriodMax }
+        if Self.isBusy(&roster) { pause = min(share * 2, Self.picturePeriodWhileBusy) + pause }
         if !answersAwaitingPicture.isEmpty { pause = min(pause, Self.answerDelayMax) }
         let at = pictureAt + pause
         if let pictureTask, isIdle || !pictureTask.isIdle && pictureTask.at <= at { return }
@@ -257,6 +260,9 @@ extension RosterMachine {
     /// Read in place, like the deadline.
     @inline(never)
     private static func hasNews(_ roster: inout Roster) -> Bool { roster.hasNews }
+
+    @inline(never)
+    private static func isBusy(_ roster: inout Roster) -> Bool { roster.node.isBusy }
 
     private func buildPicture() {
         pictureTask = nil

@@ -123,6 +123,7 @@ extension RunSettings {
         settings.shardTerms = shards.terms
         settings.growHours = shards.growHours
         settings.moveAfter = .seconds(shards.moveAfter)
+        settings.mainRegion = mainRegion
         settings.founder = founder?.description
         settings.newMeshCommand = newMeshCommand
         settings.notifies = !notices.isEmpty

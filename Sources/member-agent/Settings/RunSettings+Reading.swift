@@ -23,6 +23,9 @@ extension RunSettings {
         let nameBytesMax = Limits.nameBytesMax
         name = try reader.text(.name, default: host.name, bytesMax: nameBytesMax)
         region = try reader.text(.region, default: "default", bytesMax: nameBytesMax)
+        if reader[.mainRegion] != nil {
+            mainRegion = try reader.text(.mainRegion, default: "", bytesMax: nameBytesMax)
+        }
         gossip = try reader.endpoint(.gossip) ?? Endpoint(host: "127.0.0.1", port: 9189)
         advertise = try reader.endpoint(.advertise)
         let argus = ArgusSettings(reader)

@@ -7,6 +7,7 @@ import ViewerHTTP
 struct RunSettings: Sendable {
     var name: String
     var region: String
+    var mainRegion: String?
     var gossip: Endpoint
     /// nil: the bound address.
     var advertise: Endpoint?

@@ -13,6 +13,7 @@ enum Setting: String, CaseIterable, Sendable {
     case groupKeyFile = "group-key-file"
     case stateDir = "state-dir"
     case region
+    case mainRegion = "main-region"
     case profile
     case token
     case tokenFile = "token-file"

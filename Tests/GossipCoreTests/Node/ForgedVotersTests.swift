@@ -32,6 +32,7 @@ struct ForgedVotersTests {
     @Test("Neither members nor new nodes believe it, also if the voters have changed often")
     func forged() throws {
         var world = World(8)
+        world.placeInOneRegion()
         for host in 0..<5 { world.start(host) }
         world.settle(voters: 5)
         let founder = world.hosts[0].key.publicKey

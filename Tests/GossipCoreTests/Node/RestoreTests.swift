@@ -7,6 +7,7 @@ import Testing
 struct RestoreTests {
     private func voters(_ count: Int, seed: UInt64 = 1) -> World {
         var world = World(count, expecting: count, seed: seed)
+        world.placeInOneRegion()
         world.startAll()
         world.settle(voters: count)
         return world

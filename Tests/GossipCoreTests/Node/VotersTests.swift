@@ -149,6 +149,7 @@ struct VotersTests {
     @Test("A voter that shares its host gives way to a node on another host, and then nothing changes")
     func spreading() throws {
         var world = crowded(7)
+        world.placeInOneRegion()
         for host in 0..<5 { world.start(host) }
         world.settle(voters: 5)
         #expect(world.decide("a", "x", at: 0) == "x")

@@ -21,6 +21,11 @@ extension World {
         return world
     }
 
+    /// Otherwise the hosts take turns among three regions, and five voters may become three to outlive the loss of one.
+    mutating func placeInOneRegion() {
+        for host in hosts.indices { hosts[host].region = "asia" }
+    }
+
     /// Running hosts that hold each other alive and have the same map.
     static func settled(_ hosts: Int) -> World {
         var world = World(hosts)

@@ -35,15 +35,17 @@ struct AdmissionStoryTests {
     @Test("After the choice, only admitted nodes replace lost voters")
     func closed() throws {
         var (world, voters) = try world()
-        let guest = try #require((0..<9).first { !voters.contains($0) })
+        let region = world.hosts[voters[3]].region
+        let guest = try #require((0..<9).first { !voters.contains($0) && world.hosts[$0].region == region })
         let name = world.hosts[guest].name
         let request = world.request(at: voters[0]) { .admit($0, names: [name]) }
         world.run(for: .seconds(2))
         let admitted = Set(voters + [guest])
         #expect(world.answers[request] == .admission(.done))
         #expect(world.hosts.allSatisfy { $0.voting.admitted == Set(admitted.map { world.hosts[$0].id }) })
-        let next = votersAfterLoss(&world, of: voters.suffix(2))
+        let next = votersAfterLoss(&world, of: voters[3...3])
         #expect(next.contains(guest) && next.isSubset(of: admitted))
+        #expect(votersAfterLoss(&world, of: voters[4...]).isSubset(of: admitted))
         #expect(world.hosts[voters[0]].voting.hasMajority)
     }
 

@@ -38,9 +38,8 @@ struct NodeNoticeTests {
             #expect(NodeNotice(decoding: bytes) == notice)
             var later = notice
             (later.level, later.commit) = (FeatureLevel(9), AgentVersion("abc1234"))
-            var longer = later.encoded() + [9, 9]
-            longer[5] |= 128
-            #expect(NodeNotice(decoding: longer) == later)
+            (later.mainRegion, later.host.cutRegion) = ("europe", "asia")
+            #expect(NodeNotice(decoding: later.encoded() + [9, 9]) == later)
             #expect(NodeNotice(decoding: [2] + bytes.dropFirst()) == nil)
             for end in bytes.indices { #expect(NodeNotice(decoding: Array(bytes[..<end])) == nil) }
         }
