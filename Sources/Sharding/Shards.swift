@@ -95,8 +95,9 @@ package struct Shards: Sendable {
             self.voters = voters
             self.isVoter = isVoter
             requests.know(voters: voters)
+            if !voters.contains(own) { resign(at: now, into: &outbox) }
         case .yields(let isYielding): self.isYielding = isYielding
-        case .conditions(let conditions): self.conditions = conditions
+        case .conditions(let conditions): (self.conditions, requests.isBusy) = (conditions, conditions.isBusy)
         case .oldVoters(let voters): oldVoters = voters
         case .snapshot(let cluster, let shards):
             for application in applications { pools[application]?.onSnapshot(shards, of: cluster, at: now) }
@@ -246,6 +247,8 @@ extension Shards {
             outbox.discordIsDue.append(application)
         case .discord(let application, let info): pools[application]?.take(info, from: sender, at: now)
         case .tokenRefused(let application): pools[application]?.onTokenRefused(at: sender)
+        case .farewell(let application, let farewell):
+            pools[application]?.take(farewell, from: sender, at: now)
         }
     }
 }
@@ -313,6 +316,9 @@ extension Shards {
             let message = ShardMessage.answer(asker.number, answer)
             messages.append(
                 asker.relay.map { ($0, .relayed(asker.node, message.encoded)) } ?? (asker.node, message))
+        }
+        for farewell in wants.farewells {
+            messages += voters.filter { $0 != own }.map { ($0, .farewell(application, farewell)) }
         }
         if let node = wants.nodeToAskDiscord { messages.append((node, .askDiscord(application))) }
         return result

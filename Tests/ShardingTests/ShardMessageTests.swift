@@ -45,11 +45,15 @@ struct ShardMessageTests {
         let info = GatewayInfo(
             recommendedShards: 16, buckets: 1, identifiesTotal: 1_000, identifiesLeft: 990,
             resetAt: WallTime(milliseconds: 1_700_000_000_000), askedAt: WallTime(milliseconds: 1))
+        let silent = Farewell.Lease(session: session, milliseconds: 86_400_000)
         return questions.map { .question(PayloadReader.numberMax, application, $0) }
             + answers.map { .answer(300, $0) } + [
                 .coordinator(application, node), .permitDelivered(application, session),
                 .askDiscord(application),
-                .discord(application, info),
+                .discord(application, info), .farewell(application, Farewell(term: 1, leases: [])),
+                .farewell(
+                    application,
+                    Farewell(term: 9, leases: Array(repeating: silent, count: Farewell.leasesMax))),
             ]
     }
 

@@ -66,6 +66,8 @@ struct PoolCoordinator: Sendable {
     /// A request to connect is dropped when its node has not repeated it for this long. Nodes repeat it twice
     /// a second.
     private static let connectPatience = Instant.Span.seconds(2)
+    /// The usual time between two beats.
+    private static let beatPause = Instant.Span.seconds(5)
 
     init(
         _ record: PoolRecord, askedAt: Instant, after former: Election.Predecessors?, terms: ShardTerms,
@@ -82,6 +84,7 @@ struct PoolCoordinator: Sendable {
         leases = LeaseTable(
             term: record.term, reach: Int(clamping: record.reach), inheritedDeadline: inheritedDeadline,
             ofShortLeases: answeredUntil + (ShortLease.promise + ShortLease.grace).withClockMargin)
+        if !terms.runsWithoutMajority { leases.toldDeadlines = former?.deadlines ?? [:] }
         grantsFrom = record.mayHaveLostGrants ? inheritedDeadline : now
         formerHoldEnd = inheritedDeadline
         pacer = IdentifyPacer(opensAt: former.map { $0.turnsEnd + IdentifyPacer.window } ?? now)
@@ -220,6 +223,23 @@ struct PoolCoordinator: Sendable {
         resize.adopt(record, at: askedAt)
         leases.grow(to: Int(clamping: record.reach))
         budget.adopt(record, for: &pacer, askedAt: askedAt)
+    }
+
+    /// What to tell the voters after this coordinator has stopped acting.
+    func farewells(at now: Instant) -> [Farewell] {
+        // With `runsWithoutMajority`, nodes may have renewed leases themselves.
+        let silent = (0..<(terms.runsWithoutMajority ? 0 : leases.reach)).compactMap { leases[$0] }
+            .filter { $0.heardAt.map { now - $0 > Self.beatPause } ?? true }
+            .map {
+                Farewell.Lease(
+                    session: $0.session,
+                    milliseconds: UInt64(max($0.deadline - now, .zero).nanoseconds / 1_000_000) + 1)
+            }
+        return stride(from: 0, to: max(silent.count, 1), by: Farewell.leasesMax).prefix(Farewell.messagesMax)
+            .map {
+                Farewell(
+                    term: term, leases: Array(silent[$0...].prefix(Farewell.leasesMax)))
+            }
     }
 
     // MARK: Discord

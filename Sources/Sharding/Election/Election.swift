@@ -11,6 +11,8 @@ struct Election: Sendable {
         var hold: UInt64
         /// When the last turn to identify that they promised is over.
         var turnsEnd: Instant
+        /// The leases that end sooner than that, by the last one's farewell.
+        var deadlines: [SessionID: Instant] = [:]
     }
 
     enum Change: Sendable {
@@ -46,7 +48,8 @@ struct Election: Sendable {
     private var unclaimedSince: Instant?
     /// Whether shards may be promised although the pool has no register.
     var mayHaveLostGrants = false
-    private var isResigning = false
+    private(set) var isResigning = false
+    private var farewell: HeardFarewell?
     /// By how many seconds the right to act must be extended to last from one decision to the next.
     private var neededSeconds: UInt8 = 0
     private var mayExtend = true
@@ -59,6 +62,8 @@ struct Election: Sendable {
     /// How much longer each rank waits before it takes over.
     private static let rankPause = Instant.Span.seconds(1)
     private static let rankPauseAfterResignation = Instant.Span.milliseconds(300)
+    /// How long a resignation gets to be decided after the farewell.
+    private static let resignationSpan = Instant.Span.milliseconds(700)
 
     init(own: NodeID, boot: UInt64) {
         self.own = own
@@ -100,6 +105,13 @@ struct Election: Sendable {
         // The copy may be older than a decision that this voter has learned of.
         if let seen, !record.isNewer(than: seen.record) { return }
         seen = (record, now)
+    }
+
+    mutating func take(_ told: Farewell, from sender: NodeID, at now: Instant) {
+        if farewell?.coordinator != sender || farewell?.term != told.term {
+            farewell = HeardFarewell(told, from: sender, at: now)
+        }
+        farewell?.add(told.leases, at: now)
     }
 
     /// Stops acting at once. This voter does not act again in this term.
@@ -171,13 +183,18 @@ struct Election: Sendable {
             request = Request(record: next, at: now, predecessors: mayHaveLostGrants ? former : nil)
             return .ifEmpty(next.encoded)
         }
-        let isAbandoned = seen.record.state == .resigned
+        let farewell = farewell.flatMap { $0.ends(seen.record, at: now) ? $0 : nil }
+        // A coordinator that has lost its vote, or exits at once, cannot write its resignation.
+        let abandonedAt =
+            seen.record.state == .resigned ? seen.since : farewell.map { $0.at + Self.resignationSpan }
+        let isAbandoned = abandonedAt != nil
         // The voter before this one needs a phase until its request shows in the copies.
         let stagger =
             (isAbandoned ? Self.rankPauseAfterResignation : Self.rankPause) + .seconds(Int(neededSeconds)) / 3
         let pause = (isAbandoned ? .zero : watch(of: seen.record)) + stagger * rank
-        guard now - seen.since >= pause else { return nil }
-        let predecessors = predecessors(seen.record, since: seen.since, at: now)
+        guard now >= (abandonedAt ?? seen.since) + pause else { return nil }
+        var predecessors = predecessors(seen.record, since: seen.since, at: now)
+        predecessors.deadlines = farewell?.deadlines ?? [:]
         var next = seen.record
         (next.coordinator, next.boot, next.state) = (own, boot, .serving)
         next.term += 1

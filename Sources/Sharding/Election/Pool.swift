@@ -24,6 +24,8 @@ struct Pool: Sendable {
         var replies: [PoolCoordinator.Reply] = []
         /// The node that is to ask Discord.
         var nodeToAskDiscord: NodeID?
+        /// For the other voters.
+        var farewells: [Farewell] = []
     }
 
     init(_ application: ApplicationID, own: NodeID, boot: UInt64, terms: ShardTerms) {
@@ -74,8 +76,16 @@ struct Pool: Sendable {
     func owns(_ key: RegisterKey) -> Bool { key == self.key || key.at(0) == slots }
 
     mutating func resign(at now: Instant, into outbox: inout Outbox) {
+        let wasResigning = election.isResigning
         election.resign()
+        if let coordinator, !wasResigning, election.isResigning {
+            outbox.farewells = coordinator.farewells(at: now)
+        }
         advance(at: now, into: &outbox)
+    }
+
+    mutating func take(_ farewell: Farewell, from sender: NodeID, at now: Instant) {
+        election.take(farewell, from: sender, at: now)
     }
 
     /// Answers a question, if this voter has the right to.

@@ -25,6 +25,8 @@ struct LeaseTable: Sendable {
     /// Deadline of the sessions that a former coordinator left.
     private let inheritedDeadline: Instant
     private let inheritedShortDeadline: Instant
+    /// The earlier deadlines that the last of them named in its `Farewell`.
+    var toldDeadlines: [SessionID: Instant] = [:]
     /// No lapsed lease goes to a spare before this.
     private var nextReclaim = Instant.zero
     private var leases: [Lease?] = []
@@ -307,7 +309,8 @@ struct LeaseTable: Sendable {
             let holdsAnother = instances[slot.instance].flatMap { leases[$0] }?.instance == slot.instance
             if slot.instance != 0, slot.session != nil || !holdsAnother { instances[slot.instance] = shard }
             guard let session = slot.session, session.shard == shard else { return false }
-            let inheritedDeadline = slot.isShort ? inheritedShortDeadline : inheritedDeadline
+            let latest = slot.isShort ? inheritedShortDeadline : inheritedDeadline
+            let inheritedDeadline = min(latest, toldDeadlines.removeValue(forKey: session) ?? latest)
             // A session without an instance only ever gets a free shard. One with an instance may have replaced a
             // session whose bot still runs.
             let formerDeadline = slot.instance == 0 ? .zero : inheritedDeadline

@@ -14,6 +14,10 @@ struct BotRequests: Sendable {
         /// When each of the last repetitions was sent; the newest is last.
         var askedAt: [Instant]
         var repetitions: UInt64 = 0
+        /// `CoordinatorRoute.turn` at its start.
+        var turn: UInt64 = 0
+        /// Whether the last repetition was only a check that answers arrive.
+        var isHeldBack = false
         /// The nodes to which the question was sent. Only they can answer it.
         var asked: Set<NodeID> = []
         /// Whether the coordinator said that slow voters are deciding a shard for this connect.
@@ -21,6 +25,8 @@ struct BotRequests: Sendable {
         /// Whether its bot was told to ask again, and the request is kept for that.
         var isParked: Bool { isBeingGranted && id == nil }
         var isEnd: Bool { if case .end = question { true } else { false } }
+        /// Whether it is of use even if its answer is lost.
+        var givesBack: Bool { if case .giveBack = question { true } else { isEnd } }
     }
 
     private let own: NodeID
@@ -29,8 +35,9 @@ struct BotRequests: Sendable {
     private var voters: [NodeID] = []
     /// nil unless this node renews leases itself when no coordinator answers.
     private var confirmed: ConfirmedSessions?
-    /// The coordinator of each pool, as a voter named it.
-    private var coordinators: [ApplicationID: NodeID] = [:]
+    /// `PoolConditions.isBusy`.
+    var isBusy = false
+    private var routes: [ApplicationID: CoordinatorRoute] = [:]
 
     /// A question is repeated after this.
     private static let repetitionPeriod = Instant.Span.milliseconds(500)
@@ -44,6 +51,8 @@ struct BotRequests: Sendable {
     private static let parkingPatience = Instant.Span.seconds(5)
     /// The low bits of a question's number count its repetitions.
     private static let repetitionBits: UInt64 = 4
+    /// Marks the key of a check: a beat for no session, which every coordinator answers and which changes nothing.
+    private static let checkBit: UInt64 = 1 << 40
 
     /// - Parameter boot: random at each start, so that no answer to a former run passes for one to this run.
     init(own: NodeID, boot: UInt64, terms: ShardTerms) {
@@ -55,10 +64,15 @@ struct BotRequests: Sendable {
     mutating func know(voters: [NodeID]) { self.voters = voters }
 
     mutating func know(_ coordinator: NodeID, of application: ApplicationID) {
-        coordinators[application] = coordinator
+        self[route: application].know(coordinator)
     }
 
-    func coordinator(of application: ApplicationID) -> NodeID? { coordinators[application] }
+    func coordinator(of application: ApplicationID) -> NodeID? { routes[application]?.coordinator }
+
+    private subscript(route application: ApplicationID) -> CoordinatorRoute {
+        get { routes[application] ?? CoordinatorRoute(turn: own.low) }
+        set { routes[application] = newValue }
+    }
 
     typealias Message = (to: NodeID, message: ShardMessage)
 
@@ -80,12 +94,15 @@ struct BotRequests: Sendable {
         _ id: RequestID?, _ application: ApplicationID, _ question: ShardQuestion, at now: Instant
     ) -> Message? {
         if case .end(let session, _) = question { confirmed?.forget(session) }
+        if case .connect(_, _, _, let abilities, _) = question, abilities.contains(.shortLease) {
+            self[route: application].hasShortLeases = true
+        }
         let parked = unpark(question, of: application)
         lastKey += 1
         let key = lastKey
         requests[key] = Request(
             id: id, application: application, question: parked ?? question, since: now, askedAt: [now],
-            isBeingGranted: parked != nil)
+            turn: self[route: application].turn, isBeingGranted: parked != nil)
         return message(key, at: now)
     }
 
@@ -104,10 +121,19 @@ struct BotRequests: Sendable {
         return parked.map { requests.remove(at: $0).value.question }
     }
 
-    private mutating func message(_ key: UInt64, at now: Instant) -> Message? {
-        guard let request = requests[key], let target = target(of: request) else { return nil }
+    private mutating func message(_ key: UInt64, to chosen: NodeID? = nil, at now: Instant) -> Message? {
+        guard let request = requests[key] else { return nil }
+        let route = self[route: request.application]
+        guard
+            let target = chosen
+                ?? route.target(repetition: request.repetitions, turn: request.turn, voters, at: now)
+        else { return nil }
+        let isHeldBack = route.isUnanswered(at: now) && !request.givesBack
+        self[route: request.application].onQuestion(at: now)
         requests[key]?.asked.insert(target)
-        var question = request.question
+        requests[key]?.isHeldBack = isHeldBack
+        let key = isHeldBack ? key | Self.checkBit : key
+        var question = isHeldBack ? .beat(SessionID(high: 0, low: 0), SessionReport()) : request.question
         if case .identify(let session, _, let turn) = question {
             let age = (now - request.since).nanoseconds / 1_000_000
             question = .identify(session, age: UInt64(max(age, 0)), turn)
@@ -122,16 +148,6 @@ struct BotRequests: Sendable {
     /// Whether a question was sent before and got no answer.
     static func isRepetition(_ number: UInt64) -> Bool { number % (1 << repetitionBits) != 0 }
 
-    /// Asks the coordinator and the other voters in turn. The others pass the question on, in case only the
-    /// direct way to the coordinator is cut.
-    private func target(of request: Request) -> NodeID? {
-        let coordinator = coordinators[request.application]
-        if let coordinator, request.repetitions % 2 == 0 { return coordinator }
-        let others = voters.filter { $0 != coordinator }
-        guard !others.isEmpty else { return coordinator }
-        return others[Int((own.low &+ request.repetitions / 2) % UInt64(others.count))]
-    }
-
     typealias Reply = (id: RequestID, answer: ShardAnswer)
 
     /// Takes an answer of a coordinator.
@@ -139,8 +155,15 @@ struct BotRequests: Sendable {
     mutating func answered(
         _ number: UInt64, _ answer: CoordinatorAnswer, by sender: NodeID, at now: Instant
     ) -> (reply: Reply?, message: Message?) {
-        let key = Self.key(of: number)
+        let key = Self.key(of: number) & ~Self.checkBit
         guard let request = requests[key], request.asked.contains(sender) else { return (nil, nil) }
+        let voters = voters
+        self[route: request.application].onAnswer(from: sender, voters, at: now)
+        guard key == Self.key(of: number) else {
+            guard request.isHeldBack else { return (nil, nil) }
+            requests[key]?.repeats(at: now)
+            return (nil, message(key, to: sender, at: now))
+        }
         let verdict: ShardAnswer
         var message: Message?
         switch answer {
@@ -152,7 +175,9 @@ struct BotRequests: Sendable {
                 sleepSeconds: Double(sleep) / 1e3,
                 promise: .milliseconds(Int(clamping: promise)), handover: handover, isStandby: isStandby)
         case .renewed(let promise, let order):
-            verdict = .renewed(promise: .milliseconds(Int(clamping: promise)), order)
+            let promise = Instant.Span.milliseconds(Int(clamping: promise))
+            if promise <= ShortLease.promise { self[route: request.application].hasShortLeases = true }
+            verdict = .renewed(promise: promise, order)
         case .ended: verdict = .done
         case .notFound: verdict = .notFound
         case .noShards: verdict = .noShards
@@ -168,7 +193,7 @@ struct BotRequests: Sendable {
                 isInTime(number, request, at: now)
             else { return (nil, nil) }
             verdict = .permit(seconds: turn.span.seconds)
-            message = coordinators[request.application].map {
+            message = coordinator(of: request.application).map {
                 ($0, .permitDelivered(request.application, session))
             }
         case .resize(let reply): verdict = .resize(reply)
@@ -239,9 +264,11 @@ struct BotRequests: Sendable {
                 requests[key]?.since = now
             } else if now - request.since >= patience {
                 requests[key] = nil
+                self[route: request.application].onTimeout(
+                    repetitions: request.repetitions, turn: request.turn)
                 if let id = request.id { replies.append((id, lastAnswer(to: request.question, at: now))) }
                 if let message = giveBack(request, at: now) { messages.append(message) }
-            } else if now - askedAt >= Self.repetitionPeriod {
+            } else if now - askedAt >= period(of: request) {
                 requests[key]?.repeats(at: now)
                 if let message = message(key, at: now) { messages.append(message) }
             }
@@ -250,7 +277,14 @@ struct BotRequests: Sendable {
     }
 
     var nextDeadline: Instant? {
-        requests.values.lazy.compactMap(\.askedAt.last).min().map { $0 + Self.repetitionPeriod }
+        requests.values.lazy.compactMap { request in request.askedAt.last.map { $0 + period(of: request) } }
+            .min()
+    }
+
+    /// When hundreds of bots start, repeating their connects would keep the voters from answering them.
+    private func period(of request: Request) -> Instant.Span {
+        guard isBusy, case .connect = request.question else { return Self.repetitionPeriod }
+        return Self.repetitionPeriod * 3
     }
 }
 

@@ -16,6 +16,7 @@ package enum ShardMessage: Hashable, Sendable {
     case discord(ApplicationID, GatewayInfo)
     /// Discord refused the sender's bot token.
     case tokenRefused(ApplicationID)
+    case farewell(ApplicationID, Farewell)
 
     /// This message without the tail that a node of feature level 1 would drop it for.
     var atFirstLevel: ShardMessage {
@@ -117,6 +118,10 @@ extension ShardMessage {
         case .tokenRefused(let application):
             writer.byte(71)
             writer.word64(application.number)
+        case .farewell(let application, let farewell):
+            writer.byte(72)
+            writer.word64(application.number)
+            farewell.write(to: &writer)
         }
         return writer.bytes
     }
@@ -156,6 +161,9 @@ extension ShardMessage {
             }
             return .discord(application, info)
         case 71: return reader.application().map { .tokenRefused($0) }
+        case 72:
+            guard let application = reader.application() else { return nil }
+            return Farewell(from: &reader).map { .farewell(application, $0) }
         default: return nil
         }
     }
