@@ -2318,7 +2318,7 @@ components:
     Margin:
       type: object
       description: What may still fail.
-      required: [hosts_that_may_fail, voters, pools, alerting_nodes, summary]
+      required: [hosts_that_may_fail, voters, regions, pools, alerting_nodes, summary]
       properties:
         hosts_that_may_fail: {type: integer, description: How many hosts may fail at once before the majority is lost.}
         voters:
@@ -2329,6 +2329,15 @@ components:
             properties:
               name: {type: string}
               state: {enum: [voting, "off", disk failed, restored, catching up]}
+            additionalProperties: false
+        regions:
+          type: array
+          items:
+            type: object
+            required: [name, may_fail]
+            properties:
+              name: {type: string}
+              may_fail: {type: boolean, description: Whether the voters keep their majority without this region.}
             additionalProperties: false
         pools:
           type: array
@@ -2366,7 +2375,8 @@ components:
               prometheus, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync, hidden node,
-              shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares]
+              shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares,
+              link]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.

@@ -7,7 +7,7 @@ enum HostProblems {
         let nodes = evidence.picture.members.map(\.record).filter { !$0.state.isGone }
         var problems: [Problem] = []
         var failures: [String: [(node: String, reason: String)]] = [:]
-        for case (let node, let host?) in zip(nodes, evidence.picture.nodeNotices.values(of: nodes, \.host)) {
+        for (node, host) in evidence.picture.nodeNotices.hostReports(of: nodes) {
             problems += [
                 diskError(node.name, host), diskDelay(node.name, host), unreachable(node, host),
                 certificate(node.name, host, evidence),

@@ -49,7 +49,7 @@ package struct Judge: Sendable {
         }
         let found =
             VoterProblems.find(evidence, judgement.margin) + findPoolProblems(evidence)
-            + NodeProblems.find(evidence)
+            + NodeProblems.find(evidence) + RegionProblems.links(evidence)
             + ClusterProblems.find(evidence) + OwnProblems.find(evidence) + HostProblems.find(evidence)
             + MarginProblems.find(judgement.margin, evidence) + findSetupProblems(evidence)
             + similarFleets.find(evidence)

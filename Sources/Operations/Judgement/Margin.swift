@@ -8,7 +8,7 @@ package struct Margin: Hashable, Sendable {
         /// The raw values are those of `/v1/status`.
         package enum State: String, Sendable {
             case voting
-            /// Its node is stopped, dead or suspect.
+            /// Its node is stopped, dead, or has been suspect for 3 s.
             case off
             /// Its disk takes no writes, or hangs.
             case diskFailed = "disk failed"
@@ -21,6 +21,11 @@ package struct Margin: Hashable, Sendable {
         var id: NodeID
         package var name: String
         package var state: State
+    }
+
+    package struct Region: Hashable, Sendable {
+        package var name: String
+        package var mayFail: Bool
     }
 
     package struct Pool: Hashable, Sendable {
@@ -40,6 +45,8 @@ package struct Margin: Hashable, Sendable {
     /// How many hosts may fail at once, whichever they are, before the voters lose their majority. Nodes with one IP address
     /// are one host.
     package var hostsThatMayFail = 0
+    /// Each region, by name, and whether the voters keep their majority without it.
+    package var regions: [Region] = []
     /// The pools that bots use, as far as this node has them in view.
     package var pools: [Pool] = []
     /// The running nodes with a webhook that works.
@@ -52,12 +59,18 @@ package struct Margin: Hashable, Sendable {
     init(_ evidence: Evidence) {
         let status = evidence.picture.status
         var votes: [Address: Int] = [:]
+        var votingRegions: [String] = []
         for id in status.voting.voters {
-            let node = evidence.living.first { $0.id == id }
+            let node = evidence.living.first { $0.id == id } ?? Self.justSuspected(id, evidence)
             let state = node.map { Self.state(of: $0, evidence) } ?? .off
             voters.append(Voter(id: id, name: evidence.name(of: id).plain, state: state))
-            if let node, state == .voting { votes[node.gossip.host, default: 0] += 1 }
+            guard let node, state == .voting else { continue }
+            votes[node.gossip.host, default: 0] += 1
+            votingRegions.append(node.region)
         }
+        let critical = RegionSpread.critical(votingRegions, of: voters.count)
+        let hasMajority = status.hasMajority && votingRegions.count * 2 > voters.count
+        regions = evidence.regions.map { Region(name: $0, mayFail: hasMajority && !critical.contains($0)) }
         voters.sort { $0.name < $1.name }
         let byHost = status.hasMajority ? votes.values.sorted(by: >) : []
         hostsThatMayFail = byHost.indices.count {
@@ -77,6 +90,13 @@ package struct Margin: Hashable, Sendable {
         alertingNodes = zip(evidence.living, works).filter { $1 == true }.map(\.0.name).sorted()
     }
 
+    /// Nodes that return from a partition, or hear nothing, accuse healthy ones. Those refute it within a round trip.
+    private static func justSuspected(_ id: NodeID, _ evidence: Evidence) -> MemberRecord? {
+        guard evidence.findings.activeVoters.contains(id) else { return nil }
+        return evidence.picture.members.first { $0.record.id == id && evidence.age(of: $0.sinceWall) < 3 }?
+            .record
+    }
+
     private static func state(of voter: MemberRecord, _ evidence: Evidence) -> Voter.State {
         if let host = evidence.picture.nodeNotices.notice(of: voter)?.host {
             if host.hasFailedDisk { return .diskFailed }
@@ -92,7 +112,7 @@ extension Margin {
     package var summary: [Phrase] {
         let alerts: Phrase =
             alertingNodes.isEmpty ? "No node sends alerts" : "\(Self.nodes(alertingNodes)) can send alerts"
-        return (voters.isEmpty ? [] : [hosts]) + pools.map(Self.text) + [alerts]
+        return (voters.isEmpty ? [] : [hosts]) + regionsText + pools.map(Self.text) + [alerts]
     }
 
     /// `n2 is off and n3 has a failed disk`
@@ -123,6 +143,16 @@ extension Margin {
         let cause: String =
             voters.count == 1 ? "there is one voter" : "the \(voters.count) voters share too few hosts"
         return "\(tolerance): \(cause). With voters on three hosts, one may"
+    }
+
+    private var regionsText: [Phrase] {
+        guard regions.count > 1, votingCount * 2 > voters.count else { return [] }
+        let critical = regions.filter { !$0.mayFail }.map { "\($0.name)" as Phrase }
+        return [
+            critical.isEmpty
+                ? "Any one region may fail"
+                : "The loss of the region \(.list(critical, "or")) would stop all bots"
+        ]
     }
 
     private static func text(_ pool: Pool) -> Phrase {

@@ -14,7 +14,8 @@ enum NodeProblems {
         let found = evidence.picture.members.compactMap { member in
             problem(member, evidence).map { (member.record, $0) }
         }
-        return MassFailure.grouping(found) + removed(evidence) + alone(evidence)
+        let (regions, rest) = RegionProblems.grouping(found, evidence)
+        return regions + MassFailure.grouping(rest) + removed(evidence) + alone(evidence)
     }
 
     private static func problem(_ member: Member, _ evidence: Evidence) -> Problem? {

@@ -40,6 +40,9 @@ struct OnsetLog: Sendable {
     /// The onset of something that was so at the previous look, or that a voter knows.
     func known(_ key: UInt64) -> Onset? { onsets[key] ?? former[key] ?? told(key) }
 
+    /// The same, unless this node last saw it before a gap in its view.
+    func current(_ key: UInt64) -> Onset? { isContinuous ? known(key) : told(key) }
+
     /// Notes that something is so.
     /// - Parameter age: how long the picture says that it has been so.
     @discardableResult

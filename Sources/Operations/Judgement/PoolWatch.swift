@@ -10,7 +10,7 @@ struct PoolWatch: Sendable {
     private(set) var hasLostSpares = false
     /// Where each shard ran last, to say where to look for a bot that is gone.
     private var homes: [Int: NodeID] = [:]
-    private var term: (number: UInt64?, since: Instant?)?
+    private var term: (number: UInt64?, since: Instant)?
     private let application: ApplicationID
 
     /// Bots could not beat while the coordinator changed, and try again within this time.
@@ -30,9 +30,10 @@ struct PoolWatch: Sendable {
     /// Takes a pool that is in view.
     mutating func look(at pool: ShardPool, _ evidence: Evidence) {
         let now = evidence.picture.now
-        if term?.number != pool.term { term = (pool.term, log.isCurrent(at: now) ? now : nil) }
+        // At a first look the term may be new, too. The voters tell which outages are older.
+        if term?.number != pool.term || !log.isCurrent(at: now) { term = (pool.term, now) }
         log.begin(at: now, isInView: true, evidence.findings.testimonies)
-        let isNewTerm = term?.since.map { now - $0 < Self.retrySpan } ?? false
+        let isNewTerm = term.map { now - $0.since < Self.retrySpan } ?? false
         var held: Set<Int> = []
         var isWhole = pool.wasUsed
         for holder in pool.holders where holder.state != .grace {
@@ -62,9 +63,9 @@ struct PoolWatch: Sendable {
     }
 
     private mutating func watchSpares(of pool: ShardPool, isWhole: Bool, at now: Instant) {
-        let (waiting, loss) = (
-            log.known(key(-1)), log.known(Problem.Key(kind: .spares, subject: pool.name).onsetKey)
-        )
+        let loss = log.known(Problem.Key(kind: .spares, subject: pool.name).onsetKey)
+        // The spare may have left during a gap, before it counted as margin.
+        let waiting = loss == nil && pool.spares == 0 ? log.current(key(-1)) : log.known(key(-1))
         hasLostSpares = false
         guard pool.resize == nil else { return }
         if pool.spares == 0, let waiting {

@@ -17,6 +17,8 @@ extension Problem {
         case .sharedIdentity: "The identity \(command: subject) is no longer used by two bots"
         case .similarFleets: "No other fleet has a name like \(fleet) any more"
         case .nodeDead where subject.isEmpty: "The mass failure of nodes has ended"
+        case .nodeDead where subject.hasPrefix(RegionProblems.subjectPrefix):
+            "The \(subject) is no longer missing as a whole"
         case .nodeDead: "Node \(node) and its bots are no longer missing"
         case .nodeSuspect where subject.isEmpty: "The nodes are no longer suspect as a group"
         case .nodeSuspect: "Node \(node) is no longer suspect"
@@ -53,6 +55,8 @@ extension Problem {
         case .clock: "The clock of node \(node) no longer differs from the others"
         case .clone: "The copy of node \(node) is no longer heard"
         case .name: "Only one node has the name \(node) now"
+        case .link: "No node reports a cut between \(subject) any more"
+        case .settings where !subject.isEmpty: "--main-region is no longer a problem"
         case .settings: "The nodes have the same settings for shards now"
         case .drained where subject == "vote": "The majority no longer depends on a drained node"
         case .drained: "Node \(node) is no longer drained"

@@ -74,6 +74,7 @@ package struct Problem: Hashable, Sendable {
         case certificate
         case margin
         case spares
+        case link
     }
 
     /// Names a problem while it lasts, whatever becomes of it.

@@ -7,6 +7,7 @@ import Sharding
 enum SetupProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
         names(evidence) + settings(evidence) + keys(evidence) + UpgradeProblems.find(evidence)
+            + RegionProblems.mainRegion(evidence)
     }
 
     private static func names(_ evidence: Evidence) -> [Problem] {

@@ -27,6 +27,10 @@ extension JSONWriter {
                 json.field("name", voter.name)
                 json.field("state", voter.state.rawValue)
             }
+            json.objects("regions", margin.regions) { json, region in
+                json.field("name", region.name)
+                json.field("may_fail", region.mayFail)
+            }
             json.objects("pools", margin.pools) { json, pool in
                 json.field("application", pool.application)
                 json.field("spares", pool.spares)

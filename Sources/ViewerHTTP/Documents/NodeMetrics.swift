@@ -120,6 +120,10 @@ enum NodeMetrics {
             text.family(name, .gauge, help)
             text.sample(name, [mesh], value)
         }
+        text.family("rollcall_region_may_fail", .gauge, "Whether the majority outlives the loss of a region.")
+        for region in margin.regions {
+            text.sample("rollcall_region_may_fail", [("region", region.name), mesh], region.mayFail ? 1 : 0)
+        }
         text.family("rollcall_spares", .gauge, "Bots that wait for a shard.")
         for pool in margin.pools {
             text.sample("rollcall_spares", [("application", pool.application), mesh], pool.spares)
