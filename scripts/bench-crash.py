@@ -10,7 +10,7 @@ Method
   processor time is that of all processes until then.
 - idle: processor time and IP bytes on the loopback interface in 10 s, after the mesh has settled.
 - crash: a random node is killed (SIGKILL), until all others list it as dead. Three seconds later it is started again, until
-  all list it as alive. This happens twice in a round.
+  all list it as alive, and until it lists them too. This happens twice in a round.
 - A node is asked once all logs tell of the change. All times include asking each node once, about 0.1 s for 100.
 - registration: the mesh of Rollcall grows by half. Eight bots register, a second apart, at random nodes. The row has the IP
   bytes beyond the idle ones, for each node and registration.
@@ -41,6 +41,7 @@ ROWS = {
     "start cost": "processor time for that, s",
     "crash": "a crash, until all list it, s",
     "return": "back after a crash, until all list it, s",
+    "return both": "the same, until it also lists all, s",
     "idle cost": "idle: processor time of a node, ms/s",
     "idle bytes": "idle: bytes to a node, per second",
     "registration": "bytes to each of {grown} nodes for one registration",
@@ -76,6 +77,9 @@ def crash_and_return(mesh: Mesh, figures: Figures) -> None:
         act()
         mesh.wait_until_known(victim, since, is_alive=row == "return")
         figures[row].append(time.monotonic() - begin)
+        if row == "return":
+            mesh.ask_until([victim], len(mesh.nodes))
+            figures["return both"].append(time.monotonic() - begin)
         time.sleep(3)
 
 

@@ -24,7 +24,7 @@ Method
 Exits with 1 if a limit is missed:
 - All bots have a shard within 15 s.
 - The first answer to each cluster has its number.
-- No beat is refused.
+- No beat is refused, and no node is called dead.
 - The 99th percentile of `/beat` is under 10 ms with up to 50 sidecars, and under 50 ms with more.
 - A node that is not a voter sends at most 1,000 bytes a second.
 - The median of these nodes differs by at most 20 % between the smallest and the largest mesh.
@@ -37,6 +37,7 @@ import asyncio
 import gc
 import json
 import os
+import re
 import signal
 import statistics
 import sys
@@ -81,6 +82,7 @@ def high_priority():
 async def measure(nodes: list[AgentPlane], watched: AgentPlane | None, arguments: argparse.Namespace) -> dict[str, Any]:
     series = snapshots(arguments.settle + arguments.seconds)
     bots = [Bot(f"bot-{i}", node, TOKEN, series[i % len(series)]) for i, node in enumerate(nodes)]
+    log_ends = [node.log.stat().st_size for node in nodes]
     begin = time.monotonic() + 0.5
     lives = asyncio.gather(*(bot.live(begin + i / len(bots)) for i, bot in enumerate(bots)))
     try:
@@ -96,7 +98,14 @@ async def measure(nodes: list[AgentPlane], watched: AgentPlane | None, arguments
     coordinator = await find_coordinator(next(node for node in nodes if node.name in voters))
     return {"sidecars": len(nodes), **starts(bots, begin),
             **beats(bots, max(sample.at for sample in before), min(sample.at for sample in after)),
-            **traffic(before, after, voters, coordinator, watched), **usage(before, after)}
+            **traffic(before, after, voters, coordinator, watched), **usage(before, after), **alarms(nodes, log_ends)}
+
+
+def alarms(nodes: list[AgentPlane], log_ends: list[int]) -> dict[str, Any]:
+    """How many nodes were called suspect or dead by any other, although all are healthy."""
+    logs = b"".join(node.log.read_bytes()[end:] for node, end in zip(nodes, log_ends, strict=True))
+    return {f"called_{state}": len(set(re.findall(rf"member {state}.*\b(node-\d+)\b".encode(), logs)))
+            for state in ("suspect", "dead")}
 
 
 def starts(bots: list[Bot], begin: float) -> dict[str, Any]:
@@ -156,6 +165,7 @@ COLUMNS = {
         f"{result['connects_refused']}, {result['connect_seconds_worst']:.2f} s",
     "numbered at once": lambda result: result["numbered_at_once"],
     "beats, not 204": lambda result: f"{sum(result['beats'].values())}, {refused(result)}",
+    "called suspect, dead": lambda result: f"{result['called_suspect']}, {result['called_dead']}",
     "p50, p99 of `/beat`, ms": lambda result:
         f"{milliseconds(result['beat_seconds_p50'])}, {milliseconds(result['beat_seconds_p99'])}",
     "p99 while settling": lambda result: milliseconds(result["beat_seconds_p99_while_settling"]),
@@ -184,6 +194,7 @@ def missed(result: dict[str, Any]) -> list[str]:
         f"{result['numbered_at_once']} of {count} clusters had their number in the first answer":
             result["numbered_at_once"] == count,
         f"beats by status: {result['beats']}": refused(result) == 0,
+        f"{result['called_dead']} healthy nodes were called dead": result["called_dead"] == 0,
         f"p99 of /beat {milliseconds(p99)} ms, not {milliseconds(beat_seconds_max(count))}":
             p99 is not None and p99 < beat_seconds_max(count),
         f"a node that does not vote sends {pair(ordinary)} bytes a second, not {BYTES_A_SECOND_MAX:,}":

@@ -16,6 +16,7 @@ from pathlib import Path
 
 import bench_failover  # noqa: F401 (adds its rows)
 import bench_operations  # noqa: F401
+import bench_regions  # noqa: F401
 import judge
 from bench_faults import ROWS, Row
 from drill import Drill

@@ -86,16 +86,16 @@ class Mesh(ABC):
         # Asking costs the nodes time, so the logs say when that is worth it.
         joined = re.compile(self.says_alive.encode())
         wait_for_each(self.nodes, lambda node: len(joined.findall(node.log.read_bytes())) >= len(self.nodes) - 1)
-        self._ask_until(self.nodes, len(self.nodes))
+        self.ask_until(self.nodes, len(self.nodes))
 
     def wait_until_known(self, victim: Node, since: dict[str, int], *, is_alive: bool) -> None:
         """Waits until all other nodes have logged the victim's death or return, and list it so."""
         line = re.compile(rf"(?:{self.says_alive if is_alive else self.says_dead}).*\b{victim.name}\b".encode())
         others = [node for node in self.nodes if node is not victim]
         wait_for_each(others, lambda node: line.search(node.log.read_bytes(), since[node.name]) is not None)
-        self._ask_until(others, len(others) + is_alive)
+        self.ask_until(others, len(others) + is_alive)
 
-    def _ask_until(self, nodes: list[Node], alive: int) -> None:
+    def ask_until(self, nodes: list[Node], alive: int) -> None:
         waiting = list(nodes)
 
         def do_all_agree() -> bool:

@@ -163,12 +163,12 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "restartsInItsTerm",
         SHARDS + "Election/Election.swift",
         """\
-        guard now - seen.since >= pause else { return nil }
-        let predecessors = predecessors(seen.record, since: seen.since, at: now)
+        guard now >= (abandonedAt ?? seen.since) + pause else { return nil }
+        var predecessors = predecessors(seen.record, since: seen.since, at: now)
 """,
         """\
         let isOwnFormerRun = seen.record.coordinator == own
-        guard now - seen.since >= pause || isOwnFormerRun else { return nil }
+        guard now >= (abandonedAt ?? seen.since) + pause || isOwnFormerRun else { return nil }
         var predecessors = predecessors(seen.record, since: seen.since, at: now)
         if isOwnFormerRun { predecessors.hold = 0 }
 """,
@@ -462,8 +462,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "countsLivingVoters",
         JUDGEMENT + "Margin.swift",
-        "let node, state == .voting {",
-        "let node, state != .off {",
+        "let node, state == .voting else",
+        "let node, state != .off else",
         "--shards --story product --seed 30",
         "INV-17",
     ),

@@ -6,13 +6,14 @@ import json
 import re
 import subprocess
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
 import judge
 import planes
 import shards
+from distances import Distances
 from fakes import HERE, TOKEN, BotProcess, Fake
 from mesh import Mesh
 from replies import Replies
@@ -29,6 +30,7 @@ class Drill:
         self.directory, self._on_launched = directory, on_launched
         self.mesh = Mesh(directory / "fleet")
         self.fake = Fake(directory / "discord", host="0.0.0.0", heartbeat_ms=41_250)
+        self.distances: Distances | None = None
         self.bots: list[BotProcess] = []
         self.restarts_bots = True
         self.bot_environment: dict[str, str] = {}
@@ -45,8 +47,13 @@ class Drill:
         self._partial_line = ""
 
     def start(self, shard_count: int = 4, *, spares: int = 2, kind: str = "package", nodes: int = 3, guilds: int = 0,
-              concurrency: int = 1, with_token: bool = False, at: int | None = None, **settings: Any) -> None:
-        """Starts everything, and returns when each shard has a session. `settings` are flags of the nodes."""
+              concurrency: int = 1, with_token: bool = False, at: int | None = None, regions: Sequence[str] = (),
+              **settings: Any) -> None:
+        """Starts everything, and returns when each shard has a session. `settings` are flags of the nodes.
+
+        `regions` has the region of each node, and replaces `nodes`.
+        """
+        nodes = len(regions) or nodes
         self.kind, self.guilds = kind, guilds or shard_count
         self.fake.control("set", json={"shards": shard_count, "guilds": self.guilds, "max_concurrency": concurrency})
         self.mesh.settings = {"token": planes.TOKEN, "read_limit": 0, "profile": "lan", "bootstrap_expect": nodes,
@@ -55,7 +62,11 @@ class Drill:
         if with_token:
             (self.directory / "bot-token").write_text(TOKEN)
             self.mesh.settings |= {"bot_token_file": self.directory / "bot-token", "discord_url": f"{self.fake.url}/api/v10"}
-        self.mesh.grow(nodes).wait_voters(nodes - 1 + nodes % 2)
+        if regions:
+            self.distances = Distances(self.mesh, regions)
+            self.mesh.launch()
+        else:
+            self.mesh.grow(nodes).wait_voters(nodes - 1 + nodes % 2)
         self.add_bots(shard_count + spares, at=at)
         self.wait("all bots have started", lambda: kind != "package" or all(bot.tail() for bot in self.bots))
         self._on_launched()
@@ -86,6 +97,8 @@ class Drill:
         for bot in self.bots:
             bot.kill()
         self.mesh.close()
+        if self.distances:
+            self.distances.close()
         self.fake.close()
         self._log.close()
 

@@ -15,6 +15,7 @@ OUTAGE_SECONDS = 2.0
 class Replies:
     def __init__(self) -> None:
         self._counts: Counter[int] = Counter()
+        self._messages: dict[int, tuple[int, float]] = {}
         self._waiting_since: dict[int, float] = {}
         self._longest_wait = 0.0
         self._outages: list[tuple[int, float, float]] = []
@@ -24,6 +25,7 @@ class Replies:
     def add(self, event: Event) -> None:
         if event["event"] == "message":
             self._counts[event["id"]] = 0
+            self._messages[event["id"]] = (event["guild"], event["at"])
             self._waiting_since.setdefault(event["guild"], event["at"])
         elif event["event"] == "reply":
             self._counts[int(event["content"])] += 1
@@ -47,6 +49,10 @@ class Replies:
 
     def lost(self) -> int:
         return sum(count == 0 for count in self._counts.values())
+
+    def guilds_with_losses(self, start: float, end: float) -> set[int]:
+        """The guilds in which a message of that time got no reply."""
+        return {guild for number, (guild, at) in self._messages.items() if start <= at <= end and not self._counts[number]}
 
     def doubled(self) -> int:
         return sum(count > 1 for count in self._counts.values())

@@ -9,23 +9,32 @@ enum ActionsRun {
         case hostCrash, fullDisk, restoredDisk, lostDisk, brokenCode
     }
 
-    static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
-        var world = install(seed: seed, sink: sink)
+    static func run(seed: UInt64, in geography: Geography? = nil, sink: ((String) -> Void)?) -> ShardOutcome {
+        var world = install(seed: seed, in: geography, sink: sink)
+        if geography != nil {
+            _ = world.beginRegionalFault(
+                among: [.regionCrash, .regionCutOff, .regionOneWay, .link], isHarmless: true)
+            world.run(seconds: TruthRecord.tolerance + Double(world.random.below(40)))
+        }
         for _ in 0..<2 where world.checker.violation == nil && world.newCodeCrashesAfter == nil {
-            if world.random.below(2) == 0 { world.meetAccident() }
+            if geography == nil, world.random.below(2) == 0 { world.meetAccident() }
             world.operate()
         }
         world.facts.count("seconds", Int(world.now))
         return world.outcome(seed: seed)
     }
 
-    private static func install(seed: UInt64, sink: ((String) -> Void)?) -> ProductWorld {
+    private static func install(seed: UInt64, in geography: Geography?, sink: ((String) -> Void)?)
+        -> ProductWorld
+    {
         var random = SeededGenerator(seed: ~seed)
         func draw(_ choices: Int...) -> Int { choices[random.below(choices.count)] }
-        let (hosts, shards) = (draw(1, 2, 2, 3, 3, 3, 3, 4, 4, 5, 5, draw(6, 7)), draw(1, 2, 2, 3, 4))
+        let hosts = geography?.sites.count ?? draw(1, 2, 2, 3, 3, 3, 3, 4, 4, 5, 5, draw(6, 7))
+        let shards = draw(1, 2, 2, 3, 4)
         let identifies = draw(0, 0, 0, 1) == 1 ? 20 + 2 * shards + random.below(16) : nil
         var world = ProductWorld(
-            seed: seed, hosts: hosts, shards: shards, buckets: draw(1, 2, shards), identifies: identifies)
+            seed: seed, hosts: hosts, shards: shards, buckets: draw(1, 2, shards), identifies: identifies,
+            geography: geography)
         world.sink = sink
         let program = [nil, .exec, .exec, .package][random.below(4)] as GatewayBot.Program.Kind?
         let (size, spares) = (program == nil ? 1 : draw(1, 1, 2, 3), draw(0, 1, 1, 2, shards + 1))
@@ -35,7 +44,8 @@ enum ActionsRun {
             "and \(shards) shards in \(world.buckets) buckets, \(spares) spares, names \(isNamed)")
         world.note("seeds with \(program.map { "\($0)" } ?? "plain") bots", "of \(size) shards")
         if let identifies { world.note("seeds with few identifies", "\(identifies)") }
-        world.run(seconds: 8)
+        if let geography { world.note("seeds with regions", "\(geography)") }
+        world.run(seconds: geography == nil ? 8 : 30)
         var host = random.below(hosts)
         while world.bots.count < shards + spares {
             let places = min(draw(size, size, 1), shards + spares - world.bots.count)

@@ -11,7 +11,7 @@ struct HarmChecker {
 
     private let bound: Double
     private var majorityAt: Double
-    /// The guilds that were dark before the actions, until they have a bot again.
+    /// The guilds that were dark or doomed before the actions, until they have a bot again.
     private var wereDark: Set<Int>
     /// The guilds that broken code has had.
     private var broken: Set<Int> = []
@@ -22,7 +22,7 @@ struct HarmChecker {
         bound = 15 + 2 * 6 * Double(shardsMax)
         majorityAt = world.now
         servedAt = Array(repeating: world.now, count: LivenessChecker.guilds)
-        wereDark = Set(servedAt.indices.filter { Self.isDark($0, world) })
+        wereDark = Set(servedAt.indices.filter { Self.isDark($0, world) || Self.isDoomed($0, world) })
     }
 
     /// Whether nothing is left that could turn into harm.
@@ -42,7 +42,7 @@ struct HarmChecker {
         }
         for guild in servedAt.indices {
             let isDark = Self.isDark(guild, world)
-            if !isDark { wereDark.remove(guild) }
+            if !isDark, !Self.isDoomed(guild, world) { wereDark.remove(guild) }
             if !isDark || wereDark.contains(guild) || broken.contains(guild) { servedAt[guild] = world.now }
             if world.now - servedAt[guild] > bound {
                 return "an action has left guild \(guild) dark for over \(bound) s"
@@ -53,6 +53,15 @@ struct HarmChecker {
 
     private static func isDark(_ guild: Int, _ world: ProductWorld) -> Bool {
         world.checker.darkSince(ShardChecker.Shard(number: guild, count: LivenessChecker.guilds)) != nil
+    }
+
+    /// Whether its bot is cut off, and runs only until its lease ends.
+    private static func isDoomed(_ guild: Int, _ world: ProductWorld) -> Bool {
+        world.bots.contains { bot in
+            let host = world.hosts[bot.host]
+            return host.partitionedSince != nil && host.side != 0
+                && bot.serves.map { guild % $0.count == $0.number } == true
+        }
     }
 
     /// What is untrue about the result of an action that has just ended.

@@ -36,6 +36,8 @@ struct LivenessBounds {
     private var servers: [Int: (bot: Int, isShort: Bool)] = [:]
     /// When each bot last had a fault.
     private var faultyAt: [Int: Double] = [:]
+    /// `GatewayBot.life` of the bots that served a shard when the link between two regions was last whole.
+    private var livesBeforeCut: [Int?] = []
     private var coordinator: (host: Int, boot: Int32)?
     private var coordinatorLostAt = -Double.infinity
 
@@ -55,6 +57,14 @@ struct LivenessBounds {
         var dark: [Int] = []
         for shard in 0..<world.shards {
             if world.darkSince(shard) == nil { outages[shard] = nil } else { dark.append(shard) }
+        }
+        let lives = world.bots.map { $0.serves == nil ? nil : $0.life }
+        if world.cutRegions.isEmpty {
+            livesBeforeCut = lives
+        } else if let bot = livesBeforeCut.indices.first(where: {
+            livesBeforeCut[$0] ?? world.bots[$0].life != world.bots[$0].life
+        }) {
+            return "INV-16: bot \(bot) has lost its shard in a cut between two regions"
         }
         for shard in dark {
             var outage = outages[shard].map { update($0, of: shard, world) } ?? begin(shard, world)

@@ -34,12 +34,16 @@ enum ProductRun {
     }
 
     /// A world in which every shard has a bot, and every host a backup.
-    static func install(seed: UInt64, sink: ((String) -> Void)?) -> ProductWorld {
+    static func install(seed: UInt64, in geography: Geography? = nil, sink: ((String) -> Void)?)
+        -> ProductWorld
+    {
         var random = SeededGenerator(seed: ~seed)
         func draw(_ choices: Int...) -> Int { choices[random.below(choices.count)] }
-        let hosts = draw(1, 1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, draw(6, 7, 8, 9))
+        let hosts =
+            geography?.sites.count ?? draw(1, 1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, draw(6, 7, 8, 9))
         let shards = draw(1, 2, 2, 3, 4, 4, 6)
-        var world = ProductWorld(seed: seed, hosts: hosts, shards: shards, buckets: draw(1, 2, shards))
+        var world = ProductWorld(
+            seed: seed, hosts: hosts, shards: shards, buckets: draw(1, 2, shards), geography: geography)
         world.sink = sink
         let (size, spares) = (min(shards, draw(1, 1, 2, 3)), draw(0, 1, 1, 2, shards + 1))
         let (isNamed, isShort, isCluster) = (draw(0, 1) == 1, draw(0, 0, 1) == 1, draw(0, 1) == 1)
@@ -49,7 +53,8 @@ enum ProductRun {
         if isShort { world.note("seeds with short leases") }
         if isCluster { world.note("seeds with clusters") }
         world.reader = Reader(seed: random.next())
-        world.run(seconds: 10)
+        if let geography { world.note("seeds with regions", "\(geography)") }
+        world.run(seconds: geography == nil ? 10 : 20)
         var host = random.below(hosts)
         while world.bots.count < shards + spares {
             world.addProcess(
@@ -68,7 +73,7 @@ enum ProductRun {
 
 extension ProductWorld {
     /// Waits until all shards have had a bot for a while. Everything is repaired, so there is no excuse.
-    fileprivate mutating func recover() {
+    mutating func recover() {
         var darkAt = now
         run(seconds: 300) {
             if !$0.checker.isAllServed || !$0.hasMajority { darkAt = $0.now }

@@ -7,6 +7,8 @@ enum ProductStory: String, CaseIterable {
     case product
     /// The commands of operators, two at a time.
     case actions
+    /// Two or three regions with real distances, under the invariants of both.
+    case regions
     /// Faults of the bots and of Discord, and resizes.
     case liveness
     /// Slow disks, long round trips and shrinking.
@@ -21,6 +23,7 @@ enum ProductStory: String, CaseIterable {
             switch self {
             case .product: ProductRun.run(seed: seed, sink: sink)
             case .actions: ActionsRun.run(seed: seed, sink: sink)
+            case .regions: RegionsRun.run(seed: seed, sink: sink)
             case .liveness: LivenessRun.run(seed: seed, sink: sink)
             case .hosts: HostsRun.run(seed: seed, sink: sink)
             case .failover: FailoverRun.run(seed: seed, sink: sink)

@@ -58,19 +58,32 @@ extension ProductWorld {
 
     // MARK: The network
 
+    enum Direction { case inward, outward }
+
     /// Puts each host on a side, 0 to 7. Nothing passes between sides. Bots still reach their own node, and Discord.
-    mutating func partition(sides: [UInt8]) {
+    /// - Parameter direction: blocks only that, as seen from side 1.
+    mutating func partition(sides: [UInt8], only direction: Direction? = nil) {
         let used = Set(sides).sorted()
         let links = used.flatMap { from in used.filter { $0 != from }.map { Action.Link(from: from, to: $0) }
         }
-        mesh.perform(.partition(sides: sides, blocked: links))
+        let blocked = links.filter { direction == nil || (direction == .inward ? $0.to : $0.from) == 1 }
+        mesh.perform(.partition(sides: sides, blocked: blocked))
         for host in hosts.indices { (hosts[host].side, hosts[host].partitionedSince) = (sides[host], now) }
         observeHosts()
         lastFaultAt = now
     }
 
+    /// Cuts the link between two regions. That is no partition, and excuses no outage.
+    mutating func cutLink(from source: String, to target: String, isOneWay: Bool) {
+        let sides: [UInt8] = mesh.hosts.map { $0.region == source ? 1 : $0.region == target ? 2 : 0 }
+        let links = [Action.Link(from: 1, to: 2), Action.Link(from: 2, to: 1)]
+        mesh.perform(.partition(sides: sides, blocked: Array(links.prefix(isOneWay ? 1 : 2))))
+        (cutRegions, lastFaultAt) = ([source, target].sorted(), now)
+    }
+
     mutating func heal() {
         mesh.heal()
+        cutRegions = []
         for host in hosts.indices { (hosts[host].side, hosts[host].partitionedSince) = (0, nil) }
         observeHosts()
         lastRepairAt = now

@@ -26,6 +26,10 @@ struct ProductWorld {
     /// The size of the pool, or the size that it is changing to.
     private(set) var shards: Int
     let buckets: Int
+    /// Without one, the hosts take turns among three regions with no distance between them.
+    let geography: Geography?
+    /// The two regions that do not reach each other, while both reach the third.
+    var cutRegions: [String] = []
 
     var checker = LivenessChecker()
     /// If set, each outage is held to the bound of its cause. A story may set `checker.bound` instead.
@@ -46,9 +50,9 @@ struct ProductWorld {
     ///   - identifies: `--identifies-per-day`.
     init(
         seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false,
-        identifies: Int? = nil
+        identifies: Int? = nil, geography: Geography? = nil
     ) {
-        (self.shards, self.buckets) = (shards, buckets)
+        (self.shards, self.buckets, self.geography) = (shards, buckets, geography)
         random = SeededGenerator(seed: seed)
         var options = Options(seed: random.next(), hosts: count)
         (options.voting, options.keepsChanges) = (.lan, true)
@@ -56,7 +60,9 @@ struct ProductWorld {
             ShardApplication(name: Self.applicationName, shards: shards, buckets: buckets, hasToken: hasToken)
         ]
         options.settings.applications[0].identifies = identifies
+        options.settings.mainRegion = geography?.main
         mesh = World(options: options)
+        geography?.place(&mesh.hosts)
         mesh.startAll()
         operations = Array(repeating: NodeOperations(), count: count)
         hosts = Array(repeating: HostTruth(), count: count)

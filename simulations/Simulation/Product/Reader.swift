@@ -17,8 +17,8 @@ struct Reader {
     private var readAt: [Int: Double] = [:]
     /// When the next visit begins.
     var dueAt = Double.infinity
-    /// The last answer that promised something: how many hosts may fail, and when.
-    private(set) var promise: (hosts: Int, at: Double)?
+    /// The last answer that promised something: how many hosts and which regions may fail, and when.
+    private(set) var promise: (hosts: Int, regions: [String], at: Double)?
 
     /// A node stops following the pools a minute after the last reader.
     private static let lapse = 65.0
@@ -54,7 +54,8 @@ struct Reader {
         if let violation {
             world.checker.fail("INV-17: host \(visit.host): \(violation) [\(answer)]", world.now)
         }
-        promise = (judgement.margin.hostsThatMayFail, world.now)
+        let margin = judgement.margin
+        promise = (margin.hostsThatMayFail, margin.regions.filter(\.mayFail).map(\.name), world.now)
         (self.visit, readAt[visit.host], dueAt) = (nil, world.now, world.now + Double(random.below(24)) / 2)
     }
 

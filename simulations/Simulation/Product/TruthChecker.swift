@@ -27,7 +27,20 @@ struct TruthChecker {
             truth.withoutCoordinator.isRecent(at: now, plus: 45)
             && truth.shards.contains { $0.troubled.isRecent(at: now) }
             && !problems.contains { $0.kind == .noMajority }
-        if isCutOff { return own.isRecent(at: now) || mayAwaitBeats ? nil : "it says that it is cut off" }
+        let link = truth.cutRegions.joined(separator: " and ")
+        if truth.cutLink.isEstablished(at: now),
+            !problems.contains(where: { $0.kind == .link && $0.subject == link })
+        {
+            return "it misses the broken link between \(link)"
+        }
+        // Only a coordinator tells which shards run, and it may be on the other side.
+        let mayLackCoordinator =
+            truth.cutLink.isRecent(at: now) && truth.cutRegions.contains(world.mesh.hosts[reader].region)
+            && !problems.contains { $0.kind == .noMajority }
+        if isCutOff {
+            return own.isRecent(at: now) || mayAwaitBeats || mayLackCoordinator
+                ? nil : "it says that it is cut off"
+        }
         // It will say so in a moment, or has just come back.
         if own.isRecent(at: now) { return nil }
         return missedOutage ?? missedHost ?? verdict ?? problems.lazy.compactMap(falseAlarm).first
@@ -49,7 +62,7 @@ struct TruthChecker {
 
     private var missedHost: String? {
         func says(_ kinds: Problem.Kind..., of host: Int) -> Bool {
-            problems.contains { kinds.contains($0.kind) && [name(host), ""].contains($0.subject) }
+            problems.contains { kinds.contains($0.kind) && subjects(of: host).contains($0.subject) }
         }
         for (host, state) in truth.hosts.enumerated() {
             if state.crashed.isEstablished(at: now), !says(.nodeDead, .nodeSuspect, of: host) {
@@ -84,19 +97,34 @@ struct TruthChecker {
     /// A cluster is heard every 15 s.
     private var isClusterTroubled: Bool { truth.troubledCluster.isRecent(at: now, plus: 15) }
 
-    private func falseAlarm(_ problem: Problem) -> String? {
-        let hosts = truth.hosts.indices.filter { [name($0), "", "voters"].contains(problem.subject) }.map {
-            truth.hosts[$0]
+    /// Faults in a row can also make a shard identify more than five times without five calm minutes between them.
+    private var hasIdentifiedOften: Bool {
+        truth.shards.indices.contains { shard in
+            let times = world.checker.identifies.filter { $0.shard == shard }.map(\.at).suffix(6) + [now]
+            return times.count == 7
+                && zip(times, times.dropFirst()).allSatisfy { $1 - $0 < 300 + Self.tolerance }
         }
+    }
+
+    private func falseAlarm(_ problem: Problem) -> String? {
+        let hosts = truth.hosts.indices.filter { (subjects(of: $0) + ["voters"]).contains(problem.subject) }
+            .map {
+                truth.hosts[$0]
+            }
         let isTrue =
             switch problem.kind {
             case .botDown, .shardDisconnected, .shardStarting:
                 problem.shards.allSatisfy { truth.shards[$0].troubled.isRecent(at: now) }
             // Its back-off outlasts the loop by some minutes.
-            case .crashLoop: truth.crashLoop.isRecent(at: now, plus: 300)
+            case .crashLoop: truth.crashLoop.isRecent(at: now, plus: 300) || hasIdentifiedOften
             case .clusterDown: isClusterTroubled
             case .clusterDisconnected:
                 truth.shards.contains { $0.dark.isRecent(at: now, plus: 15) } || isClusterTroubled
+            case .link:
+                truth.cutLink.isRecent(at: now)
+                    && problem.subject == truth.cutRegions.joined(separator: " and ")
+            case .nodeDead where problem.subject.hasPrefix("region "):
+                hosts.allSatisfy { $0.away.isRecent(at: now) }
             case .nodeDead, .nodeSuspect, .nodeLeft:
                 hosts.contains { $0.away.isRecent(at: now) } || problem.kind == .nodeDead && isClusterTroubled
             case .nodeAlone:
@@ -118,6 +146,8 @@ struct TruthChecker {
             earliest = shards.map(\.troubled.roughlyBeganAt).min() ?? now
             // A bot that cannot renew its lease runs on for a while.
             latest = shards.map { max($0.troubled.beganAt, $0.dark.beganAt) }.min() ?? now
+        } else if problem.kind == .link {
+            (earliest, latest) = (truth.cutLink.roughlyBeganAt, truth.cutLink.beganAt)
         } else if problem.kind == .spares {
             (earliest, latest) = (truth.withoutSpare.roughlyBeganAt, truth.withoutSpare.beganAt)
         } else if let host = truth.hosts.indices.first(where: { name($0) == problem.subject }).map({
@@ -155,7 +185,7 @@ struct TruthChecker {
             let counts = margin.voters.contains { $0.name == name(host) && $0.state == .voting }
             if counts, state.notVoting.isEstablished(at: now) { return "it counts the vote of \(name(host))" }
             // After a change of voters, each says anew that it votes.
-            if !counts, state.voting.isEstablished(at: now),
+            if !counts, state.voting.isEstablished(at: now), !truth.newVoters.isRecent(at: now),
                 !truth.hosts.contains(where: { $0.notVoting.isRecent(at: now) && $0.voting.isRecent(at: now) }
                 )
             {
@@ -182,6 +212,11 @@ struct TruthChecker {
             }
         }
         return nil
+    }
+
+    /// The subjects of the problems that can be about a host.
+    private func subjects(of host: Int) -> [String] {
+        [name(host), "", "region \(world.mesh.hosts[host].region)"]
     }
 
     private func name(_ host: Int) -> String { world.mesh.hosts[host].name }

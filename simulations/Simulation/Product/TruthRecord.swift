@@ -62,11 +62,16 @@ struct TruthRecord {
     private(set) var hosts: [Host] = []
     /// A process that registers as a cluster has a fault, or cannot reach its node.
     private(set) var troubledCluster = Spell()
+    /// The link between two regions is cut, and which they are or were.
+    private(set) var cutLink = Spell()
+    private(set) var cutRegions: [String] = []
     private(set) var crashLoop = Spell()
     private(set) var spare = Spell()
     private(set) var withoutSpare = Spell()
     private(set) var withoutCoordinator = Spell()
     private var coordinator: Int?
+    private(set) var newVoters = Spell()
+    private var voters: [Int] = []
 
     mutating func observe(_ world: ProductWorld) {
         let (now, voters, hasMajority) = (world.now, world.voters, world.hasMajority)
@@ -116,6 +121,8 @@ struct TruthRecord {
             world.bots.contains {
                 $0.cluster != nil && ($0.fault != nil || world.hosts[$0.host].state != .up)
             }, at: now)
+        cutLink.note(!world.cutRegions.isEmpty, at: now)
+        if cutLink.holds { cutRegions = world.cutRegions }
         crashLoop.note(world.bots.contains { [.crashLoops, .refused].contains($0.fault?.kind) }, at: now)
         spare.note(hosts.contains { $0.spares > 0 }, at: now)
         // A bot that has lost a shard pauses before it asks for one.
@@ -126,5 +133,6 @@ struct TruthRecord {
         withoutSpare.note(!isAsked, at: now)
         withoutCoordinator.note(world.coordinator == nil || world.coordinator != coordinator, at: now)
         coordinator = world.coordinator
+        newVoters.note(exchange(&self.voters, with: voters) != voters, at: now)
     }
 }

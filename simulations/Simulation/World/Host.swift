@@ -13,6 +13,8 @@ struct Host {
     /// The address that it gives to others, if that is not its own.
     var advertised: Address?
     var region: String
+    /// The nanoseconds that its datagrams need to other regions, on top of the delay of the network.
+    var distances: [String: UInt64] = [:]
     /// As `Options.expects`.
     var expects: Int?
     var mayVote = true

@@ -23,7 +23,8 @@ extension World {
             || network.happens(hosts[target].lossIn)
         if isLost { return drop(index, target, counting: \.lost) }
         let from = hosts[index].address
-        transmit(bytes, from: from, to: target, port: address.port, .none)
+        let distance = hosts[index].distances[hosts[target].region] ?? 0
+        transmit(bytes, from: from, to: target, port: address.port, .none, distance: distance)
         if network.happens(network.thresholds.duplication) {
             facts.duplicated += 1
             transmit(bytes, from: from, to: target, port: address.port, .duplicated)
@@ -40,7 +41,7 @@ extension World {
     @discardableResult
     mutating func transmit(
         _ bytes: ArraySlice<UInt8>, from: Address, to target: Int, port: UInt16,
-        _ tampering: DatagramPool.Tampering
+        _ tampering: DatagramPool.Tampering, distance: UInt64 = 0
     ) -> Int32 {
         let slot = pool.add(bytes, from: from, to: Int32(target), port: port)
         pool[slot].tampering = tampering
@@ -54,7 +55,7 @@ extension World {
             pool[slot].bytes.removeLast(1 + network.below(bytes.count))
             pool[slot].tampering = .truncated
         }
-        queue.schedule(.delivery(slot: slot), at: time + network.delay() + hosts[target].slowness)
+        queue.schedule(.delivery(slot: slot), at: time + network.delay() + distance + hosts[target].slowness)
         return slot
     }
 
