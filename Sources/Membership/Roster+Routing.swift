@@ -329,7 +329,9 @@ extension Roster {
         let progress = UpgradeProgress(
             meshLevel: meshLevel.level, members: node.members, voters: node.voting.voters,
             notices: noticeBoard.notices)
-        node.avoidAsVoters(Set(progress.outdated.map(\.id)))
+        let unable = noticeBoard.notices.hostReports(of: node.members.map(\.record)).filter(
+            \.host.hasFailedDisk)
+        node.avoidAsVoters(Set(progress.outdated.map(\.id)), unable: Set(unable.map(\.member.id)))
         node.preferForVoters(region: noticeBoard.notices.mainRegion)
         guard let key = meshLevel.review(progress, node.voting, at: moment.now), let attestor = node.attestor
         else { return }

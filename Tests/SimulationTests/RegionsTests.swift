@@ -52,6 +52,16 @@ struct RegionsTests {
         #expect(votersByRegion(world) == [2, 2, 1])
     }
 
+    @Test("Five voters stay five while one of the three would have a full disk")
+    func fullDisk() {
+        var world = world([2, 2, 1])
+        world.fillDisk(1)
+        world.mesh.input(.diskError("database or disk is full"), to: 1)
+        world.crashHost(0)
+        world.run(seconds: 40)
+        #expect(world.voters.count == 5 && world.hasMajority)
+    }
+
     @Test("The main region gets its majority back after the outage of a host")
     func mainRegion() throws {
         var world = world([3, 2], main: "europe")

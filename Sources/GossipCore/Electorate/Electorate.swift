@@ -123,7 +123,9 @@ struct Electorate: Sendable {
     /// A member appeared, or its record changed.
     mutating func memberChanged() { isStale = true }
 
-    mutating func avoid(_ members: Set<NodeID>) { choice.avoided = members }
+    mutating func avoid(_ members: Set<NodeID>, unable: Set<NodeID>) {
+        (choice.avoided, choice.unable) = (members, unable)
+    }
 
     mutating func prefer(region: String?) { choice.spread.main = region }
 

@@ -8,6 +8,8 @@ struct VoterChoice: Sendable {
 
     /// Members that should not vote, because their release is too old for this mesh.
     var avoided: Set<NodeID> = []
+    /// Members whose disks have failed. They cannot write that into their candidacies.
+    var unable: Set<NodeID> = []
     var spread = RegionSpread()
     /// This node, while it hands over its vote.
     var leaving: NodeID?
@@ -80,7 +82,7 @@ struct VoterChoice: Sendable {
                 || crowdedRegion(of: set, mesh) != nil
         else { return nil }
         let eligible = eligible(besides: set, timing, foreigners, mesh)
-            .filter { !avoided.contains($0) && admitted?.contains($0) ?? true }
+            .filter { !avoided.contains($0) && !unable.contains($0) && admitted?.contains($0) ?? true }
         if let out = gone.first(where: { $0.id != leaving }) ?? gone.first ?? outdated {
             let kept = set.voters.filter { $0 != out }
             switch nominate(1, of: eligible, beside: kept, timing, mesh, using: &random, into: &requests) {
@@ -135,7 +137,7 @@ struct VoterChoice: Sendable {
     /// Three of the five voters, if they survive the loss of more regions.
     /// - Parameter here: the voters that are not gone.
     private func saferThree(of here: [VoterKey], in set: VoterSet, _ mesh: MeshView) -> [VoterKey]? {
-        guard here.count > 3 else { return nil }
+        guard here.count > 3, !here.contains(where: { unable.contains($0.id) }) else { return nil }
         let last = drained.union(avoided)
         let ordered = here.filter { !last.contains($0.id) } + here.filter { last.contains($0.id) }
         return spread.saferThree(of: mesh.regions(of: ordered), size: set.voters.count)?.map { ordered[$0] }

@@ -32,7 +32,10 @@ extension Node {
     }
 
     /// These members do not become voters, and are replaced as voters if there are other candidates.
-    package mutating func avoidAsVoters(_ members: Set<NodeID>) { electorate.avoid(members) }
+    /// - Parameter unable: members with failed disks. They do not become voters either, but keep their places.
+    package mutating func avoidAsVoters(_ members: Set<NodeID>, unable: Set<NodeID> = []) {
+        electorate.avoid(members, unable: unable)
+    }
 
     /// If one region must have the majority of the voters, it should be this one.
     package mutating func preferForVoters(region: String?) { electorate.prefer(region: region) }

@@ -89,10 +89,21 @@ extension ProductWorld {
         let failing = Array(voting.shuffled(using: &random).prefix(promise.hosts))
         note("promises tested", "hosts \(failing)")
         for host in failing { crashHost(host) }
-        run(seconds: 20)
-        if coordinator == nil {
+        if !findsCoordinator() {
             checker.fail("INV-17: \(promise.hosts) hosts may fail, but then nobody coordinates", now)
         }
         return failing
+    }
+
+    /// Runs for 20 s. Lost voters are replaced at about that time, which takes the coordinator away for a moment.
+    /// - Returns: whether there was one in the last 5 s.
+    mutating func findsCoordinator() -> Bool {
+        var isFound = false
+        run(seconds: 15)
+        run(seconds: 5) {
+            isFound = isFound || $0.coordinator != nil
+            return false
+        }
+        return isFound
     }
 }

@@ -60,10 +60,9 @@ extension ProductWorld {
         else { return }
         note("regional promises tested", region)
         for host in failing { crashHost(host) }
-        // The voters are replaced after some 20 s, which takes a moment.
-        run(seconds: 15)
-        run(seconds: 5) { $0.coordinator != nil }
-        if coordinator == nil { checker.fail("INV-17: \(region) may fail, but then nobody coordinates", now) }
+        if !findsCoordinator() {
+            checker.fail("INV-17: \(region) may fail, but then nobody coordinates", now)
+        }
         for host in failing { startHost(host) }
     }
 
