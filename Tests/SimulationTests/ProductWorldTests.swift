@@ -111,6 +111,26 @@ struct ProductWorldTests {
         #expect(world.bots[3...5].allSatisfy { $0.serves != nil } && world.checker.violation == nil)
     }
 
+    @Test("A spare that has failed waits for the second of two unnamed spares at one node")
+    func unnamedSpares() {
+        var world = ProductWorld(seed: 1, hosts: 2, shards: 2, buckets: 2)
+        world.run(seconds: 10)
+        for host in [0, 0, 1, 1, 0] {
+            world.addProcess(at: host, isNamed: false)
+            world.run(seconds: 3)
+        }
+        world.bots[4].hasFailed = true
+        world.run(seconds: 20)
+        world.run(seconds: 3) { $0.bots[2].due[.connect] == $0.now + 2 }
+        for bot in 0...1 {
+            world.giveBack(bot)
+            world.bots[bot].due[.connect] = .infinity
+        }
+        for (bot, delay) in [(2, 0.5), (4, 1), (3, 2)] { world.bots[bot].due[.connect] = world.now + delay }
+        world.run(seconds: 10)
+        #expect(world.bots.map { $0.run != nil } == [false, false, true, true, false])
+    }
+
     @Test("The bounds notice a spare that does not take over, but only while it reaches a majority")
     func bounds() {
         for isCutOff in [false, true] {

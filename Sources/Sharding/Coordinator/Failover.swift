@@ -23,6 +23,8 @@ struct Failover: Sendable {
     private var fatalCodes: [Int: (code: CloseCode, at: Instant)] = [:]
     /// When each bot last asked for a shard in vain.
     private var spares: [Spare: Instant] = [:]
+    /// The last grant to a bot that nothing tells from others at its node. One of those may be about to ask again.
+    private var lastUnnamed: (bot: Spare, at: Instant)?
     /// The last bot that each shard was granted to.
     private var grantees: [Int: Spare] = [:]
     /// How often that bot has come back under its name since the shard was last connected.
@@ -76,7 +78,9 @@ struct Failover: Sendable {
     }
 
     mutating func onGrant(of shard: Int, to bot: Spare) {
-        spares[bot] = nil
+        if let at = spares.removeValue(forKey: bot), bot.place.instance == 0, bot.waiter == 0 {
+            lastUnnamed = (bot, at)
+        }
         vacated[shard] = nil
         let isBack = bot.place.instance != 0 && grantees[shard]?.place == bot.place
         returns[shard] = isBack ? returns[shard, default: 0] + 1 : nil
@@ -96,6 +100,12 @@ struct Failover: Sendable {
             return false
         }
         let own = record(of: bot)
+        if let (other, at) = lastUnnamed, now - at < Self.reportLife,
+            record(of: other).admitted < own.admitted,
+            other.abilities.contains(needed)
+        {
+            return true
+        }
         return spares.contains {
             now - $1 < Self.eagerSpareLife && $0.abilities.contains(needed) && record(of: $0) < own
         }
