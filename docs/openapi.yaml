@@ -2142,6 +2142,7 @@ components:
         largest_guild_count, identify, counts]
       properties:
         name: {type: string}
+        is_stale: {const: true, description: Only while no coordinator answers this node. The rest is then out of date.}
         total_shards: {type: [integer, "null"], description: Null while it is unknown.}
         max_concurrency: {type: [integer, "null"], description: How many bots may identify at once.}
         source: {enum: [setting, discord, null], description: Who says how many shards there are.}

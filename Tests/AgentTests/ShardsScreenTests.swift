@@ -27,6 +27,13 @@ struct ShardsScreenTests {
         return ShardsScreen(answer, selection).screen(worstFirst: worstFirst).lines.map(\.plain)
     }
 
+    @Test("An old copy is not shown as the state of the shards")
+    func stale() throws {
+        let document = Self.troubled.replacing(#""source""#, with: #""is_stale": true, "source""#)
+        #expect(
+            try lines(document) == ["Not known: this node does not hear which shards run. Ask another one."])
+    }
+
     @Test("A summary of the pool comes first, then a row for each shard that is not free")
     func whole() throws {
         #expect(

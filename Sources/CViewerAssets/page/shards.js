@@ -98,7 +98,8 @@ const worst = (pool) =>
   ["down", "suspect", "pending"].find((colour) => asStates(pool)[colour] > 0) ?? (pool.total_shards === null ? "pending" : "up");
 
 // "2 of 2,000 shards are lost, 15 are free."
-function sentence({ counts, total_shards: total }) {
+function sentence({ counts, total_shards: total, is_stale: isStale, has_majority: hasMajority }) {
+  if (isStale && hasMajority) return "Not known: this node does not hear which shards run.";
   if (total === null) return "The size of the pool is unknown.";
   const wrong = ["lost", "disconnected", "silent", "free", "grace", "starting"].map((state) => [state, shardStates[state].word])
     .filter(([state]) => counts[state] > 0);

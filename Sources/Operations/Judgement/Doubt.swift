@@ -37,6 +37,9 @@ enum Doubt {
         let (why, remedy): (Phrase, Phrase)
         switch self {
         case .notLooking: return nil
+        case .noCoordinator where others.contains(where: { $0.kind == .link }):
+            why = "The coordinator does not answer it directly, probably because of the broken link."
+            remedy = "Ask a node in a third region, and repair the link."
         case .noCoordinator:
             why = "No coordinator answers it, so bots here may lose their shards."
             remedy =

@@ -130,6 +130,11 @@ extension Margin {
     }
 
     var hosts: Phrase {
+        if votingCount * 2 <= voters.count,
+            (votingCount + voters.count { $0.state == .catchingUp }) * 2 > voters.count
+        {
+            return "No host with a voter may fail yet: \(Self.reasons(voters))"
+        }
         let tolerance: Phrase =
             votingCount * 2 <= voters.count
             ? "The majority is lost"

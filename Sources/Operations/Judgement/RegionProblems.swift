@@ -63,17 +63,24 @@ enum RegionProblems {
 
     static func mainRegion(_ evidence: Evidence) -> [Problem] {
         guard let main = evidence.picture.nodeNotices.mainRegion else { return [] }
-        let named = Set(
-            evidence.picture.nodeNotices.values(of: evidence.living, \.mainRegion).compactMap(\.self))
+        let told = zip(
+            evidence.living, evidence.picture.nodeNotices.values(of: evidence.living, \.mainRegion))
+        let named = Dictionary(
+            told.compactMap { node, region in region.map { ($0, [node.name]) } }, uniquingKeysWith: +)
+        let settings = Phrase.list(
+            named.sorted { $0.key < $1.key }.map {
+                "\($0.key) on \(.list($0.value.sorted().map { "\(node: $0)" }))"
+            })
         let regions = evidence.regions
         let hosts = evidence.picture.members.count {
             $0.record.region == main && $0.record.state != .forgotten
         }
         let why: Phrase
         if named.count > 1 {
-            why = "The nodes name \(.list(named.sorted().map { "\($0)" }))."
+            why = "It is \(settings)."
         } else if hosts == 0, regions.count > 1 {
-            why = "No node is in \(main). The regions are \(.list(regions.map { "\($0)" }))."
+            why =
+                "It is \(named.isEmpty ? "\(main)" : settings), but the regions are \(.list(regions.map { "\($0)" }))."
         } else if hosts == 1, regions.count == 2, evidence.picture.status.voting.voters.count > 1 {
             why = "\(main) has one node, and needs two for a majority."
         } else {

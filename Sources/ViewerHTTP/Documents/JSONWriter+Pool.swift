@@ -8,6 +8,7 @@ extension JSONWriter {
     mutating func poolSummary(_ pool: ShardPool) {
         let tally = PoolTally(pool)
         field("name", pool.name)
+        if pool.source == .stale { field("is_stale", true) }
         key("total_shards")
         number(pool.size?.shards)
         key("max_concurrency")

@@ -3,10 +3,12 @@ import Sharding
 
 extension NodeMetrics {
     /// The shard pools by application. Unknown values are left out, because an autoscaler would act on a zero.
-    static func shards(_ pools: [ShardPool], _ text: inout PrometheusText) {
+    static func shards(_ pools: [ShardPool], hasMajority: Bool, _ text: inout PrometheusText) {
+        // Without a majority, leases really end as the last copy says.
+        let current = pools.filter { $0.source != .stale || !hasMajority }
         gauge("rollcall_pool_size", "Shards of the pool.", pools, &text) { $0.size?.shards }
         text.family("rollcall_shards", .gauge, "Shards by application and state, as this node sees them.")
-        for pool in pools where pool.size != nil || !pool.holders.isEmpty {
+        for pool in current where pool.size != nil || !pool.holders.isEmpty {
             for (state, count) in PoolTally(pool).byState {
                 text.sample(
                     "rollcall_shards",
@@ -14,7 +16,7 @@ extension NodeMetrics {
             }
         }
         text.family("rollcall_shard_states", .gauge, "Shards by the state of their connection to Discord.")
-        for pool in pools where pool.size != nil {
+        for pool in current where pool.size != nil {
             for (state, count) in pool.states {
                 text.sample(
                     "rollcall_shard_states", [("application", pool.name), ("state", state.rawValue), mesh],

@@ -27,7 +27,7 @@ enum NodeMetrics {
         text.sample("rollcall_has_majority", [], status.hasMajority ? 1 : 0)
         voters(status.voting, &text)
         margin(assessment.judgement.margin, &text)
-        shards(picture.pools, &text)
+        shards(picture.pools, hasMajority: picture.status.hasMajority, &text)
         text.family(
             "rollcall_synchronised", .gauge, "Whether this node has synchronised its map with another node.")
         text.sample("rollcall_synchronised", [], status.isSynchronised ? 1 : 0)

@@ -10,6 +10,7 @@ struct PoolAnswer: Decodable {
     /// nil while the size is unknown.
     var totalShards: Int?
     var hasMajority: Bool?
+    var isStale: Bool?
     /// `setting` or `discord`.
     var source: String?
     var resize: ResizeAnswer?
@@ -23,7 +24,8 @@ struct PoolAnswer: Decodable {
     var shards: [PoolShardAnswer]
 
     private enum CodingKeys: CodingKey {
-        case name, totalShards, hasMajority, source, resize, recommendedShards, wishedShards, shouldGrow,
+        case name, totalShards, hasMajority, isStale, source, resize, recommendedShards, wishedShards,
+            shouldGrow,
             largestGuildCount, identify, restartLedBy, columns, rows, shardStates
     }
 
@@ -32,6 +34,7 @@ struct PoolAnswer: Decodable {
         name = try values.decode(String.self, forKey: .name)
         totalShards = try values.decodeIfPresent(Int.self, forKey: .totalShards)
         hasMajority = try values.decodeIfPresent(Bool.self, forKey: .hasMajority)
+        isStale = try values.decodeIfPresent(Bool.self, forKey: .isStale)
         source = try values.decodeIfPresent(String.self, forKey: .source)
         restartLedBy = try values.decodeIfPresent(String.self, forKey: .restartLedBy)
         resize = try values.decodeIfPresent(ResizeAnswer.self, forKey: .resize)

@@ -33,6 +33,12 @@ struct ShardsScreen {
         for pool in pools {
             if !lines.isEmpty { lines.append(TerminalText()) }
             if pools.count > 1 { lines.append(TerminalText(pool.name, .strong)) }
+            if pool.isStale == true, pool.hasMajority == true {
+                lines.append(
+                    TerminalText(
+                        "Not known: this node does not hear which shards run. Ask another one.", .warning))
+                continue
+            }
             lines += Self.head(pool, moment, namesFree: selection.states == nil)
             let table = table(of: pool, worstFirst: worstFirst)
             if !table.isEmpty { lines += [TerminalText()] + table }
