@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
 from bench_faults import row, twice
 from distances import Distances
@@ -27,8 +27,9 @@ def start(drill: Drill, regions: list[str]) -> Distances:
 
 
 def wait_spread(drill: Drill, within: float) -> None:
-    drill.wait("any region may fail", lambda: all(
-        [it["may_fail"] for it in node.status()["margin"]["regions"]] == [True] * len(REGIONS) for node in drill.mesh.nodes), within)
+    spread = [{"name": region, "may_fail": True} for region in sorted(REGIONS)]
+    drill.wait("any region may fail",
+               lambda: all(node.status()["margin"]["regions"] == spread for node in drill.mesh.nodes), within)
 
 
 def node_of(drill: Drill, bot: BotProcess) -> AgentPlane:
@@ -36,9 +37,9 @@ def node_of(drill: Drill, bot: BotProcess) -> AgentPlane:
 
 
 @contextlib.contextmanager
-def sparing(drill: Drill, is_hit: Callable[[AgentPlane], bool]) -> Iterator[None]:
+def sparing(drill: Drill, faulty: list[AgentPlane]) -> Iterator[None]:
     """The bots outside the fault must lose no event."""
-    hit = {shard for shard in range(SHARDS) if is_hit(node_of(drill, drill.holder(shard)))}
+    hit = {shard for shard in range(SHARDS) if node_of(drill, drill.holder(shard)) in faulty}
     began = time.monotonic()
     yield
     ended = time.monotonic()
@@ -55,7 +56,7 @@ def regions_die(drill: Drill) -> str:
     for _ in twice(drill):
         for region in REGIONS:
             hosts = [(node, bot) for node, bot in zip(drill.mesh.nodes, drill.bots, strict=True) if node.region == region]
-            with sparing(drill, lambda node, region=region: node.region == region):  # type: ignore[misc]
+            with sparing(drill, [node for node, _ in hosts]):
                 for node, bot in hosts:
                     node.kill()
                     bot.kill()
@@ -77,10 +78,10 @@ def regions_cut(drill: Drill) -> None:
     distances = start(drill, ["asia", "europe", "america", "asia", "europe", "asia", "europe"])
     for _ in twice(drill):
         for third in REGIONS:
-            pair = set(REGIONS) - {third}
-            with distances.dropping(lambda one, other, pair=pair: {one.region, other.region} == pair):  # type: ignore[misc]
+            pair = sorted(set(REGIONS) - {third})
+            with distances.cut(*pair):
                 drill.run_for(40)
-                assert drill.names(f"The link between {' and '.join(sorted(pair))} is broken"), "the link is not named"
+                assert drill.names(f"The link between {' and '.join(pair)} is broken"), "the link is not named"
             drill.run_for(10)
     assert drill.identifies() == 0, "a bot lost its shard"
 
@@ -93,8 +94,7 @@ def deaf_host(drill: Drill) -> None:
     for _ in twice(drill):
         for shard in range(SHARDS):
             deaf = node_of(drill, drill.holder(shard))
-            with (sparing(drill, lambda node, deaf=deaf: node is deaf),  # type: ignore[misc]
-                  distances.dropping(lambda _, receiver, deaf=deaf: receiver is deaf)):  # type: ignore[misc]
+            with sparing(drill, [deaf]), distances.deaf(deaf):
                 drill.run_for(30)
             wait_spread(drill, 2 * WINDOW_SECONDS)
             drill.run_for(10)

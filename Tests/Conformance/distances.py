@@ -12,20 +12,20 @@ import selectors
 import socket
 import threading
 import time
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager
 
 from mesh import Mesh
 from planes import AgentPlane
 
 ROUND_TRIPS = {("america", "europe"): 0.09, ("america", "asia"): 0.18, ("asia", "europe"): 0.28}
-Rule = Callable[[AgentPlane, AgentPlane], bool]
 
 
 class Distances:
     def __init__(self, mesh: Mesh, regions: Sequence[str]) -> None:
         """Adds a node for each entry of `regions`, on an IP address of its own. They are not started."""
-        self._is_dropped: Rule = lambda _sender, _receiver: False
+        self._mesh = mesh
+        self._blocked: set[tuple[str, str]] = set()
         self._relays: dict[tuple[str, int], tuple[AgentPlane, socket.socket]] = {}
         self._selector = selectors.DefaultSelector()
         self._is_closed = False
@@ -42,14 +42,21 @@ class Distances:
         self._thread = threading.Thread(target=self._run, daemon=True)
         self._thread.start()
 
+    def cut(self, *regions: str) -> AbstractContextManager[None]:
+        """Drops all datagrams between two regions."""
+        return self._blocking({(one.name, other.name) for one in self._mesh.nodes for other in self._mesh.nodes
+                               if {one.region, other.region} == set(regions)})
+
+    def deaf(self, node: AgentPlane) -> AbstractContextManager[None]:
+        return self._blocking({(sender.name, node.name) for sender in self._mesh.nodes})
+
     @contextmanager
-    def dropping(self, rule: Rule) -> Iterator[None]:
-        """Drops the datagrams for whose sender and receiver the rule is true."""
-        former, self._is_dropped = self._is_dropped, rule
+    def _blocking(self, paths: set[tuple[str, str]]) -> Iterator[None]:
+        self._blocked = paths
         try:
             yield
         finally:
-            self._is_dropped = former
+            self._blocked = set()
 
     def close(self) -> None:
         self._is_closed = True
@@ -68,7 +75,7 @@ class Distances:
                 if source not in self._relays:
                     continue
                 (sender, relay), receiver = self._relays[source], key.data
-                if not self._is_dropped(sender, receiver):
+                if (sender.name, receiver.name) not in self._blocked:
                     first, second = sorted((str(sender.region), str(receiver.region)))
                     due = time.monotonic() + ROUND_TRIPS.get((first, second), 0) / 2
                     heapq.heappush(flying, (due, next(order), relay, datagram, receiver))

@@ -13,6 +13,10 @@ def regions_that_may_fail(node):
     return {it["name"]: it["may_fail"] for it in node.status()["margin"]["regions"]}
 
 
+def problems(node):
+    return [(it["kind"], it["subject"]) for it in node.native("/v1/overview")["problems"]]
+
+
 def doctor(node):
     return " ".join(operate(node, "doctor").stdout.split())
 
@@ -29,14 +33,13 @@ def test_the_main_region_has_the_majority_until_a_third_site_votes(new_mesh):
         assert 'rollcall_region_may_fail{region="europe"' in others[0].get("/metrics").text
 
         site.start()
-        mesh.same_everywhere("any may fail", regions_that_may_fail, dict.fromkeys(["america", "asia", "europe"], True), within=60)
+        mesh.same_everywhere("any may fail", regions_that_may_fail, {"america": True, "asia": True, "europe": True}, 60)
         assert "Any one region may fail." in doctor(site)
-        with distances.dropping(lambda one, other: {one.region, other.region} == {"asia", "europe"}):
-            mesh.everywhere("the link is named", lambda node: "The link between asia and europe is broken" in doctor(node), 40)
+        with distances.cut("asia", "europe"):
+            mesh.everywhere("the link is named", lambda node: "between asia and europe is broken" in doctor(node), 40)
         mesh.everywhere("the link is whole", lambda node: "link" not in doctor(node), 40)
 
         for node in others[3:]:
             node.kill()
-        mesh.everywhere("one problem names it", lambda node: [
-            (it["kind"], it["subject"]) for it in node.native("/v1/overview")["problems"]] == [("node dead", "region europe")], 40)
+        mesh.everywhere("one problem names it", lambda node: problems(node) == [("node dead", "region europe")], 40)
         assert number(others[0], "a") == 1
