@@ -198,7 +198,8 @@ def check_wrong_group_key(site: Site) -> None:
         return node.session.get(f"http://{node.host}:{port}{path}", timeout=10).status_code
 
     eventually("all nodes are ready", lambda: all(probe(node) == 200 for node in site.nodes))
-    patiently("all nodes vote", lambda: all(len(node.status()["voters"]) == 3 for node in site.nodes))
+    patiently("all nodes vote", lambda: all(
+        [voter["state"] for voter in node.status()["margin"]["voters"]] == ["voting"] * 3 for node in site.nodes))
 
     # The first node of ROLLCALL_JOIN is the one that could found a mesh of its own.
     node = site.nodes[0]

@@ -2,7 +2,7 @@
 
 KIND says how it gets its shard: `package`, `exec`, `plain` (shardman's requests only) or `argus` (plain, with Argus).
 While the file FAULT exists, the bot has the fault that it names: `hang`, `crash`, `crash SHARD`, `linger` or `fork`.
-`broken` and `unstartable` stand for a new version: they count only when the program starts.
+`broken`, `unstartable` and `slow start` stand for a new version: they count only when the program starts.
 """
 
 from __future__ import annotations
@@ -31,6 +31,8 @@ def has_fault(name: str) -> bool:
 
 
 IS_BROKEN = has_fault("broken")
+if has_fault("slow start"):
+    time.sleep(3)
 
 
 @functools.cache

@@ -21,10 +21,13 @@ def test_a_restart_and_an_evacuation_lose_no_event_and_a_broken_version_stops_th
     world.wait("the spare waits", lambda: world.pool()["spares"] == 1)
     world.talk()
 
+    # Otherwise it may be back before the spare has asked again.
+    world.set_fault(first, "slow start")
     code, said = world.operate(other, "restart", "--all")
     assert code == 0 and said.endswith("Restarted 1 shard.\n"), said
     assert grants(world) == [1, 1] and world.starts(spare) == 2
-    world.wait("the first bot has started again", lambda: world.starts(first) == 2)
+    world.wait("the first bot has started again", lambda: world.starts(first) == 2 and world.pool()["spares"] == 1)
+    world.set_fault(first, "")
     assert [bot.process.pid for bot in world.bots if bot.process.poll() is None] == processes
 
     code, said = world.operate(other, "drain", "--evacuate")
