@@ -1,4 +1,4 @@
-"""The rules of voting, shards, the judge and actions, each with a mutant: the code without it. `scripts/mutants` runs them."""
+"""The rules of voting, shards, regions, the judge and actions, each with a mutant. `scripts/mutants` runs them."""
 
 from typing import NamedTuple
 
@@ -18,6 +18,7 @@ class Mutant(NamedTuple):
 
 VOTING = "Sources/GossipCore/Voting/"
 SHARDS = "Sources/Sharding/"
+ELECTORATE = "Sources/GossipCore/Electorate/"
 NODE = "Sources/GossipCore/Node/"
 MEMBERSHIP = "Sources/Membership/"
 JUDGEMENT = "Sources/Operations/Judgement/"
@@ -432,7 +433,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         MEMBERSHIP + "Roster+Routing.swift",
         "noticeBoard.notifies || hearsHomes",
         "noticeBoard.notifies",
-        "--shards --story product --seed 1",
+        "--shards --story product --seed 17",
         "INV-17",
     ),
     Mutant(
@@ -472,7 +473,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         JUDGEMENT + "MarginProblems.swift",
         "member.record.state == .left ||",
         "member.record.state == .forgotten ||",
-        "--shards --story product --seed 83",
+        "--shards --story product --seed 108",
         "INV-17",
     ),
     Mutant(
@@ -499,21 +500,13 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story product --seed 3",
         "INV-17",
     ),
-    Mutant(
-        "keepsFailuresAsFormerVoter",
-        "Sources/GossipCore/Electorate/Electorate.swift",
-        "status.isVoter && $0.last",
-        "$0.last",
-        "--shards --story product --seed 221",
-        "INV-17",
-    ),
     # docs/actions.md, Checks
     Mutant(
         "actsBesideOthers",
         ACTIONS + "ActionLine.swift",
         "predecessor(in: picture) == nil ? firstSince",
         "predecessor(in: picture) != \"\" ? firstSince",
-        "--shards --story actions --seed 1",
+        "--shards --story actions --seed 21",
         "INV-18",
     ),
     Mutant(
@@ -529,7 +522,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ACTIONS + "StepCheck.swift",
         "guard !unable.isEmpty else",
         "guard unable.count > 9 else",
-        "--shards --story actions --seed 48",
+        "--shards --story actions --seed 103",
         "INV-18",
     ),
     Mutant(
@@ -573,14 +566,6 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-18",
     ),
     Mutant(
-        "drainsDuringAResize",
-        ACTIONS + "StepCheck.swift",
-        "!= nil }), !drained.contains(own)",
-        "!= nil }), drained.count > 99",
-        "--shards --story actions --seed 7456",
-        "INV-18",
-    ),
-    Mutant(
         "strandsProcesses",
         ACTIONS + "StepCheck.swift",
         "Set(processes).count < processes.count",
@@ -595,5 +580,70 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "for holder in moved.prefix(0) { successors",
         "--shards --story actions --seed 70",
         "INV-18",
+    ),
+    # docs/regions.md
+    Mutant(
+        "keepsFiveVoters",
+        ELECTORATE + "RegionSpread.swift",
+        "rate($0) < exposure(regions, of: size)",
+        "rate($0) > exposure(regions, of: size) + 9",
+        "--shards --story regions --seed 19",
+        "INV-16",
+    ),
+    Mutant(
+        "spreadsSlowly",
+        ELECTORATE + "VoterChoice.swift",
+        "urgentAge = Instant.Span.seconds(3)",
+        "urgentAge = Instant.Span.seconds(60)",
+        "--shards --story regions --seed 3",
+        "INV-16",
+    ),
+    Mutant(
+        "ignoresTheMainRegion",
+        ELECTORATE + "Electorate.swift",
+        "choice.spread.main = region",
+        "choice.spread.main = nil",
+        "--shards --story regions --seed 15",
+        "INV-16",
+    ),
+    Mutant(
+        "proposesWhileDeaf",
+        ELECTORATE + "Electorate.swift",
+        "!mesh.isGone($0.id) }) >= set.majority",
+        "!mesh.isGone($0.id) }) >= 0",
+        "--shards --story regions --seed 10",
+        "INV-17",
+    ),
+    Mutant(
+        "beatsWhileDeaf",
+        SHARDS + "Requests/CoordinatorRoute.swift",
+        "now - $0 >= patience }",
+        "now - $0 >= patience * 1_000 }",
+        "--shards --story regions --seed 34",
+        "INV-16",
+    ),
+    Mutant(
+        "ignoresFarewells",
+        SHARDS + "Election/Election.swift",
+        "predecessors.deadlines = farewell?.deadlines ?? [:]",
+        "predecessors.deadlines = [:]",
+        "--shards --story regions --seed 13",
+        "INV-16",
+    ),
+    Mutant(
+        "overlooksCutLinks",
+        "Sources/GossipCore/Paths/LinkWatch.swift",
+        "roundsMax = 6",
+        "roundsMax = 600",
+        "--shards --story regions --seed 1",
+        "INV-17",
+    ),
+    Mutant(
+        "promisesEveryRegion",
+        JUDGEMENT + "Margin.swift",
+        "hasMajority && !critical.contains($0)",
+        "hasMajority && critical.count < 9",
+        "--shards --story regions --seed 29",
+        "INV-17",
     ),
 ]

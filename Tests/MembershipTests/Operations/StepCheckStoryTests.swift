@@ -180,6 +180,15 @@ struct StepCheckStoryTests {
         #expect(stage.finish() == .failed && stage.rollout?.message.contains("A resize has begun") == true)
     }
 
+    @Test("No node is drained while a resize may need its bots")
+    func drainDuringResize() throws {
+        var stage = stage((0, 1), (1, 1))
+        #expect(try objection(to: .drain, at: 2, &stage) == nil)
+        stage.world.resize(to: 4, .stepwise)
+        stage.run(seconds: 3)
+        #expect(try objection(to: .drain, at: 2, &stage)?.contains("may need the bots at this node") == true)
+    }
+
     @Test("A resize whose answer is lost does not claim that nothing was changed")
     func unansweredResize() throws {
         var stage = stage(hosts: 4, (0, 2))
