@@ -39,6 +39,12 @@ struct PoolWatch: Sendable {
         for holder in pool.holders where holder.state != .grace {
             held.insert(holder.shard)
             if holder.wasHeard { homes[holder.shard] = holder.home }
+            // A grant alone ends no outage: its bot may report a failure with its first beat.
+            if holder.shardState == .held, holder.lastBeat <= holder.turnAt,
+                log.current(key(holder.shard)) != nil
+            {
+                log.note(key(holder.shard))
+            }
             guard !holder.isRunning || evidence.isLost(holder) else { continue }
             watchRetries(of: holder, evidence)
             let isSilent = holder.wasHeard && (holder.shardState == .silent || evidence.isLost(holder))
