@@ -20,6 +20,9 @@ struct Reader {
     /// The last answer that promised something: how many hosts and which regions may fail, and when.
     private(set) var promise: (hosts: Int, regions: [String], at: Double)?
 
+    /// The voters at that time. If five have become three since, the promise is void.
+    private(set) var promisedVoters: [Int] = []
+
     /// A node stops following the pools a minute after the last reader.
     private static let lapse = 65.0
 
@@ -55,6 +58,7 @@ struct Reader {
             world.checker.fail("INV-17: host \(visit.host): \(violation) [\(answer)]", world.now)
         }
         let margin = judgement.margin
+        promisedVoters = world.voters
         promise = (margin.hostsThatMayFail, margin.regions.filter(\.mayFail).map(\.name), world.now)
         (self.visit, readAt[visit.host], dueAt) = (nil, world.now, world.now + Double(random.below(24)) / 2)
     }
@@ -80,7 +84,7 @@ extension ProductWorld {
     /// Tests the last promise that hosts may fail, by failing that many of the voters that really vote.
     /// - Returns: the hosts, which the caller starts again.
     mutating func testPromise() -> [Int] {
-        guard let promise = reader?.promise, promise.hosts > 0,
+        guard let promise = reader?.promise, promise.hosts > 0, reader?.promisedVoters.count == voters.count,
             promise.at - lastChangeAt > TruthRecord.tolerance
         else {
             return []

@@ -51,7 +51,7 @@ struct TruthChecker {
 
     private var missedOutage: String? {
         for (shard, state) in truth.shards.enumerated() where state.failed.isEstablished(at: now) {
-            if judgement.bots == .up || judgement.isHealthy {
+            if judgement.bots == .up || judgement.isHealthy && !state.unreported.isRecent(at: now, plus: 45) {
                 return "it misses the outage of shard \(shard)"
             }
         }

@@ -40,6 +40,9 @@ struct TruthRecord {
         var failed = Spell()
         /// Dark, or its bot cannot renew the lease.
         var troubled = Spell()
+        /// Its bot was killed before its first beat, so nobody can know that it would report.
+        var unreported = Spell()
+        fileprivate var newHolder: Int?
     }
 
     struct Host {
@@ -89,6 +92,11 @@ struct TruthRecord {
                 let isStuck =
                     bot.fault != nil && now - (bot.run?.grantedAt ?? 0) >= 60 + 6 * Double(shards.count)
                 return bot.run?.gateway == .starting && !isStuck
+            }
+            let wasKilled = shards[shard].newHolder.map { world.bots[$0].fault?.kind == .killed } ?? false
+            shards[shard].unreported.note(wasKilled, at: now)
+            shards[shard].newHolder = world.bots.firstIndex {
+                $0.run?.shard.number == shard && $0.run?.grantedAt == now
             }
             shards[shard].dark.note(isDark, at: now)
             shards[shard].failed.note(isDark && !isExcused, at: now)
