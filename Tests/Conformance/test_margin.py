@@ -1,6 +1,7 @@
 """What may still fail, on every surface and at every node (docs/problems.md)."""
 
 import json
+import time
 
 import pytest
 
@@ -27,8 +28,11 @@ def test_a_node_that_nobody_asked_shows_the_spares_and_an_old_outage(world):
         return 'rollcall_spares{application="default",scope="mesh"} 1' in voter.get("/metrics").text
     eventually("the spare is counted", spare_is_counted)
     assert shards.disconnect(voter, session).ok
+    dark_since = time.monotonic()
     problem = eventually("the outage is a problem", lambda: voter.native("/v1/overview")["problems"], within=40)[0]
 
+    # The voter is the first to know. Every node has 15 s (INV-17), and the other one may be asked only once.
+    time.sleep(max(0, dark_since + 15 - time.monotonic()))
     said = shards.operate(other, "doctor", "--json")
     assert said.returncode == 1
     (seen,) = json.loads(said.stdout)["problems"]
