@@ -10,6 +10,7 @@ package struct Historian: Sendable {
     package private(set) var book: Logbook
     package private(set) var sync: HistorySync
     private var pools: [ApplicationID: PoolRecorder] = [:]
+    private var deaths = OpenDeaths()
     private var isKeeper = false
     private var readUntil = Instant.zero
     private var expiredAt: Instant?
@@ -61,6 +62,7 @@ package struct Historian: Sendable {
             expiredAt = now
         }
         if isKeeper { recordMesh(batch, isFirst: !wasKeeper) }
+        for record in deaths.returns(in: picture, after: book, at: time) { book.merge(record, at: time) }
         recordPools(batch)
         return sync.follow(isActive(at: now) ? keepers.filter { $0 != own } : [], at: now)
     }
