@@ -23,6 +23,9 @@ struct ProductWorldTests {
     @Test("Random faults violate no invariant", arguments: 1...4 as ClosedRange<UInt64>)
     func holds(seed: UInt64) { #expect(ProductStory.product.perform(seed: seed).violation == nil) }
 
+    @Test("The judge errs in no scene", arguments: 1...36 as ClosedRange<UInt64>)
+    func scenes(seed: UInt64) { #expect(ProductStory.scenes.perform(seed: seed).violation == nil) }
+
     @Test("A crashed host takes all shards of its process along, and every node judges without a reader")
     func crashedHost() {
         var world = installation()

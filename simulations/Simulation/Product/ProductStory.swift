@@ -17,6 +17,8 @@ enum ProductStory: String, CaseIterable {
     case failover
     /// The grant to a healthy spare comes too late, while a broken one waits.
     case lateSpare
+    /// Brief moments in which a judge could err.
+    case scenes
 
     func perform(seed: UInt64, sink: ((String) -> Void)? = nil) -> ShardOutcome {
         SignatureScheme.$current.withValue(.double) {
@@ -27,6 +29,7 @@ enum ProductStory: String, CaseIterable {
             case .liveness: LivenessRun.run(seed: seed, sink: sink)
             case .hosts: HostsRun.run(seed: seed, sink: sink)
             case .failover: FailoverRun.run(seed: seed, sink: sink)
+            case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
             }
         }
