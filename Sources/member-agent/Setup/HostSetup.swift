@@ -63,6 +63,7 @@ struct HostSetup {
         var httpHasIPv6 = false
         /// Whether this host founds the mesh.
         var founds = false
+        var mainRegion: String?
     }
 
     /// Empty while there is no configuration.
@@ -102,6 +103,7 @@ struct HostSetup {
         let isSameMesh = try secret(.groupKeyFile, in: former) == code.groupKey
         let own: [Setting: String?] = [
             .advertise: choices.advertise, .region: choices.region, .join: code.join.joined(separator: ","),
+            .mainRegion: choices.mainRegion ?? former[.mainRegion],
             .lineage: code.lineage, .bootstrapExpect: choices.founds ? "1" : nil,
             .gossip: former[.gossip] ?? (choices.gossipHasIPv6 ? "[::]:9189" : "0.0.0.0:9189"),
             .http: former[.http] ?? (choices.httpHasIPv6 ? "[::]:9190" : "0.0.0.0:9190"),

@@ -9,6 +9,12 @@ struct SetupChoices: ParsableArguments {
 
     @Option(
         help: .init(
+            "With two regions, the one that gets the majority of the voters. One host with it is enough.",
+            valueName: "region"))
+    var mainRegion: String?
+
+    @Option(
+        help: .init(
             "Name or address at which other hosts reach this one. [default: it asks, else the address from which this host sends]",
             valueName: "host"))
     var address: String?
@@ -38,7 +44,10 @@ struct SetupChoices: ParsableArguments {
     @Flag(help: "Ask nothing, and use the defaults.")
     var yes = false
 
-    var isEmpty: Bool { region == nil && address == nil && maxShards == nil && failover == nil && !webhook }
+    var isEmpty: Bool {
+        region == nil && mainRegion == nil && address == nil && maxShards == nil && failover == nil
+            && !webhook
+    }
 
     /// Writes the files of a host that belongs to no mesh.
     /// - Parameter given: the code of the mesh to join; nil for a new mesh.
@@ -81,7 +90,7 @@ struct SetupChoices: ParsableArguments {
             let text = answer("URL of a Discord webhook for alerts", usual: "none")
             code.discordWebhook = text.lowercased() == "none" ? nil : TypedText.value(text)
         }
-        try Self.check(region: region, maxShards: code.maxShards, webhook: code.discordWebhook)
+        try check(region: region, maxShards: code.maxShards, webhook: code.discordWebhook)
         let endpoint = own.endpoint.description
         if given != nil, code.join == [endpoint] {
             throw .usage("This code is from \(endpoint) itself. Use one that another host prints.")
@@ -90,16 +99,17 @@ struct SetupChoices: ParsableArguments {
         if let note = own.note { print(note) }
         let choices = HostSetup.Choices(
             region: region, advertise: own.advertise?.description, gossipHasIPv6: Resolver.supportsIPv6,
-            httpHasIPv6: own.isIPv6, founds: given == nil)
+            httpHasIPv6: own.isIPv6, founds: given == nil, mainRegion: mainRegion)
         return try setup.write(choices, code, isReplacing: setup.exists)
     }
 
     /// What the flags change on a host that is set up, for `HostSetup.change`.
     func changes(to setup: HostSetup) throws(Failure) -> [Setting: String?] {
         let hook = webhook ? Self.readWebhook() : nil
-        try Self.check(region: region, maxShards: maxShards, webhook: hook)
+        try check(region: region, maxShards: maxShards, webhook: hook)
         let given: [Setting: String?] = [
-            .region: region, .maxShards: maxShards.map { String($0) }, .failover: try failover.map(Self.mode),
+            .region: region, .mainRegion: mainRegion, .maxShards: maxShards.map { String($0) },
+            .failover: try failover.map(Self.mode),
             .discordWebhookFile: hook,
         ]
         var values = given.filter { $0.value != nil }
@@ -144,9 +154,10 @@ struct SetupChoices: ParsableArguments {
     }
 
     /// Refuses what would keep the node from starting.
-    private static func check(region: String?, maxShards: Int?, webhook: String?) throws(Failure) {
+    private func check(region: String?, maxShards: Int?, webhook: String?) throws(Failure) {
         var flags: [Setting: String] = [.stateDir: "unused"]
         flags[.region] = region
+        flags[.mainRegion] = mainRegion
         flags[.maxShards] = maxShards.map { String($0) }
         _ = try RunSettings(SettingsReader(flags: flags, environment: [:]), host: .current(environment: [:]))
         if let webhook, WebAddress(webhook) == nil {
