@@ -6,6 +6,7 @@
 Method
 - A round runs a new mesh of each program, one after the other, so that neither takes processor time from the other. Both
   encrypt, and use their profile `lan`. The table has the medians of all rounds.
+- lone: the processor time of a node with a new state, until its interface first answers. This happens five times in a round.
 - start: all processes are started at once. The time ends when every node's interface has listed all nodes as alive. The
   processor time is that of all processes until then.
 - idle: processor time and IP bytes on the loopback interface in 10 s, after the mesh has settled.
@@ -37,6 +38,7 @@ from bench_meshes import Mesh, Rollcall, Serf, wait_until  # noqa: E402
 IDLE_SECONDS = 10
 REGISTRATIONS = 8
 ROWS = {
+    "lone": "a lone node starts: processor time, ms",
     "start": "all start at once, until all list all, s",
     "start cost": "processor time for that, s",
     "crash": "a crash, until all list it, s",
@@ -97,6 +99,13 @@ def registration_bytes(mesh: Rollcall) -> float:
     return (each - idle_bytes * (time.monotonic() - begin)) / REGISTRATIONS
 
 
+def lone_start(kind: type[Mesh], program: str) -> float:
+    with TemporaryDirectory(prefix="rollcall-bench-") as directory, closing(kind(program, Path(directory))) as mesh:
+        mesh.add(1)
+        mesh.ask_until(mesh.nodes, 1)
+        return mesh.processor_seconds() * 1e3
+
+
 def measure(mesh: Mesh, count: int, figures: Figures) -> None:
     begin = time.monotonic()
     mesh.add(count)
@@ -128,6 +137,7 @@ def main() -> None:
     figures: dict[type[Mesh], Figures] = {kind: defaultdict(list) for kind, _ in programs}
     for _ in range(arguments.rounds):
         for kind, program in programs:
+            figures[kind]["lone"] += [lone_start(kind, program) for _ in range(5)]
             with TemporaryDirectory(prefix="rollcall-bench-") as directory, closing(kind(program, Path(directory))) as mesh:
                 measure(mesh, arguments.nodes, figures[kind])
             print(kind.__name__, {row: text(values[-1]) for row, values in figures[kind].items()}, file=sys.stderr)

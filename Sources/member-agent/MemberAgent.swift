@@ -56,25 +56,24 @@ struct MemberAgent: ParsableCommand {
             end(error.exitCode)
         }
         do {
-            var command = try command(Array(CommandLine.arguments.dropFirst()))
-            if var asynchronous = command as? any AsyncParsableCommand {
-                try await asynchronous.run()
-            } else {
-                try command.run()
-            }
+            try await perform(Array(CommandLine.arguments.dropFirst()))
         } catch {
             end(report(error))
         }
         ProcessLog.finish()
     }
 
-    private static func command(_ arguments: [String]) throws -> any ParsableCommand {
-        // The parser reflects on the flags of `run` again for each level. Help and errors need all levels.
-        if arguments.first == "run", let run = try? RunCommand.parse(Array(arguments.dropFirst())) {
-            return run
+    private static func perform(_ arguments: [String]) async throws {
+        if let flags = RunFlags(plain: arguments.dropFirst(arguments.first == "run" ? 1 : 0)) {
+            return try await RunCommand.run(flags)
         }
         if let failure = UnknownCommand.failure(arguments) { throw failure }
-        return try parseAsRoot(arguments)
+        var command = try parseAsRoot(arguments)
+        if var asynchronous = command as? any AsyncParsableCommand {
+            try await asynchronous.run()
+        } else {
+            try command.run()
+        }
     }
 
     /// Ends the process with an exit code.

@@ -13,7 +13,7 @@ struct CommandLineTests {
         do {
             var command = try MemberAgent.parseAsRoot(line)
             if let run = command as? RunCommand {
-                _ = try run.options.settings(environment: ["HOME": "/home/bot"])
+                _ = try run.options.flags.settings(environment: ["HOME": "/home/bot"])
             } else {
                 // The parser's own command, which shows the help.
                 try command.run()

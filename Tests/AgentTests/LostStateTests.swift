@@ -10,7 +10,8 @@ struct LostStateTests {
     private static let peer = Address(ipv4: 0x0A00_0002, port: 9189)
 
     private func settings(_ directory: TemporaryDirectory, _ flags: [String] = []) throws -> RunSettings {
-        try RunOptions.parse(["--state-dir", directory.file("state")] + flags).settings(environment: [:])
+        try RunOptions.parse(["--state-dir", directory.file("state")] + flags).flags.settings(environment: [:]
+        )
     }
 
     private func founds(_ settings: RunSettings) -> Bool {

@@ -36,6 +36,23 @@ struct SetupTests {
         #expect(throws: Failure.self) { try code.check("0b") }
     }
 
+    @Test("The main region is written for a new host, changed later, and checked")
+    func mainRegion() throws {
+        let directory = try TemporaryDirectory()
+        let setup = HostSetup(directory: directory.path + "/etc")
+        try SetupChoices.parse(["--main-region", "asia", "--address", "127.0.0.1", "--yes"])
+            .write(setup, joining: Self.code)
+        #expect(try setup.settings()[.mainRegion] == "asia")
+        #expect(
+            try setup.change(SetupChoices.parse(["--main-region", "europe"]).changes(to: setup)) == [
+                .mainRegion
+            ])
+        #expect(throws: Failure.self) {
+            try SetupChoices.parse(["--main-region", String(repeating: "x", count: 300)]).changes(to: setup)
+        }
+        #expect(try setup.settings()[.mainRegion] == "europe")
+    }
+
     @Test("The files of one host make the code for the next")
     func files() throws {
         let directory = try TemporaryDirectory()
@@ -54,7 +71,7 @@ struct SetupTests {
             try setup.write(HostSetup.Choices(region: "asia", advertise: nil), other)
         }
         // `run` understands the file.
-        let settings = try RunOptions.parse(["--config", setup.configurationPath])
+        let settings = try RunOptions.parse(["--config", setup.configurationPath]).flags
             .settings(environment: ["HOME": directory.path])
         #expect(settings.join == [Endpoint(host: "10.0.0.1", port: 9189)])
         #expect(settings.region == "asia" && settings.lineage == nil)
@@ -67,7 +84,7 @@ struct SetupTests {
         var code = Self.code
         code.lineage = Self.lineage.description
         try setup.write(HostSetup.Choices(region: "asia", advertise: nil), code)
-        let settings = try RunOptions.parse(["--config", setup.configurationPath])
+        let settings = try RunOptions.parse(["--config", setup.configurationPath]).flags
             .settings(environment: ["HOME": directory.path])
         #expect(settings.lineage == Self.lineage && settings.founder == nil)
     }
@@ -87,7 +104,7 @@ struct SetupTests {
             .webhookContent: "<@&1> \"{news}\"",
         ])
         try other.write(choices, try JoinCode(text: try first.joinCode().text()))
-        let settings = try RunOptions.parse(["--config", other.configurationPath])
+        let settings = try RunOptions.parse(["--config", other.configurationPath]).flags
             .settings(environment: ["HOME": directory.path])
         #expect(
             settings.notices.discord?.address.path == "/1/t" && settings.notices.content == "<@&1> \"{news}\""
@@ -145,7 +162,7 @@ struct SetupTests {
             try setup.writeLikeFirst(lineage: Self.lineage)
             #expect(try setup.botURL() == "http://127.0.0.1:\(port + 1)")
             #expect(try setup.joinCode() == Self.code)
-            let settings = try RunOptions.parse(["--config", setup.configurationPath])
+            let settings = try RunOptions.parse(["--config", setup.configurationPath]).flags
                 .settings(environment: ["HOME": directory.path])
             #expect(settings.gossip.port == port && settings.advertise?.port == port)
             #expect(settings.region == "asia" && settings.name.hasSuffix("-\(instance)"))

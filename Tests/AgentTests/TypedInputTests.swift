@@ -18,7 +18,7 @@ struct TypedInputTests {
             "ROLLCALL_CONFIG": try directory.write(config, to: "rollcall.json"),
         ]
         defer { withExtendedLifetime(directory) {} }
-        return try RunOptions.parse([]).settings(environment: files.merging(variables) { $1 })
+        return try RunOptions.parse([]).flags.settings(environment: files.merging(variables) { $1 })
     }
 
     @Test("All Unicode encodings give the same text", arguments: ["", "\u{FEFF}"], ["\n", "\r\n", "\r"])

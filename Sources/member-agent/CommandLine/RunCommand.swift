@@ -11,10 +11,11 @@ struct RunCommand: AsyncParsableCommand {
 
     @OptionGroup var options: RunOptions
 
-    func run() async throws {
-        let options = options
+    func run() async throws { try await Self.run(options.flags) }
+
+    static func run(_ flags: RunFlags) async throws {
         try await Agent.run { () throws(Failure) in
-            try options.settings(environment: RunSettings.Host.environment)
+            try flags.settings(environment: RunSettings.Host.environment)
         }
     }
 }

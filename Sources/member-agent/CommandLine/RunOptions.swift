@@ -1,5 +1,4 @@
 import ArgumentParser
-import GossipRuntime
 
 /// The flags of `run`, as text. `RunSettings` checks them together with the environment and the
 /// configuration file.
@@ -151,17 +150,5 @@ struct RunOptions: ParsableArguments {
         return values
     }
 
-    /// Reads the settings from the flags, the environment and the configuration file.
-    func settings(environment: [String: String]) throws(Failure) -> RunSettings {
-        let variables = try EnvFile(flag: envFile, environment: environment)
-        let path = config ?? Variables.path(environment["ROLLCALL_CONFIG"]) ?? variables["ROLLCALL_CONFIG"]
-        let file = try path.map { path throws(Failure) in try SettingsFile(path: path) }
-        let reader = SettingsReader(
-            flags: values, environment: environment, file: path, fileValues: file?.values ?? [:],
-            fileLines: file?.lines ?? [:], envFile: variables)
-        var settings = try RunSettings(reader, host: .current(environment: environment))
-        settings.warnings += file?.warnings ?? []
-        settings.configuration = path.map { ($0, HostSetup.wrote($0)) }
-        return settings
-    }
+    var flags: RunFlags { RunFlags(config: config, envFile: envFile, values: values) }
 }

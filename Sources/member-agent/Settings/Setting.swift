@@ -86,6 +86,9 @@ enum Setting: String, CaseIterable, Sendable {
         }
     }
 
+    /// Whether the flag takes no value.
+    var isSwitch: Bool { [.noVote, .requireLease, .protectStatus, .insecure].contains(self) }
+
     /// The flag, or the key in the configuration file if there is no flag.
     var title: String { hasFlag ? flag : key }
 
@@ -104,13 +107,13 @@ enum Setting: String, CaseIterable, Sendable {
     }
 
     /// The key in the configuration file.
-    var key: String { rawValue.replacing("-", with: "_") }
+    var key: String {
+        String(
+            decoding: rawValue.utf8.map { $0 == UInt8(ascii: "-") ? UInt8(ascii: "_") : $0 }, as: UTF8.self)
+    }
 
     /// The environment variables; the first that is set wins.
-    var variables: [String] {
-        let own = "ROLLCALL_" + rawValue.uppercased().replacing("-", with: "_")
-        return [own] + inherited
-    }
+    var variables: [String] { ["ROLLCALL_" + key.uppercased()] + inherited }
 
     /// The names that Argus and shardman use, so that their users can keep their environment.
     private var inherited: [String] {

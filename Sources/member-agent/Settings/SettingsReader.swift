@@ -1,4 +1,3 @@
-import Configuration
 import GossipRuntime
 
 /// Reads the text of settings from flags, the environment, the environment file or the configuration file.
@@ -16,10 +15,7 @@ struct SettingsReader {
     let environment: [String: String]
     let envFile: EnvFile
     private let fileLines: [Setting: Int]
-    private let reader: ConfigReader
-    /// The settings that some provider has. Asking five providers for each of the others would slow down the start.
-    private let present: Set<Setting>
-    private let recorder = SourceRecorder()
+    private let values: [Setting: Value]
 
     /// - Parameters:
     ///   - environment: an empty variable counts as not set.
@@ -36,27 +32,20 @@ struct SettingsReader {
         namedBotTokens = envFile.assignments.mapValues(\.text).merging(environment) { $1.isEmpty ? $0 : $1 }
             .filter { $0.key.hasPrefix("BOT_TOKEN_") }.mapValues(TypedText.value).filter { !$0.value.isEmpty }
         let set = Variables.ofSettings(in: environment)
-        let variables = EnvironmentVariablesProvider(environmentVariables: set)
-        present = Set(Setting.allCases.filter { $0.variables.contains { set[$0] != nil } })
-            .union(flags.keys).union(envFile.values.keys).union(fileValues.keys)
-        reader = ConfigReader(
-            providers: [
-                InMemoryProvider(name: "flags", values: Self.inMemory(flags)),
-                KeyMappingProvider(upstream: variables) { Self.variable(0, for: $0) },
-                KeyMappingProvider(upstream: variables) { Self.variable(1, for: $0) },
-                InMemoryProvider(name: "env-file", values: Self.inMemory(envFile.values)),
-                InMemoryProvider(name: "file", values: Self.inMemory(fileValues)),
-            ], accessReporter: recorder)
+        var values = fileValues.mapValues { Value(text: $0, source: .file) }
+        for (setting, text) in envFile.values { values[setting] = Value(text: text, source: .envFile) }
+        for setting in set.isEmpty ? [] : Setting.allCases {
+            for (position, name) in setting.variables.enumerated().reversed() {
+                if let text = set[name] {
+                    values[setting] = Value(text: text, source: .environment(position))
+                }
+            }
+        }
+        for (setting, text) in flags { values[setting] = Value(text: text, source: .flag) }
+        self.values = values
     }
 
-    subscript(setting: Setting) -> Value? {
-        guard present.contains(setting),
-            let text = reader.string(forKey: ConfigKey([setting.rawValue]), isSecret: true)
-        else {
-            return nil
-        }
-        return Value(text: text, source: recorder.last)
-    }
+    subscript(setting: Setting) -> Value? { values[setting] }
 
     /// All settings that are set, to compare them later. A setting that names a file has the content of the file.
     var given: [Setting: Secret] {
@@ -73,21 +62,5 @@ struct SettingsReader {
     func name(_ setting: Setting, _ value: Value) -> String {
         let line = value.source == .file ? fileLines[setting].map { " (line \($0))" } : nil
         return value.source.name(of: setting, file: file, envFile: envFile) + (line ?? "")
-    }
-
-    private static func inMemory(_ values: [Setting: String]) -> [AbsoluteConfigKey: ConfigValue] {
-        var content: [AbsoluteConfigKey: ConfigValue] = [:]
-        for (setting, text) in values {
-            content[AbsoluteConfigKey([setting.rawValue])] = ConfigValue(.string(text), isSecret: true)
-        }
-        return content
-    }
-
-    /// The key of a setting's variable. A setting without a second variable gets a key that does not exist.
-    private static func variable(_ position: Int, for key: AbsoluteConfigKey) -> AbsoluteConfigKey {
-        guard let setting = Setting(rawValue: key.components.first ?? ""),
-            setting.variables.indices.contains(position)
-        else { return AbsoluteConfigKey(["", ""]) }
-        return AbsoluteConfigKey([setting.variables[position].lowercased()])
     }
 }
