@@ -42,6 +42,23 @@ struct ProductWorldTests {
         #expect(world.checker.violation == nil)
     }
 
+    @Test(
+        "The stop of a node is a mere notice at first, unless a shard there was dark before",
+        arguments: [false, true])
+    func stoppedNode(wasDark: Bool) {
+        var world = installation()
+        if wasDark { world.breakProcess(of: 0, .killed) }
+        world.run(seconds: 20)
+        world.stopNode(0)
+        for _ in 0..<10 {
+            world.run(seconds: 1)
+            #expect(
+                world.mesh.assessment(1)?.judgement.problems.contains {
+                    $0.kind != .margin && $0.severity > .notice
+                } == wasDark)
+        }
+    }
+
     @Test("Voters with full disks decide nothing, and learn of the error and of its end")
     func fullDisks() {
         var world = installation()

@@ -62,6 +62,23 @@ struct RegionsTests {
         #expect(world.voters.count == 5 && world.hasMajority)
     }
 
+    @Test("While a link is broken, no voter may be drained, evacuated or leave, unless by force")
+    func bridge() throws {
+        var world = world([1, 1, 1])
+        world.cutLink(from: "asia", to: "europe", isOneWay: false)
+        world.run(seconds: 20)
+        let assessment = try #require(world.mesh.assessment(2))
+        var forced = Rollout.Options()
+        forced.isForced = true
+        for goal in [Rollout.Goal.drain, .evacuate, .leave] {
+            let refusal = #expect(throws: Rollout.Refusal.self) {
+                try Rollout.preview(goal, Rollout.Options(), assessment)
+            }
+            #expect(refusal?.reason.hasPrefix("the link between asia and europe is broken") == true)
+            #expect(try !Rollout.preview(goal, forced, assessment).isEmpty)
+        }
+    }
+
     @Test("The main region gets its majority back after the outage of a host")
     func mainRegion() throws {
         var world = world([3, 2], main: "europe")

@@ -159,7 +159,7 @@ extension Rollout {
 
     /// Why the action as a whole would do harm. An evacuation waits for what it lacks instead.
     static func obstacle(to goal: Goal, _ pools: [ShardPool], _ check: StepCheck) -> String? {
-        let vote = check.isVoteNeeded && !check.hasSuccessor ? voteIsNeeded : nil
+        let vote = check.isVoteNeeded && !check.hasSuccessor ? voteIsNeeded : check.bridge
         switch goal {
         case .evacuate: return vote
         case .drain: return check.drain ?? vote

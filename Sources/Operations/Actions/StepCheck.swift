@@ -16,11 +16,14 @@ package struct StepCheck {
     let picture: FleetPicture
     private let voters: [Margin.Voter]
     private let drained: Set<NodeID>
+    /// The two regions that cannot reach each other.
+    private let brokenLink: String?
     var own: NodeID { picture.status.own.id }
 
     package init(_ assessment: Assessment) {
         let (picture, members) = (assessment.picture, assessment.picture.members.map(\.record))
         (self.picture, voters) = (picture, assessment.judgement.margin.voters)
+        brokenLink = assessment.judgement.problems.first { $0.kind == .link }?.subject
         let flags = picture.nodeNotices.values(of: members) { $0.isDrained }
         drained = Set(zip(members, flags).filter { $1 == true }.map(\.0.id))
     }
@@ -109,6 +112,13 @@ package struct StepCheck {
     }
 
     // MARK: This node
+
+    /// Why this voter may not go now. The next voters are chosen without regard to a broken link.
+    var bridge: String? {
+        guard let brokenLink, isVoter else { return nil }
+        return
+            "the link between \(brokenLink) is broken, so the majority may need this voter. Repair the link first"
+    }
 
     /// Why this node may not be drained now.
     var drain: String? {

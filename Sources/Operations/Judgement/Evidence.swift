@@ -9,6 +9,8 @@ struct Evidence {
     var findings: Findings { picture.findings }
     let living: [MemberRecord]
     private let deadNodes: Set<NodeID>
+    /// When each node that has left did so.
+    private(set) var stops: [NodeID: WallTime] = [:]
     /// Clusters without a heartbeat, although their node is here.
     private(set) var silent: [FleetPicture.Cluster] = []
     /// Clusters that are down because their node is gone.
@@ -29,6 +31,9 @@ struct Evidence {
         self.picture = picture
         living = picture.members.lazy.map(\.record).filter { $0.state == .alive }
         deadNodes = Set(picture.members.lazy.filter { $0.record.state == .dead }.map(\.record.id))
+        for place in picture.members.indices where picture.members[place].record.state == .left {
+            stops[picture.members[place].record.id] = picture.members[place].sinceWall
+        }
         for fleet in picture.fleets {
             for cluster in fleet.clusters where !cluster.isRetired {
                 if picture.findings.sharedIdentities.contains(where: {
@@ -88,6 +93,24 @@ struct Evidence {
     /// Whether the node of a bot is gone. The coordinator may say so some seconds later.
     func isLost(_ holder: ShardPool.Holder) -> Bool {
         holder.state == .lost || holder.state == .held && deadNodes.contains(holder.home)
+    }
+
+    /// The age in seconds of the oldest outage among the shards that were lost with a node.
+    func oldestOutage(at node: NodeID) -> Double {
+        let onsets = picture.pools.flatMap { pool in
+            pool.holders.filter { isLost($0) && $0.home == node }
+                .compactMap { watches[pool.application]?.outage(of: $0.shard) }
+        }
+        return onsets.map { $0.age(at: picture.now).seconds }.max() ?? 0
+    }
+
+    /// `tokyo-1`, or `tokyo-1 (asia #3)` if the clusters of the bots are known.
+    func places(of holders: [ShardPool.Holder]) -> Phrase {
+        let nodes = Phrase.list(Set(holders.map(\.home)).sorted().map(name(of:)))
+        let identities = Set(holders.compactMap(\.cluster?.identity))
+        guard !identities.isEmpty else { return nodes }
+        let clusters = picture.fleets.flatMap(\.clusters).filter { identities.contains($0.identity) }
+        return clusters.isEmpty ? nodes : "\(nodes) (\(.list(clusters.map { "\(cluster: $0)" })))"
     }
 
     /// What is not heard since a node is gone. These bots may run on.

@@ -71,8 +71,10 @@ enum NodeProblems {
             let onset = evidence.meshOnsets.known(Problem.Key(kind: .nodeLeft, subject: name).onsetKey)
             let age = max(evidence.age(of: since), onset?.age(at: evidence.picture.now).seconds ?? 0)
             let isRestart = age < restartSeconds
+            // The stop must not hide an outage that began before it.
+            let isQuick = max(age, evidence.oldestOutage(at: member.record.id)) < quickRestartSeconds
             return Problem(
-                .nodeLeft, name, age < quickRestartSeconds ? .notice : isRestart ? .warning : .down,
+                .nodeLeft, name, isQuick ? .notice : isRestart ? .warning : .down,
                 since: since,
                 isRestart
                     ? "Node \(node: name) was stopped"

@@ -49,7 +49,9 @@ struct PoolWatch: Sendable {
             watchRetries(of: holder, evidence)
             let isSilent = holder.wasHeard && (holder.shardState == .silent || evidence.isLost(holder))
             if isSilent, isNewTerm, !evidence.isLost(holder), log.known(key(holder.shard)) == nil { continue }
-            let since = holder.darkSince ?? (isSilent ? holder.lastBeat : evidence.now)
+            // A node that was stopped has heard its bots until then, however seldom they beat.
+            let since =
+                holder.darkSince ?? evidence.stops[holder.home] ?? (isSilent ? holder.lastBeat : evidence.now)
             log.note(key(holder.shard), age: .seconds(evidence.age(of: since)), node: homes[holder.shard])
             isWhole = false
         }

@@ -97,6 +97,14 @@ enum RegionProblems {
 }
 
 extension Evidence {
+    /// Whether this node's region is one of two that cannot reach each other.
+    var isBehindBrokenLink: Bool {
+        let own = picture.status.own.region
+        return picture.nodeNotices.hostReports(of: living).contains { node, host in
+            host.cutRegion.map { node.region == own || $0 == own } ?? false
+        }
+    }
+
     /// The regions of the nodes that have not left, in order.
     var regions: [String] {
         Set(picture.members.lazy.filter { $0.record.state <= .dead }.map(\.record.region)).sorted()

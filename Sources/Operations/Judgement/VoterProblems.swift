@@ -15,6 +15,12 @@ enum VoterProblems {
         case .noFounder: problems.append(noVoters(evidence))
         case .noMajority, .quarrel:
             guard !status.hasMajority, unable == nil else { break }
+            // Across a broken link a voter hears no coordinator, tries to become one, and is outbid.
+            if status.pendingReason == .noMajority, evidence.isBehindBrokenLink,
+                margin.votingCount == margin.voters.count
+            {
+                break
+            }
             var problem = noMajority(evidence)
             // Halfway through a recovery, a second `recover-voters` would found a third mesh.
             if let other = status.voting.quarrel?.lineage { problem.remedy = adoption(of: other) }

@@ -51,6 +51,7 @@ struct TruthChecker {
 
     private var missedOutage: String? {
         for (shard, state) in truth.shards.enumerated() where state.failed.isEstablished(at: now) {
+            if isJustGranted(shard), judgement.bots != .up { continue }
             if judgement.bots == .up || judgement.isHealthy && !state.unreported.isRecent(at: now, plus: 45) {
                 return "it misses the outage of shard \(shard)"
             }
@@ -58,6 +59,14 @@ struct TruthChecker {
         let hasHang = world.bots.contains { $0.fault?.kind == .hangs }
         let isDark = truth.shards.contains { $0.dark.isEstablished(at: now, plus: hasHang ? 10 : 0) }
         return isDark && judgement.bots == .up ? "it calls the bot up while a shard is offline" : nil
+    }
+
+    /// The coordinator knows of a grant a round trip before its bot does.
+    private func isJustGranted(_ shard: Int) -> Bool {
+        let picture = assessment.picture
+        return picture.pools.flatMap(\.holders).contains {
+            $0.shard == shard && $0.state == .held && picture.generatedAt.age(of: $0.since) < 2_000
+        }
     }
 
     private var missedHost: String? {
