@@ -64,7 +64,7 @@ enum ConnectionProblems {
             "\(Evidence.shards(dark.map(\.shard), of: pool)) \(dark.count == 1 ? "is" : "are") \(state)",
             why: isMass
                 ? "Most shards fail together, so none is moved.\(closed)"
-                : "Reported at \(nodes(dark.map(\.home), evidence)).\(closed)",
+                : "Reported at \(evidence.places(of: dark)).\(closed)",
             remedy: isMass
                 ? "Check Discord's status, your network, and the bot's last deploy."
                 : "Read the bot's log.\(move)")
@@ -78,16 +78,21 @@ enum ConnectionProblems {
     }
 
     private static func starting(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
-        let stuck = pool.holders.filter {
-            $0.shardState == .starting && !isRetrying($0, pool, evidence)
-                && evidence.age(of: max($0.turnAt, $0.darkSince ?? $0.since)) >= startSeconds
+        let starting = pool.holders.filter { $0.shardState == .starting && !isRetrying($0, pool, evidence) }
+        // A library may be ready only when all shards of its process have identified.
+        let lastTurns = Dictionary(
+            starting.filter { $0.report.process != 0 }.map { ($0.report.process, $0.turnAt) },
+            uniquingKeysWith: max)
+        let stuck = starting.filter {
+            let turn = lastTurns[$0.report.process] ?? $0.turnAt
+            return evidence.age(of: max(turn, $0.darkSince ?? $0.since)) >= startSeconds
         }
         guard !stuck.isEmpty else { return nil }
         return Problem(
             .shardStarting, pool.name, .down, shards: stuck.map(\.shard),
             "\(Evidence.shards(stuck.map(\.shard), of: pool)) \(stuck.count == 1 ? "is" : "are") still starting",
             why: "The bot's turn to identify was over a minute ago.",
-            remedy: "Read the bot's log at \(nodes(stuck.map(\.home), evidence)).")
+            remedy: "Read the bot's log at \(evidence.places(of: stuck)).")
     }
 
     private static func loops(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {

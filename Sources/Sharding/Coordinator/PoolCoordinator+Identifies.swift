@@ -15,11 +15,14 @@ extension PoolCoordinator {
         if !turn.others.isEmpty {
             for member in sessions { leases.update(member.shard) { $0.turnLeader = session } }
         }
+        let companions = turn.isFirst ? pacer.companions(of: session, in: session.shard % size.buckets) : []
         if turn.isFirst, turn.others.isEmpty, leases[session.shard]?.health.mayBeBeforeIdentify == true,
             pacer.replaceTurn(
                 of: session, in: session.shard % size.buckets, by: turn.span, for: asker, at: now)
         {
             leases.update(session.shard) { $0.permitted = BotRequests.key(of: asker.number) }
+            // They ask for turns of their own, and would count twice.
+            for other in companions { supervisor.backoff.onUnusedTurn(of: other.shard) }
             return .permit
         }
         let bot = leases[session.shard]?.bot ?? BotPlace(node: asker.node, instance: 0)

@@ -47,7 +47,17 @@ struct PoolSupervisor: Sendable {
         // Time in which this node could not act does not count against a bot.
         let span = min(now - reviewedAt, Self.period * 2)
         reviewedAt = now
-        for shard in leases.held { leases.update(shard) { $0.health.pass(span, at: now) } }
+        // A library may be ready only when all shards of its process have identified.
+        let inLine = Set(
+            leases.held.lazy.compactMap { [leases] in leases[$0] }.filter { $0.health.isInLine(at: now) }
+                .map(\.report.process)
+        ).subtracting([0])
+        for shard in leases.held {
+            leases.update(shard) {
+                let isExcused = $0.health.gateway == .starting && inLine.contains($0.report.process)
+                $0.health.pass(isExcused ? .zero : span, at: now)
+            }
+        }
         backoff.review(
             leases, shards: resize.counts.current, budget: budget.total.map { ($0, pacer.available ?? $0) },
             at: now)

@@ -67,6 +67,16 @@ struct IdentifyBackoff: Sendable {
         streaks[shard] = streak
     }
 
+    /// The shard's last turn was given back unused.
+    mutating func onUnusedTurn(of shard: Int) {
+        guard var streak = streaks[shard] else { return }
+        streak.count -= 1
+        if !streak.isRefused {
+            streak.pause = streak.count < Self.freeTries ? .zero : max(streak.pause * 5 / 6, Self.pauseMin)
+        }
+        streaks[shard] = streak.count > 0 || streak.isRefused ? streak : nil
+    }
+
     /// The shard was moved to a bot that has not failed. So that is another one, even if neither has a name.
     mutating func onReplacement(of shard: Int) {
         if streaks[shard]?.last.bot.instance == 0 { streaks[shard]?.last.bot.instance = .max }

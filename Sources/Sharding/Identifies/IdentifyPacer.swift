@@ -213,6 +213,11 @@ package struct IdentifyPacer: Sendable {
         return .wait(wait)
     }
 
+    /// The other sessions of the process that has the last turn of a bucket.
+    func companions(of session: SessionID, in bucket: Int) -> [SessionID] {
+        (turns[bucket]?.last.map { [$0.session] + $0.others } ?? []).filter { $0 != session }
+    }
+
     /// Exchanges the long turn of a process that has not identified yet for a short one of one shard, which begins now. That
     /// works once, and until the next turn of the bucket could begin. The other shards of the process ask for their own.
     mutating func replaceTurn(

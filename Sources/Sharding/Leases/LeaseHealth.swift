@@ -43,6 +43,9 @@ struct LeaseHealth: Sendable {
 
     func isWaiting(at now: Instant) -> Bool { now < waitsUntil + Self.askingMargin }
 
+    /// Whether the bot starts, and waits for an ordinary turn.
+    func isInLine(at now: Instant) -> Bool { gateway == .starting && isWaiting(at: now) && !isSlowed }
+
     /// A bot that waits for its first turn has not failed.
     func shown(at now: Instant) -> GatewayState? {
         if case .disconnected = gateway, isExcused(at: now) { .starting } else { gateway }
