@@ -397,6 +397,40 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Error"}
               example: {detail: "not this shard's turn: do not identify, ask again"}
+  /place:
+    post:
+      tags: [shards]
+      operationId: reportPlace
+      summary: Report for a place of `member-agent exec`.
+      description: >-
+        A heartbeat whose samples have the namespace `discord`. If the snapshot has an uptime, the place is registered as a
+        cluster when needed. A cluster that its bot has registered is left alone while it is up, and for the rest of that run.
+      security: *bots
+      parameters:
+        - {name: fleet, in: query, description: "Without it, the region of the node.", schema: {type: string}}
+        - {name: look, in: query, description: "With `yes`, the node asks the coordinator for `shards`.", schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Heartbeat"}
+            example: {"identity": "tokyo-1-p0", "snapshot": {"metrics": {}}}
+      responses:
+        "200":
+          description: What the host needs to know for its share of the pool.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Share"}
+              example: {"fleet": "asia", "nodes": 3, "heartbeat_interval": 15, "shards": 12}
+        "400":
+          description: The body or the fleet is invalid.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Error"}
+              example: {detail: "identity is required"}
+        "403": {$ref: "#/components/responses/WrongSecret"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "422": {$ref: "#/components/responses/Invalid"}
   /disconnect:
     get:
       tags: [shards]
@@ -1658,6 +1692,15 @@ components:
       required: [permit_seconds]
       properties:
         permit_seconds: {type: number, description: How long the turn lasts.}
+      additionalProperties: false
+    Share:
+      type: object
+      required: [fleet, nodes, heartbeat_interval, shards]
+      properties:
+        fleet: {type: string}
+        nodes: {type: integer, description: The living nodes that are not drained.}
+        heartbeat_interval: {type: number}
+        shards: {type: [integer, "null"], description: "The size of the pool, if this node knows it now."}
       additionalProperties: false
     ShardStatus:
       type: object

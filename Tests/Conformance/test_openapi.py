@@ -347,6 +347,8 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
         200: lambda b: ask(b.node, "POST /identify", session_id=b.session(b.node)),
         404: lambda b: ask(b.node, "POST /identify", session_id="unknown"),
         503: overtaken},
+    "POST /place": {
+        400: lambda b: ask(b.node, "POST /place", body={})},
     "GET /disconnect": {
         204: lambda b: ask(b.node, "GET /disconnect", session_id=b.session(b.node)),
         404: lambda b: ask(b.node, "GET /disconnect"),

@@ -10,7 +10,10 @@ struct PermissionTests {
     /// The tokens that each route admits. It repeats the rules on purpose, so that a change of one needs two edits.
     private static let table: [(admitted: [String], paths: [String])] = [
         (tokens, ["/healthz", "/readyz", "/readyz/joined", "/assets/{name}"]),
-        (["worker", "shard"], ["/connect", "/beat", "/disconnect", "/handover", "/identify", "/status"]),
+        (
+            ["worker", "shard"],
+            ["/connect", "/beat", "/disconnect", "/handover", "/identify", "/place", "/status"]
+        ),
         (["worker", "ingest", "host"], ["/fleet/register", "/fleet/heartbeat"]),
         (
             ["read", "viewer", "host"],

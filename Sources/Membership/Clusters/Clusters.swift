@@ -116,7 +116,10 @@ extension Clusters {
             return effects.append(.answer(id, .register(answer ?? .pending(lease: ""))))
         }
         if let known {
-            guard isAllowed(registration.lease, known) else {
+            let yields =
+                registration.version == Registration.standInVersion && !table[known].entry.isStandIn
+                && state(known).downReason == nil
+            guard isAllowed(registration.lease, known), !yields else {
                 return effects.append(.answer(id, .register(.leasedToAnother)))
             }
             noteHeartbeat(known, at: moment)
@@ -152,6 +155,9 @@ extension Clusters {
         guard let index = shown(heartbeat.identity) else {
             return effects.append(.answer(id, .heartbeat(.unknownIdentity)))
         }
+        if let refusal = refusal(ofStandIn: heartbeat, index, at: moment.wall) {
+            return effects.append(.answer(id, .heartbeat(refusal)))
+        }
         guard isAllowed(heartbeat.lease, index) else {
             if state(index).downReason == nil { noteShared(index, at: moment.now) }
             return effects.append(.answer(id, .heartbeat(.leasedToAnother)))
@@ -173,6 +179,19 @@ extension Clusters {
         // The report follows the registration that it counts under.
         effects.append(.report(identity, heartbeat.digest, isUrgent: isChange))
         effects.append(.answer(id, .heartbeat(.accepted)))
+    }
+
+    /// `exec` leaves a cluster to a bot that reports itself, unless that is down and was not heard in the present run of the
+    /// program.
+    /// - Returns: `unknownIdentity` if the place has to register; nil if the heartbeat counts.
+    private func refusal(ofStandIn heartbeat: HeartbeatBody, _ index: Int, at wall: WallTime) -> Answer
+        .Heartbeat?
+    {
+        guard let fleet = heartbeat.standInFleet else { return nil }
+        let (entry, uptime) = (table[index].entry, heartbeat.digest?.uptimeSeconds ?? 0)
+        if entry.isStandIn { return entry.fleet.text == fleet ? nil : .unknownIdentity }
+        let isLeft = state(index).downReason != nil && Double(wall.age(of: entry.lastSeen)) > uptime * 1_000
+        return isLeft ? .unknownIdentity : .leasedToAnother
     }
 
     /// Notices two bots with one identity. Each registration gives a new lease. So a former one shows a second bot if
@@ -202,7 +221,8 @@ extension Clusters {
 
     /// Whether a request with this lease may act for a cluster.
     private func isAllowed(_ lease: String?, _ index: Int) -> Bool {
-        guard settings.requireLease, let leases = table[index].entry.leases else { return true }
+        let entry = table[index].entry
+        guard settings.requireLease, !entry.isStandIn, let leases = entry.leases else { return true }
         return leases.accepts(lease)
     }
 

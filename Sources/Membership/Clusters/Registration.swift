@@ -14,6 +14,9 @@ package struct Registration: Hashable, Sendable {
     /// Numbers that are used up before this cluster gets its own.
     package var unused: UnusedNumbers?
 
+    /// The version of a cluster for which `exec` reports. A bot that reports itself takes such a cluster over.
+    package static let standInVersion = "exec"
+
     package init(identity: String, fleet: String, version: String, scrapeTarget: String, lease: String?) {
         self.identity = identity
         self.fleet = fleet

@@ -47,6 +47,9 @@ struct RegistrationEntry: Hashable, Sendable {
     /// Whether it only holds a number for a bot that has not registered (`Registration.isReservation`).
     var isReservation: Bool { isDown && leases == nil && !isForgotten }
 
+    /// Whether `exec` reports for it.
+    var isStandIn: Bool { version == Registration.standInVersion }
+
     /// This entry with the fields of `former` that this release does not know.
     func keepingUnknownFields(of former: RegistrationEntry?) -> RegistrationEntry {
         guard let former else { return self }

@@ -7,6 +7,9 @@ package struct HeartbeatBody: Hashable, Sendable {
     /// nil where the body has no snapshot, or one that is no object: the former report stays.
     package var digest: SnapshotDigest?
 
+    /// If `exec` sends it for a place, the fleet of that place.
+    package var standInFleet: String?
+
     package init(identity: String, lease: String?, digest: SnapshotDigest?) {
         self.identity = identity
         self.lease = lease

@@ -46,7 +46,10 @@ enum OutageCause: String, Sendable {
 
 extension HistoryRecord {
     /// The record in words, without its times.
-    package var sentence: String {
+    package var sentence: String { sentence(calling: cluster) }
+
+    /// - Parameter cluster: the name of its cluster, such as `asia #3`.
+    package func sentence(calling cluster: String) -> String {
         let pool = application == ShardApplication.defaultName ? "" : " of \(application)"
         let shard = "Shard \(shard ?? 0)\(pool)"
         let bot = (cluster.isEmpty ? "its bot" : cluster) + (node.isEmpty ? "" : " at \(node)")

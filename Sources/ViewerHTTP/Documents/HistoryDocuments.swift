@@ -58,7 +58,14 @@ struct HistoryQuery: Sendable {
 enum HistoryDocument {
     private typealias Item = (record: HistoryRecord, state: PoolHistory.Outage.State?, position: UInt64)
 
-    static func render(_ book: Logbook, isComplete: Bool, _ query: HistoryQuery) -> JSONWriter {
+    /// - Parameter fleets: have the names of the clusters.
+    static func render(
+        _ book: Logbook, isComplete: Bool, _ query: HistoryQuery, _ fleets: [FleetPicture.Fleet]
+    ) -> JSONWriter {
+        var names: [String: String] = [:]
+        for cluster in fleets.lazy.flatMap(\.clusters) {
+            names[cluster.identity] = cluster.number.map { "\(cluster.fleet) #\($0.value)" }
+        }
         // Another node's clock may be ahead of the present, but what lies days ahead would stay the newest event for ever.
         let until =
             query.window.upperBound >= query.now.milliseconds
@@ -90,13 +97,13 @@ enum HistoryDocument {
             json.field("omitted", max(0, items.count - query.limit))
             json.key("events")
             json.array { json in
-                for item in items.suffix(query.limit) { json.object { write(item, &$0) } }
+                for item in items.suffix(query.limit) { json.object { write(item, names, &$0) } }
             }
         }
         return document
     }
 
-    private static func write(_ item: Item, _ json: inout JSONWriter) {
+    private static func write(_ item: Item, _ names: [String: String], _ json: inout JSONWriter) {
         let record = item.record
         json.field("id", String(record.id, radix: 16))
         json.field("kind", record.kind.eventLabel ?? "outage")
@@ -114,7 +121,7 @@ enum HistoryDocument {
         if let shard = record.shard { json.field("shard_id", shard) }
         if !record.node.isEmpty { json.field("node", record.node) }
         if !record.cluster.isEmpty { json.field("identity", record.cluster) }
-        json.field("text", record.sentence)
+        json.field("text", record.sentence(calling: names[record.cluster] ?? record.cluster))
     }
 }
 

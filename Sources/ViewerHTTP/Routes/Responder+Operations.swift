@@ -24,8 +24,12 @@ extension Responder {
                     return .failure(.notFound, "there is no such application", path: call.target.path)
                 }
                 // Read again, because the present has moved on during the wait.
-                let render = isTimeline ? AvailabilityDocument.render : HistoryDocument.render
-                return .json(render(book, isComplete, try query()), coding, more: more)
+                let present = try query()
+                let document =
+                    isTimeline
+                    ? AvailabilityDocument.render(book, isComplete: isComplete, present)
+                    : HistoryDocument.render(book, isComplete: isComplete, present, service.picture.fleets)
+                return .json(document, coding, more: more)
             } catch {
                 return .failure(.badRequest, error.text, path: call.target.path)
             }

@@ -3,7 +3,7 @@ import NIOHTTP1
 /// The routes of the HTTP server.
 enum Route: Int, CaseIterable, Sendable {
     case register, heartbeat, view, cluster, targets, config
-    case connect, beat, disconnect, handover, identify, shardStatus
+    case connect, beat, disconnect, handover, identify, place, shardStatus
     case status, members, fleets, overview, fleet, oneCluster, shards, scale, events
     case leave, drain, forget, forgetCluster, resize, rotateKey, admit, testWebhooks
     case history, availability, restart, evacuate, undrain, action, cancelAction, checkAction
@@ -24,6 +24,7 @@ enum Route: Int, CaseIterable, Sendable {
         case "/disconnect": self = .disconnect
         case "/handover": self = .handover
         case "/identify": self = .identify
+        case "/place": self = .place
         case "/status": self = .shardStatus
         case "/v1/status": self = .status
         case "/v1/members": self = .members
@@ -84,6 +85,7 @@ enum Route: Int, CaseIterable, Sendable {
         case .disconnect: "/disconnect"
         case .handover: "/handover"
         case .identify: "/identify"
+        case .place: "/place"
         case .shardStatus: "/status"
         case .status: "/v1/status"
         case .members: "/v1/members"
@@ -123,7 +125,7 @@ enum Route: Int, CaseIterable, Sendable {
     var method: HTTPMethod {
         switch self {
         case .register, .heartbeat, .leave, .drain, .forget, .forgetCluster, .resize, .rotateKey, .admit,
-            .beat, .handover, .identify, .restart, .evacuate, .undrain, .cancelAction, .testWebhooks:
+            .beat, .handover, .identify, .place, .restart, .evacuate, .undrain, .cancelAction, .testWebhooks:
             .POST
         default: .GET
         }
