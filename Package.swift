@@ -165,7 +165,7 @@ let package = Package(
         .target(
             name: "Fuzzing",
             dependencies: [
-                "GossipCore", "Membership", "Operations", "Sharding", "ViewerHTTP",
+                "GossipCore", "Membership", "Operations", "Sharding", "ShardRunner", "ViewerHTTP",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
@@ -205,7 +205,7 @@ let package = Package(
             name: "AgentTests",
             dependencies: [
                 "member-agent", "GossipCore", "GossipRuntime", "Membership", "Operations", "Sharding",
-                "ViewerHTTP",
+                "ShardRunner", "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "Logging", package: "swift-log"),

@@ -56,6 +56,8 @@ package struct ProgramHealth {
     private var uptime = Instant.Span.zero
     private var advancedAt: Instant
     private(set) var hasNotified = false
+    /// The `uptime` at which the program closed its channel.
+    private var closedAt: Instant.Span?
 
     /// - Parameter expectsNotifications: whether the shards count as starting even before the first notification.
     init(shards: [Int], watchdog: Instant.Span, hasCheck: Bool, expectsNotifications: Bool, at now: Instant) {
@@ -69,6 +71,28 @@ package struct ProgramHealth {
     mutating func advance(to now: Instant) {
         uptime = uptime + min(now - advancedAt, Self.stepMax)
         advancedAt = now
+        // A program that exits closes its channel a moment before.
+        guard let closed = closedAt, uptime - closed > Self.stepMax else { return }
+        closedAt = nil
+        for shard in notified.keys { notified[shard]?.disconnect(code: nil) }
+    }
+
+    mutating func onChannelEnd() { closedAt = uptime }
+
+    mutating func take(_ message: ChannelMessage) {
+        hasNotified = true
+        if message == .hello { closedAt = nil }
+        for (shard, var source) in notified {
+            switch message {
+            case .hello: source.state = .starting
+            case .state(shard, .disconnected(let code)), .state(nil, .disconnected(let code)):
+                source.disconnect(code: code)
+            case .state(shard, let state), .state(nil, let state): source.state = state
+            case .state, .alive, .identify, .figures, .unknown: break
+            }
+            if message == .alive || source.aliveAt != nil { source.aliveAt = uptime }
+            notified[shard] = source
+        }
     }
 
     /// Applies one datagram. Unknown lines are ignored, as sd_notify(3) demands.

@@ -10,6 +10,7 @@ struct ProgramRun: Sendable {
     var health: ProgramHealth?
     /// For the next run, on more shards.
     var next: IdentifyPermit?
+    var turns: ProgramTurns
     /// Whether it was stopped because of its shards.
     private(set) var isStopped = false
     private let patience: Instant.Span
@@ -18,7 +19,13 @@ struct ProgramRun: Sendable {
     private var isEnding = false
 
     /// Starts the program.
-    init(on shards: [Int], of all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox) {
+    /// - Parameter permit: its turn, if that has not come yet.
+    init(
+        on shards: [Int], of all: inout ProgramShards, awaiting permit: IdentifyPermit? = nil,
+        at now: Instant,
+        _ outbox: inout RunnerOutbox
+    ) {
+        turns = ProgramTurns(awaiting: permit, at: now)
         for index in shards { all.held[index].hasProgram = true }
         self.shards = shards
         startedAt = now
@@ -33,6 +40,7 @@ struct ProgramRun: Sendable {
         if !isStopped { stopIfDue(all, at: now, &outbox) }
         guard !isEnding else { return }
         isEnding = isStopped || mustEnd
+        if !isEnding { turns.poll(all[shards], at: now, &outbox) }
         let new = isEnding ? min(all[shards].end, now + patience) : all[shards].end
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
     }

@@ -20,15 +20,22 @@ struct ProgramShards: Sendable {
     private static let furtherShardPeriod = Instant.Span.seconds(4)
     /// How often a spare asks. A dead bot's shard may be dark for this much longer.
     private static let sparePeriod = Instant.Span.milliseconds(400)
+    /// Before the first request of a reserve.
+    private static let reserveDelay = Instant.Span.seconds(1)
 
     /// In the order of their grants, with those that are lost. Others refer to them by their index.
     var held: [HeldShard] = []
     /// The program has ended, and needs no more shards.
     var isClosed = false
+    /// Whether the node has answered a request for a shard.
+    private(set) var wasAnswered = false
+    private var offer = HostShare.Offer()
     private var places: [Place]
+    /// Whether other places of this `exec` ask too. They need not all say that they wait.
+    private let hasNeighbours: Bool
     private let isShort: Bool
     /// Whether the program failed on its former shards.
-    private let hasFailed: Bool
+    let hasFailed: Bool
     /// When the last one came.
     private var lastAt = Instant.zero
     /// How long to wait for a further one.
@@ -37,6 +44,7 @@ struct ProgramShards: Sendable {
     init(_ settings: Runner.Settings, hasFailed: Bool) {
         places = Array(repeating: .waiting(until: .zero, isSpare: true), count: settings.shardsMax)
         isShort = settings.wantsShortLease
+        hasNeighbours = settings.hasNeighbours
         self.hasFailed = hasFailed
     }
 
@@ -62,17 +70,36 @@ struct ProgramShards: Sendable {
     mutating func expire(at now: Instant) { for index in held.indices { held[index].expire(at: now) } }
 
     /// Sends what is due.
-    mutating func advance(mayAsk: Bool, at now: Instant, _ outbox: inout RunnerOutbox) {
+    mutating func advance(
+        mayAsk: Bool, _ offer: HostShare.Offer, at now: Instant, _ outbox: inout RunnerOutbox
+    ) {
         for index in held.indices { held[index].advance(isUnwanted: isClosed, at: now, &outbox) }
-        guard mayAsk, !isClosed else { return }
+        guard mayAsk, !isClosed, offer.isOpen || !held.isEmpty else { return }
+        if held.isEmpty { follow(offer, at: now) }
         for place in places.indices {
             switch places[place] {
             case .waiting(let until, let isSpare) where now >= until || isSpare && !held.isEmpty:
                 places[place] = .asking(
-                    outbox.ask(.connect(place: place, hasFailed: hasFailed && held.isEmpty)))
+                    outbox.ask(
+                        .connect(place: place, hasFailed: (hasFailed || offer.isReserve) && held.isEmpty)))
             case .holding(let index) where held[index].isGivenBack:
                 places[place] = .waiting(until: now + Self.furtherShardPeriod, isSpare: false)
             default: break
+            }
+        }
+    }
+
+    /// A place that has moved up asks sooner, since there may be more free shards. A reserve leaves other hosts time to ask.
+    private mutating func follow(_ offer: HostShare.Offer, at now: Instant) {
+        let former = exchange(&self.offer, with: offer)
+        let hasMovedUp = offer.isFirst && !former.isFirst || former.isReserve && !offer.isReserve
+        for place in places.indices {
+            guard case .waiting(let until, let isSpare) = places[place] else { continue }
+            if until == .zero, offer.isReserve, !offer.isFirst {
+                places[place] = .waiting(until: now + Self.reserveDelay, isSpare: isSpare)
+            } else if hasMovedUp {
+                let next = offer.isReserve ? now + Self.sparePeriod : now
+                places[place] = .waiting(until: min(until, next), isSpare: isSpare)
             }
         }
     }
@@ -81,6 +108,7 @@ struct ProgramShards: Sendable {
     {
         for index in held.indices { held[index].take(answer, to: id, at: now, &outbox) }
         guard let place = places.firstIndex(of: .asking(id)) else { return }
+        wasAnswered = true
         switch answer {
         case .granted(let grant):
             places[place] = .holding(held.count)
@@ -90,9 +118,10 @@ struct ProgramShards: Sendable {
         case .refused(let refusal):
             let isFull = refusal.status == 401
             patience = isFull ? Self.freePatience : Self.resizePatience
-            if held.isEmpty { outbox.note(refusal) }
+            if held.isEmpty, !hasNeighbours || offer.isFirst && !isFull { outbox.note(refusal) }
             var pause = isFull && settled(at: now) != nil ? Self.furtherShardPeriod : refusal.retryAfter
             if isFull, place == 0, held.isEmpty { pause = Self.sparePeriod }
+            if isFull, !offer.isFirst, held.isEmpty { pause = Self.furtherShardPeriod }
             places[place] = .waiting(until: now + pause, isSpare: held.isEmpty)
         case .renewed, .done: preconditionFailure("a connect is granted or refused")
         }

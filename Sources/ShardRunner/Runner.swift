@@ -9,6 +9,10 @@ package struct Runner: Sendable {
         var wantsShortLease: Bool
         var watchdog: Instant.Span
         var hasHealthCheck: Bool
+        /// Whether it is one of several places. Then the first failure in a row has no pause.
+        package var hasNeighbours = false
+        /// Whether a program that ends with 0 is started again too.
+        package var restartsAlways = false
 
         package init(shardsMax: Int, wantsShortLease: Bool, watchdog: Instant.Span, hasHealthCheck: Bool) {
             self.shardsMax = shardsMax
@@ -45,10 +49,21 @@ package struct Runner: Sendable {
     /// The pause after a shard was lost while it was not connected, so that a spare gets it.
     private static let spareHeadStart = Instant.Span.seconds(5)
 
+    /// During a resize the answer takes seconds, in which the other places are needed.
+    private static let returnSpan = Instant.Span.milliseconds(500)
+
     /// Whether the last run of the program failed or hung. Every request says so, because the node takes a bot that
     /// gives its shards back, or waits as a spare, for one that may stop.
     package private(set) var hasCrashed = false
+    /// How it asks while it has no shard.
+    package var offer = HostShare.Offer()
+    /// Whether the program is known to ask for each turn on its channel. Then it may start while it waits for the first.
+    package var mayStartEarly = false
+    /// False while other places run the same program well, so that one shard does not end them all.
+    package var mayGiveUp = true
     private let settings: Settings
+    /// Set from the end of a pause until the node has answered, or has had time to.
+    private var returnsUntil: Instant?
     private var phase = Phase.gathering
     private var shards: ProgramShards
     private var outbox = RunnerOutbox()
@@ -66,6 +81,22 @@ package struct Runner: Sendable {
         outbox.actions = [.status("Waiting for a shard")]
     }
 
+    package var activity: Activity {
+        switch phase {
+        case .gathering where !shards.held.isEmpty, .awaitingTurn, .running: .busy
+        case .gathering: returnsUntil != nil ? .returning(hasFailed: shards.hasFailed) : .free
+        case .givingBack: .returning(hasFailed: false)
+        case .pausing(_, let hasFailed): .returning(hasFailed: hasFailed)
+        case .ended: .ended
+        }
+    }
+
+    /// The shards on which the program is connected.
+    package var connected: [Int] {
+        guard case .running(let run) = phase else { return [] }
+        return shards[run.shards].filter { $0.health == .connected }.map(\.grant.shard)
+    }
+
     /// - Parameter now: of the clock that the guard reads, too.
     /// - Returns: what the driver has to do, in order.
     package mutating func handle(_ input: Input, at now: Instant) -> [Action] {
@@ -74,7 +105,8 @@ package struct Runner: Sendable {
         // A grant or a renewal may have come too late to be of use.
         shards.expire(at: now)
         while let next = step(at: now) { phase = next }
-        shards.advance(mayAsk: !mustEnd, at: now, &outbox)
+        if shards.wasAnswered || returnsUntil.map({ $0 <= now }) == true { returnsUntil = nil }
+        shards.advance(mayAsk: !mustEnd, offer, at: now, &outbox)
         return exchange(&outbox.actions, with: [])
     }
 
@@ -109,8 +141,20 @@ package struct Runner: Sendable {
             outbox.log(.info, "Started the program on \(held.names)")
             outbox.actions.append(.status("Runs \(held.names)"))
         case .notification(let text): run.health?.onNotification(text)
+        case .messages(let messages):
+            for message in messages {
+                run.health?.take(message)
+                if case .identify(let shard) = message,
+                    shards[run.shards].contains(where: { $0.grant.shard == shard })
+                {
+                    run.turns.want(shard)
+                }
+            }
+        case .channelEnded: run.health?.onChannelEnd()
         case .checked(let result): run.health?.onCheck(result)
-        case .answer(let id, let answer): run.next?.take(answer, to: id, at: now)
+        case .answer(let id, let answer):
+            run.next?.take(answer, to: id, at: now)
+            run.turns.take(answer, to: id, at: now, &outbox)
         case .signal(let number):
             signalsPassedOn.insert(number)
             outbox.actions.append(.signal(number))
@@ -134,6 +178,9 @@ package struct Runner: Sendable {
             switch permit.poll(at: now, &outbox) {
             case .valid: return .running(ProgramRun(on: permit.shards, of: &shards, at: now, &outbox))
             case .expired: return .awaitingTurn(IdentifyPermit(for: permit.shards, of: shards, at: now))
+            case .waiting where mayStartEarly:
+                return .running(
+                    ProgramRun(on: permit.shards, of: &shards, awaiting: permit, at: now, &outbox))
             case .waiting: phase = .awaitingTurn(permit)
             }
         case .running(var run):
@@ -144,7 +191,7 @@ package struct Runner: Sendable {
             return phase(after: outcome, at: now)
         case .pausing where mustEnd: return exit()
         case .pausing(let until, let hasFailed) where until <= now:
-            shards = ProgramShards(settings, hasFailed: hasFailed)
+            (shards, returnsUntil) = (ProgramShards(settings, hasFailed: hasFailed), now + Self.returnSpan)
             return .gathering
         case .givingBack, .pausing, .ended: break
         }
@@ -183,17 +230,20 @@ package struct Runner: Sendable {
         case .lostOffline: return .pausing(until: now + Self.spareHeadStart, hasFailed: true)
         case .exited(let code, let span):
             exitCode = code
-            guard isFailure(code), code != Self.notFound else { return exit() }
+            let isWanted = code == 0 && settings.restartsAlways && !mustEnd
+            guard isWanted || isFailure(code) && (code != Self.notFound || !mayGiveUp) else { return exit() }
             failures = span > Self.minute ? 1 : failures + 1
-            guard failures < Self.failuresMax else {
+            guard failures < Self.failuresMax || isWanted || !mayGiveUp else {
                 outbox.log(
                     .error,
                     "The program failed \(failures) times in a row, each time within a minute of its start. Repair it, then start it again."
                 )
                 return exit()
             }
-            let seconds = min(1 << failures, 60)
-            outbox.log(.warning, "The program ended with \(code). It starts again in \(seconds) s.")
+            let seconds = settings.hasNeighbours && failures == 1 ? 0 : min(1 << min(failures, 6), 60)
+            outbox.log(
+                .warning,
+                "The program ended with \(code). It starts again\(seconds == 0 ? "" : " in \(seconds) s").")
             return .pausing(until: now + .seconds(seconds), hasFailed: span <= Self.minute)
         }
     }

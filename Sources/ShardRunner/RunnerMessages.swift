@@ -51,6 +51,8 @@ package enum NodeRequest: Hashable, Sendable {
     case beat(session: String, ProgramHealth.State?, within: Instant.Span)
     /// `seconds` is how long the program needs to identify for all of these sessions.
     case identify(sessions: [String], seconds: Int)
+    /// For one identify that the program is about to send. `isFirst` exchanges the turn of the whole program for it.
+    case turn(session: String, isFirst: Bool)
     case disconnect(session: String)
 }
 
@@ -58,7 +60,7 @@ package enum NodeAnswer: Hashable, Sendable {
     case granted(ShardGrant)
     /// `until` counts from the sending of the beat, because the answer may be read much later than it was given.
     case renewed(until: Instant, isAskedToLeave: Bool)
-    /// To `identify` and `disconnect`.
+    /// To `identify`, `turn` and `disconnect`.
     case done
     case refused(ShardRefusal)
 }
@@ -71,6 +73,10 @@ extension Runner {
         /// Follows `Action.start` at once. `canNotify` says whether the program has a `NOTIFY_SOCKET`.
         case started(canNotify: Bool)
         case notification(String)
+        /// What the program has said on its channel since the last tick.
+        case messages([ChannelMessage])
+        /// The process that had the channel has closed it.
+        case channelEnded
         case checked(ProgramHealth.CheckResult)
         /// The program and all its processes have ended, or it could not be started.
         case exited(Int32)
@@ -87,6 +93,8 @@ extension Runner {
         /// Move the end of the running program.
         case allow(until: Instant)
         case signal(Int32)
+        /// Tell the program on its channel that this shard may identify now.
+        case giveTurn(shard: Int)
         /// No program runs, and all shards were given back.
         case cutLifelines
         case log(Severity, String)
@@ -94,6 +102,16 @@ extension Runner {
         case status(String)
         /// The last action: `exec` ends with this code.
         case exit(Int32)
+    }
+
+    /// What a place does, as far as the other places of its host are concerned.
+    package enum Activity: Hashable, Sendable {
+        /// It has no shard.
+        case free
+        case busy
+        /// Its program has ended, and it has not asked for a shard again.
+        case returning(hasFailed: Bool)
+        case ended
     }
 
     package enum Severity: Sendable {

@@ -30,7 +30,8 @@ struct MemberAgent: ParsableCommand {
             """,
         version: version,
         subcommands: [
-            RunCommand.self, InitCommand.self, KeygenCommand.self, VersionCommand.self, StatusCommand.self,
+            RunCommand.self, StartCommand.self, InitCommand.self, KeygenCommand.self, VersionCommand.self,
+            StatusCommand.self,
             MembersCommand.self,
             ViewCommand.self,
             ShardsCommand.self, EventsCommand.self, RestartCommand.self, DrainCommand.self, LeaveCommand.self,

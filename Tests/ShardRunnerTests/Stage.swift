@@ -34,13 +34,17 @@ struct Stage {
     private(set) var lines: [String] = []
     private(set) var signals: [Int32] = []
     private(set) var exitCode: Int32?
-    private var runner: Runner
+    private(set) var turns: [(at: Instant, shard: Int)] = []
+    /// Until then the node refuses turns.
+    var firstTurnAt = Instant.zero
+    var runner: Runner
     private var answers: [(at: Instant, id: RequestID, answer: NodeAnswer)] = []
 
-    init(shardsMax: Int = 1) {
-        runner = Runner(
-            .init(shardsMax: shardsMax, wantsShortLease: false, watchdog: .seconds(10), hasHealthCheck: false)
-        )
+    init(shardsMax: Int = 1, hasNeighbours: Bool = false, restartsAlways: Bool = false) {
+        var settings = Runner.Settings(
+            shardsMax: shardsMax, wantsShortLease: false, watchdog: .seconds(10), hasHealthCheck: false)
+        (settings.hasNeighbours, settings.restartsAlways) = (hasNeighbours, restartsAlways)
+        runner = Runner(settings)
     }
 
     mutating func run(seconds: Double) {
@@ -81,6 +85,7 @@ struct Stage {
                 hand(.started(canNotify: true))
             case .allow(let until): program?.until = until
             case .signal(let number): signals.append(number)
+            case .giveTurn(let shard): turns.append((now, shard))
             case .cutLifelines: #expect(program == nil)
             case .log(_, let text): lines.append(text)
             case .status: break
@@ -125,7 +130,8 @@ struct Stage {
             guard promises[session] != nil else { return .refused(ShardRefusal(status: 404, text: "")) }
             promises[session]?.until = now + Self.promise
             return .renewed(until: now + Self.promise, isAskedToLeave: asksToLeave)
-        case .identify: return .done
+        case .identify, .turn:
+            return now < firstTurnAt ? .refused(ShardRefusal(status: 503, text: "")) : .done
         case .disconnect(let session):
             #expect(program?.grants.contains { $0.session == session } != true)
             release(session)

@@ -88,7 +88,7 @@ package enum FileAccess {
 
     /// Opens a file and locks it for this process. The lock ends with the process.
     /// - Returns: the descriptor that holds the lock, or nil if another process holds it.
-    static func lock(_ path: String) throws(Errno) -> FileDescriptor? {
+    package static func lock(_ path: String) throws(Errno) -> FileDescriptor? {
         let file = try open(path, .readWrite, .create)
         if flock(file.rawValue, LOCK_EX | LOCK_NB) == 0 { return file }
         let error = Errno.last

@@ -1,4 +1,4 @@
-package import CProcess
+import CProcess
 package import GossipCore
 package import GossipRuntime
 import SystemPackage
@@ -21,21 +21,24 @@ package final class GuardedProgram {
     private var exitCode: Int32?
     /// Whether the guard was killed. Then it has left its program behind.
     private var isOrphaned = false
-    /// Children that this process had before, as a shell may leave them to `exec`.
-    private let others: [pid_t]
+    private let children: ChildProcesses
 
     /// - Parameters:
     ///   - command: the program and its arguments.
     ///   - patience: how long it has to end after SIGTERM.
     ///   - end: until when it may run. SIGTERM comes `patience` before that.
+    ///   - name: precedes each line of its output; nil if it shares the output of this process.
     package init(
         _ command: [String], _ environment: [String: String], patience: Instant.Span, until end: Instant,
-        lifelines: Lifelines?
+        lifelines: Lifelines?, name: String?, among children: ChildProcesses
     ) throws(Failure) {
-        // What a killed guard leaves behind becomes a child of this process.
-        cprocess_adopt_orphans()
-        others = ProcessTree.descendants(of: getpid())
+        self.children = children
+        var output: [Int32] = []
+        defer { for descriptor in output { close(descriptor) } }
         do throws(Errno) {
+            if let name {
+                for target: Int32 in [1, 2] { output.append(try NamedOutput.pipe(named: name, to: target)) }
+            }
             let (own, other) = try GuardSocket.makePair()
             defer { GuardSocket.end(other) }
             socket = own
@@ -45,7 +48,8 @@ package final class GuardedProgram {
             GuardSocket.send(end.nanoseconds, to: own)
             guardian = try ProcessStart.spawn(
                 ProcessStart.ownExecutable, [ProgramGuard.name] + command, environment, socket: other,
-                passing: lifelines?.anchor)
+                passing: lifelines?.anchor, output: output)
+            children.guards.insert(guardian)
         } catch {
             throw .failed("Cannot start a process: \(error).")
         }
@@ -63,27 +67,22 @@ package final class GuardedProgram {
         if let program { _ = kill(program, signal) }
     }
 
+    /// Of the program and all processes that it has started.
+    package func usage(in table: ProcessTable) -> ProcessTable.Usage { table.usage(below: guardian) }
+
     /// Looks whether the program has ended. Call it often: it also ends the program if the guard cannot.
-    /// - Parameter onChildExit: gets the id and exit code of each other child that has ended.
+    /// - Parameter exits: of all children since the last call.
     /// - Returns: its exit code; nil while it runs.
-    package func poll(onChildExit: (pid_t, Int32) -> Void) -> Int32? {
+    package func poll(_ exits: [ChildProcesses.Exit]) -> Int32? {
         program = program ?? GuardSocket.receive(from: socket).map { pid_t(truncatingIfNeeded: $0) }
-        var (status, process) = (Int32(0), pid_t())
-        repeat {
-            // If `exec` is the first process of a container, all orphans there are its children.
-            process = waitpid(-1, &status, WNOHANG)
-            if process == guardian {
-                exitCode = ProgramExit.code(status)
-                isOrphaned = status & 0x7F != 0
-            } else if process > 0 {
-                onChildExit(process, ProgramExit.code(status))
-            }
-        } while process > 0
+        if let exit = exits.first(where: { $0.process == guardian }) {
+            (exitCode, isOrphaned) = (exit.code, exit.wasKilled)
+        }
         if exitCode == nil, Clocks.monotonic() > end + .milliseconds(800) {
             ProcessTree.end(group: program, below: guardian)
             _ = kill(guardian, SIGKILL)
         }
-        if isOrphaned, ProcessTree.end(group: program, below: getpid(), except: others) { return nil }
+        if isOrphaned, children.endOrphans(group: program) { return nil }
         return exitCode
     }
 }

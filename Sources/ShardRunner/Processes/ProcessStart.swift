@@ -11,7 +11,7 @@ package import SystemPackage
 
 /// Starts programs.
 package enum ProcessStart {
-    static var ownExecutable: String {
+    package static var ownExecutable: String {
         #if os(Linux)
             "/proc/self/exe"
         #else
@@ -35,10 +35,11 @@ package enum ProcessStart {
     ///   - arguments: the first one is the name that the program sees.
     ///   - socket: the program has it as `GuardSocket.number`.
     ///   - passing: a descriptor that the program inherits under its own number.
+    ///   - output: its standard output and standard error. Then it has no standard input.
     package static func spawn(
         _ file: String, _ arguments: [String], _ environment: [String: String], socket: Int32? = nil,
-        passing: Int32? = nil
-    ) throws(Errno) -> pid_t {
+        passing: Int32? = nil, output: [Int32] = []
+    ) throws(Errno) -> Int32 {
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
@@ -55,6 +56,10 @@ package enum ProcessStart {
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
         if let passing { posix_spawn_file_actions_adddup2(&actions, passing, passing) }
+        for (index, descriptor) in output.enumerated() {
+            posix_spawn_file_actions_adddup2(&actions, descriptor, Int32(index) + 1)
+        }
+        if !output.isEmpty { posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0) }
         if let socket {
             posix_spawn_file_actions_adddup2(&actions, socket, GuardSocket.number)
         } else if isatty(0) == 1 {

@@ -25,26 +25,6 @@ enum ProcessTree {
 
     /// Empty where the system has no `/proc`.
     static func descendants(of root: pid_t, except others: [pid_t] = []) -> [pid_t] {
-        guard let folder = opendir("/proc") else { return [] }
-        defer { closedir(folder) }
-        var children: [pid_t: [pid_t]] = [:]
-        while let entry = readdir(folder) {
-            let name = withUnsafeBytes(of: entry.pointee.d_name) {
-                String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-            }
-            guard let process = pid_t(name), let stat = try? FileAccess.read("/proc/\(name)/stat"),
-                // `number (name) state parent`, where the name can contain anything.
-                let fields = String(decoding: stat, as: UTF8.self).split(separator: ")").last?
-                    .split(separator: " "), fields.count > 1, let parent = pid_t(fields[1])
-            else { continue }
-            children[parent, default: []].append(process)
-        }
-        var found = (children[root] ?? []).filter { !others.contains($0) }
-        var next = 0
-        while next < found.count {
-            found += children[found[next]] ?? []
-            next += 1
-        }
-        return found
+        ProcessTable().descendants(of: root, except: others)
     }
 }

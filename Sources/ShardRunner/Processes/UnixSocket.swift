@@ -36,7 +36,11 @@ package enum UnixSocket {
         if isPath, lstat(name, &file) == 0, file.st_mode & S_IFMT == S_IFSOCK {
             do { close(try connected(to: name)) } catch { if error == .connectionRefused { unlink(name) } }
         }
-        return try stream(name) { bind($0, $1, $2) == 0 && (!isPath || chmod(name, 0o666) == 0) }
+        return try stream(name) { bindSocket($0, $1, $2) == 0 && (!isPath || chmod(name, 0o666) == 0) }
+    }
+
+    static func bind(_ descriptor: Int32, to name: String) throws(Errno) {
+        try withAddress(name) { bindSocket(descriptor, $0, $1) == 0 }
     }
 
     private static func stream(_ name: String, _ call: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Bool)
@@ -72,4 +76,10 @@ package enum UnixSocket {
         }
         guard succeeded else { throw .last }
     }
+}
+
+/// Calls the system's `bind`; inside the type the name means its own.
+private func bindSocket(_ descriptor: Int32, _ address: UnsafePointer<sockaddr>, _ length: socklen_t) -> Int32
+{
+    bind(descriptor, address, length)
 }

@@ -26,6 +26,8 @@ struct ShardClient: Sendable {
     var process: String?
     /// `Runner.hasCrashed`.
     var hasCrashed = false
+    /// Further fields for a beat, each after a comma.
+    var figures = ""
     var wantsShortLease = false
     var lifelines: Lifelines?
     let choice = Choice()
@@ -42,6 +44,7 @@ struct ShardClient: Sendable {
                 let (end, isAskedToLeave) = try await beat(session, health: health, within: limit)
                 return .renewed(until: end, isAskedToLeave: isAskedToLeave)
             case .identify(let sessions, let seconds): try await identify(sessions, seconds: seconds)
+            case .turn(let session, let isFirst): try await identify([session], seconds: 1, isFirst: isFirst)
             case .disconnect(let session): await disconnect(session)
             }
             return .done
@@ -107,7 +110,7 @@ struct ShardClient: Sendable {
             case .disconnected(let code?): #","gateway_state":"disconnected","close_code":\#(code)"#
             case .hung(let seconds): #","gateway_state":"hung","hung_seconds":\#(seconds)"#
             }
-        let body = Array("{\"session_id\":\(JSONText.quoted(session))\(fields)}".utf8)
+        let body = Array("{\"session_id\":\(JSONText.quoted(session))\(fields)\(figures)}".utf8)
         let request = HTTPRequest(method: .POST, path: "/beat", body: body)
         if choice.place.load(ordering: .relaxed) != 0 {
             // A copy of the beat shows when the preferred node works again, without risking the lease.
@@ -119,6 +122,14 @@ struct ShardClient: Sendable {
         let (answer, end) = try await send(request, within: .nanoseconds(limit.nanoseconds))
         lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
         return (end, answer.headers.contains(name: "Rollcall-Leave"))
+    }
+
+    /// Sends the report of a place. A failure does not change which node is asked for shards.
+    /// - Returns: nil without an answer, as from a node before 0.5.0.
+    func report(_ request: HTTPRequest) async -> PlaceAnswer? {
+        let node = nodes[choice.place.load(ordering: .relaxed)]
+        guard let (answer, _) = try? await send(request, to: node, within: .seconds(10)) else { return nil }
+        return try? NodeClient.decode(PlaceAnswer.self, from: answer)
     }
 
     /// Gives the shard back. If that fails, it becomes free by itself.

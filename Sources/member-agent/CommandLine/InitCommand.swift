@@ -86,7 +86,13 @@ struct InitCommand: AsyncParsableCommand {
         let code = join ? try Self.readCode() : nil
         var invitation = try code?.usableInvitation()
         if instance == nil {
-            try choices.write(setup, joining: code)
+            if code == nil, let started = StartedState.find(RunSettings.Host.environment),
+                try setup.hasState() ? setup.stateDirectory() == started.directory : true
+            {
+                try takeOver(started)
+            } else {
+                try choices.write(setup, joining: code)
+            }
             if code == nil, try !setup.hasState() { try setup.meshNote().remove() }
             if !setup.service.isInstalled { try setup.prepareMeshNote() }
         } else {
@@ -96,6 +102,19 @@ struct InitCommand: AsyncParsableCommand {
         }
         print("Wrote \(setup.configurationPath), with the group key and the tokens beside it.")
         try await start(code, invitation, isAgain: false)
+    }
+
+    /// Sets the host up with the mesh of `member-agent start`.
+    private func takeOver(_ started: StartedState) throws(Failure) {
+        var choices = choices
+        choices.region = choices.region ?? started.settings?.region
+        choices.maxShards = choices.maxShards ?? started.settings?.shards
+        try started.move(to: setup) { key throws(Failure) in
+            try choices.write(setup, joining: nil, groupKey: key)
+        }
+        print(
+            "Moved the state of `member-agent start` to \(try setup.stateDirectory()). Its numbers and shards stay."
+        )
     }
 
     private func foundAgain() async throws(Failure) {

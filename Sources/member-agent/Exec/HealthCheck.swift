@@ -72,7 +72,7 @@ final class HealthCheck {
         return result
     }
 
-    /// `GuardedProgram` reaps all children of `exec`, so the command's exit code comes from there.
+    /// `ChildProcesses` reaps all children of `exec`, so the command's exit code comes from there.
     func onChildExit(_ process: pid_t, code: Int32) {
         guard case .running(process, _) = phase else { return }
         kill(-process, SIGKILL)

@@ -45,7 +45,7 @@ struct Sidecar: Codable {
         }
     }
 
-    func client(_ environment: [String: String], instance: String? = nil) throws(Failure) -> ShardClient {
+    func client(_ environment: [String: String]) throws(Failure) -> ShardClient {
         var flags: [Setting: String] = [:]
         flags[.shardSecretFile] = shardSecretFile
         let reader = SettingsReader(flags: flags, environment: environment)
@@ -63,7 +63,6 @@ struct Sidecar: Codable {
                 try ClientOptions.client(SettingsReader(flags: flags, environment: environment), environment))
         }
         if nodes.isEmpty { nodes = [try ClientOptions.client(reader, environment)] }
-        return ShardClient(
-            nodes: nodes, secret: secret, instance: instance)
+        return ShardClient(nodes: nodes, secret: secret)
     }
 }

@@ -3,41 +3,59 @@ import GossipRuntime
 import Logging
 import ShardRunner
 
-/// The processes of one run of the program, with its `NOTIFY_SOCKET` and its health check.
+/// The processes of one run of the program, with its channel, its `NOTIFY_SOCKET` and its health check.
 final class RunningProgram {
     let program: GuardedProgram
+    let channel: ChannelSocket?
+    let startedAt = Clocks.monotonic()
+    private let directory: SocketDirectory?
     private let socket: NotifySocket?
     private let check: HealthCheck?
+
+    /// How many ticks' worth of lines are still read after the exit. The last one may have a close code.
+    private static let lastReads = 10
 
     var canNotify: Bool { socket != nil }
 
     init(
-        _ exec: ShardProgram, environment: [String: String], patience: Instant.Span, until end: Instant
+        at place: PlaceName, on grants: [ShardGrant], patience: Instant.Span, until end: Instant,
+        lifelines: Lifelines?, in exec: Supervisor
     ) throws(Failure) {
-        var socket: NotifySocket?
+        let plan = exec.plan
+        var environment = plan.environment(at: place, on: grants)
+        var directory: SocketDirectory?
         // A container with a read-only root still has `/dev/shm`.
         for parent in [environment["TMPDIR"] ?? "", "/tmp", "/dev/shm"]
-        where socket == nil && parent.hasPrefix("/") {
-            socket = try? NotifySocket(in: parent)
+        where directory == nil && parent.hasPrefix("/") {
+            directory = SocketDirectory(in: parent)
         }
+        self.directory = directory
+        socket = directory.flatMap { try? NotifySocket(in: $0) }
+        channel = directory.flatMap { ChannelSocket(in: $0) }
         if socket == nil {
             exec.log.warning(
                 "Cannot create NOTIFY_SOCKET for the program. Set TMPDIR to a writable directory.")
         }
-        var environment = environment
         environment[ServiceManager.variable] = socket?.path
-        environment["WATCHDOG_USEC"] = socket == nil ? nil : "\(exec.watchdog.nanoseconds / 1_000)"
+        environment[ChannelSocket.variable] = channel?.path
+        environment["WATCHDOG_USEC"] = socket == nil ? nil : "\(plan.watchdog.nanoseconds / 1_000)"
         environment["WATCHDOG_PID"] = nil
-        self.socket = socket
-        check = exec.check.map { HealthCheck($0, timeout: exec.watchdog, environment: environment) }
+        check = plan.check.map { HealthCheck($0, timeout: plan.watchdog, environment: environment) }
         program = try GuardedProgram(
-            exec.command, environment, patience: patience, until: end, lifelines: exec.client.lifelines)
+            plan.command, environment, patience: patience, until: end, lifelines: lifelines,
+            name: plan.limit == nil ? nil : place.text, among: exec.children)
     }
 
-    /// What has happened since the last call. An exit comes last, after all that the program said.
-    func poll() -> [Runner.Input] {
-        let code = program.poll { check?.onChildExit($0, code: $1) }
+    /// What has happened since the last tick. An exit comes last, after all that the program said.
+    func poll(_ exits: [ChildProcesses.Exit]) -> [Runner.Input] {
+        let code = program.poll(exits)
+        for exit in exits { check?.onChildExit(exit.process, code: exit.code) }
         var inputs = (socket?.receive() ?? []).map { Runner.Input.notification($0) }
+        for _ in 0..<(code == nil ? 1 : Self.lastReads) {
+            guard let (messages, hasEnded) = channel?.poll() else { break }
+            if !messages.isEmpty { inputs.append(.messages(messages)) }
+            if hasEnded { inputs.append(.channelEnded) }
+        }
         if let result = check?.poll(at: Clocks.monotonic()) { inputs.append(.checked(result)) }
         if let code { inputs.append(.exited(code)) }
         return inputs

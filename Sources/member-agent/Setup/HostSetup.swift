@@ -182,7 +182,7 @@ struct HostSetup {
     }
 
     /// The user of the node: the owner of its configuration, else the user of the service. nil for this user.
-    private var owner: UInt32? {
+    var owner: UInt32? {
         guard geteuid() == 0 else { return nil }
         if let owner = FileAccess.owners(configurationPath)?.file, owner != 0 { return owner }
         return getpwnam(Self.user)?.pointee.pw_uid

@@ -59,7 +59,10 @@ struct NextSteps {
             """)
         print(
             code.maxShards != nil
-                ? "For a shard, the bot also needs that token as SECRET_KEY."
+                ? """
+                For a shard, the bot also needs that token as SECRET_KEY. The unit rollcall-bot@USER passes it on, and runs \
+                the command in /etc/rollcall/bot.env.
+                """
                 : "If Rollcall is to give out shards, run `sudo member-agent init --max-shards N`.")
         if code.workerToken == nil {
             print("That token can also stop nodes. docs/secrets.md says how to give bots one that cannot.")

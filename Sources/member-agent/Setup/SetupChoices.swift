@@ -51,15 +51,19 @@ struct SetupChoices: ParsableArguments {
 
     /// Writes the files of a host that belongs to no mesh.
     /// - Parameter given: the code of the mesh to join; nil for a new mesh.
+    /// - Parameter groupKey: of a new mesh that has a state already.
     /// - Returns: the settings that changed.
     @discardableResult
-    func write(_ setup: HostSetup, joining given: JoinCode?) throws(Failure) -> [Setting] {
+    func write(_ setup: HostSetup, joining given: JoinCode?, groupKey: String? = nil) throws(Failure)
+        -> [Setting]
+    {
         let former = try setup.settings()
         let asks = !yes && !setup.exists
         func answer(_ question: String, usual: String) -> String {
             asks ? Question(text: question, usual: usual).ask() : usual
         }
         var code = if let given { given } else { try setup.newMesh(maxShards: maxShards) }
+        if let groupKey { code.groupKey = groupKey }
         let region = region ?? answer("Region of this host", usual: former[.region] ?? "default")
         let found = HostAddress.sending(towards: code.join)
         let usualHost = former[.advertise].flatMap { Endpoint($0)?.host } ?? found?.ip

@@ -1,0 +1,68 @@
+import FoundationEssentials
+
+/// A line from a program to `exec` (docs/channel.md).
+package enum ChannelMessage: Hashable, Sendable {
+    /// The sender claims the shards of the program.
+    case hello
+    case identify(shard: Int)
+    /// Without a shard it applies to all.
+    case state(shard: Int?, ProgramHealth.State)
+    case alive
+    case figures(ProgramFigures)
+    /// A type of a later release.
+    case unknown
+
+    private struct Fields: Decodable {
+        var type: String
+        var shard: Int?
+        var state: String?
+        var closeCode: Int?
+    }
+
+    /// - Returns: nil unless the line is a JSON object with the fields that its type needs.
+    init?(line: some Sequence<UInt8>) {
+        let (data, decoder) = (Data(line), JSONDecoder())
+        decoder.keyDecodingStrategy = .convertFromSnakeCase
+        guard let fields = try? decoder.decode(Fields.self, from: data) else { return nil }
+        switch (fields.type, fields.shard, fields.state) {
+        case ("hello", _, _): self = .hello
+        case ("alive", _, _): self = .alive
+        case ("identify", let shard?, _): self = .identify(shard: shard)
+        case ("state", let shard, "starting"): self = .state(shard: shard, .starting)
+        case ("state", let shard, "connected"): self = .state(shard: shard, .connected)
+        case ("state", let shard, "disconnected"):
+            self = .state(shard: shard, .disconnected(closeCode: fields.closeCode))
+        case ("figures", _, _):
+            guard let figures = try? decoder.decode(ProgramFigures.self, from: data), figures.isPlausible
+            else { return nil }
+            self = .figures(figures)
+        case ("identify", _, _), ("state", _, _): return nil
+        default: self = .unknown
+        }
+    }
+}
+
+/// What a program knows of itself. Counters count from its start, and a figure that it lacks is nil.
+package struct ProgramFigures: Decodable, Hashable, Sendable {
+    package struct Shard: Decodable, Hashable, Sendable {
+        package var id: Int
+        package var guilds: UInt32?
+        /// In seconds.
+        package var latency: Double?
+    }
+
+    package var shards: [Shard]?
+    package var cachedUsers: UInt64?
+    package var interactions: UInt64?
+    package var commands: UInt64?
+    package var commandErrors: UInt64?
+    package var ratelimits: UInt64?
+    /// How many seconds each command took that has ended since the last figures.
+    package var durations: [Double]?
+    /// Whether Argus runs in the program, and may register it under a name that `exec` does not know.
+    package var hasArgus: Bool?
+
+    fileprivate var isPlausible: Bool {
+        ((shards ?? []).compactMap(\.latency) + (durations ?? [])).allSatisfy { (0...1e9).contains($0) }
+    }
+}

@@ -1,0 +1,119 @@
+import GossipCore
+import GossipRuntime
+
+#if canImport(Glibc)
+    import Glibc
+#elseif canImport(Musl)
+    import Musl
+#else
+    import Darwin
+#endif
+
+/// The end of the channel in `exec`, for one run of a program (docs/channel.md). It never blocks.
+///
+/// Any process of the program may connect, but only the first one that says hello has its shards, until it closes.
+package final class ChannelSocket {
+    private struct Connection {
+        let descriptor: Int32
+        var reader = ChannelReader()
+        var unsent: [UInt8] = []
+        var isOwner = false
+        var isClosed = false
+    }
+
+    package static let variable = "ROLLCALL_CHANNEL"
+    private static let connectionsMax = 8
+    /// Beyond the kernel's buffer. A program that leaves more unread loses its connection.
+    private static let unsentBytesMax = 65_536
+    /// How long a program has to use its turn.
+    private static let turnMilliseconds: UInt64 = 500
+
+    package let path: String
+    private let listener: Int32
+    private var connections: [Connection] = []
+
+    /// - Returns: nil if the socket cannot be made.
+    package init?(in directory: SocketDirectory) {
+        guard let (descriptor, path) = try? directory.bind(isStream: true) else { return nil }
+        (listener, self.path) = (descriptor, path)
+        guard listen(listener, Int32(Self.connectionsMax)) == 0 else { return nil }
+    }
+
+    deinit { for descriptor in connections.map(\.descriptor) + [listener] { close(descriptor) } }
+
+    /// Call it once a tick.
+    /// - Returns: the messages of the owner, and whether its connection has ended after them.
+    package func poll() -> (messages: [ChannelMessage], hasEnded: Bool) {
+        while connections.count < Self.connectionsMax, case let new = accept(listener, nil, nil), new >= 0 {
+            GuardSocket.keepToItself(new)
+            GuardSocket.waitNoMore(new)
+            connections.append(Connection(descriptor: new))
+        }
+        var messages: [ChannelMessage] = []
+        for index in connections.indices {
+            for item in read(&connections[index]) where !connections[index].isClosed {
+                if let message = take(item, from: index) { messages.append(message) }
+            }
+            flush(&connections[index])
+        }
+        let hasEnded = connections.contains { $0.isOwner && $0.isClosed }
+        for connection in connections where connection.isClosed { close(connection.descriptor) }
+        connections.removeAll(where: \.isClosed)
+        return (messages, hasEnded)
+    }
+
+    /// Tells the owner that a shard may identify now.
+    package func giveTurn(to shard: Int) {
+        guard let index = connections.firstIndex(where: \.isOwner) else { return }
+        let end = Clocks.wall().milliseconds + Self.turnMilliseconds
+        tell(#""type":"turn","shard":\#(shard),"until":\#(end)"#, to: index)
+        flush(&connections[index])
+    }
+
+    private func take(_ item: ChannelReader.Item, from index: Int) -> ChannelMessage? {
+        switch item {
+        case .message(.hello) where !connections[index].isOwner:
+            guard !connections.contains(where: \.isOwner) else {
+                refuse(
+                    index,
+                    "Another process of this program runs its shards. Let `member-agent exec --processes` start the bot's own file, not a manager."
+                )
+                return nil
+            }
+            connections[index].isOwner = true
+            tell(#""type":"welcome""#, to: index)
+            return .hello
+        case .message(let message) where connections[index].isOwner: return message
+        case .message: refuse(index, "The first message must be hello.")
+        case .invalid:
+            tell(#""type":"error","message":"A line was no valid message, and was ignored.""#, to: index)
+        case .tooLong:
+            tell(#""type":"error","message":"A line was over 64 KiB, and was ignored.""#, to: index)
+        }
+        return nil
+    }
+
+    private func refuse(_ index: Int, _ reason: String) {
+        tell(#""type":"refused","message":"\#(reason)""#, to: index)
+        flush(&connections[index])
+        connections[index].isClosed = true
+    }
+
+    private func tell(_ fields: String, to index: Int) { connections[index].unsent += "{\(fields)}\n".utf8 }
+
+    private func read(_ connection: inout Connection) -> [ChannelReader.Item] {
+        guard connection.reader.wantsBytes else { return connection.reader.take([]) }
+        return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: ChannelReader.readBytesMax) { bytes in
+            let count = recv(connection.descriptor, bytes.baseAddress, ChannelReader.readBytesMax, 0)
+            if count == 0 || count < 0 && errno != EAGAIN && errno != EINTR { connection.isClosed = true }
+            return count > 0 ? connection.reader.take(bytes[..<count]) : []
+        }
+    }
+
+    private func flush(_ connection: inout Connection) {
+        guard !connection.unsent.isEmpty else { return }
+        let count = write(connection.descriptor, connection.unsent, connection.unsent.count)
+        if count > 0 { connection.unsent.removeFirst(count) }
+        if connection.unsent.count > Self.unsentBytesMax { connection.isClosed = true }
+    }
+}

@@ -1,0 +1,62 @@
+import GossipRuntime
+
+#if canImport(Glibc)
+    import Glibc
+#elseif canImport(Musl)
+    import Musl
+#else
+    import Darwin
+#endif
+
+/// The processes of this host at one moment. Empty where the system has no `/proc`.
+package struct ProcessTable {
+    package struct Usage: Sendable {
+        package var residentBytes = 0
+        /// With that of children that have ended.
+        package var processorSeconds = 0.0
+    }
+
+    private var children: [pid_t: [pid_t]] = [:]
+    private var usages: [pid_t: Usage] = [:]
+
+    package init() {
+        guard let folder = opendir("/proc") else { return }
+        defer { closedir(folder) }
+        let (page, ticks) = (sysconf(Int32(_SC_PAGESIZE)), Double(sysconf(Int32(_SC_CLK_TCK))))
+        while let entry = readdir(folder) {
+            let name = withUnsafeBytes(of: entry.pointee.d_name) {
+                String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+            }
+            // `number (name) state parent ...`, where the name can contain anything (proc_pid_stat(5)).
+            guard let process = pid_t(name), let stat = try? FileAccess.read("/proc/\(name)/stat"),
+                let end = stat.lastIndex(of: UInt8(ascii: ")"))
+            else { continue }
+            let fields = stat[(end + 1)...].split(separator: UInt8(ascii: " "), maxSplits: 22)
+            func number(_ index: Int) -> Int { Int(String(decoding: fields[index], as: UTF8.self)) ?? 0 }
+            guard fields.count > 21 else { continue }
+            children[pid_t(number(1)), default: []].append(process)
+            usages[process] = Usage(
+                residentBytes: number(21) * page,
+                processorSeconds: Double((11...14).map(number).reduce(0, +)) / ticks)
+        }
+    }
+
+    /// - Parameter others: children of `root` that are left out, with their descendants.
+    func descendants(of root: pid_t, except others: [pid_t] = []) -> [pid_t] {
+        var found = (children[root] ?? []).filter { !others.contains($0) }
+        var next = 0
+        while next < found.count {
+            found += children[found[next]] ?? []
+            next += 1
+        }
+        return found
+    }
+
+    /// Of all processes below one.
+    func usage(below root: pid_t) -> Usage {
+        descendants(of: root).compactMap { usages[$0] }.reduce(into: Usage()) {
+            $0.residentBytes += $1.residentBytes
+            $0.processorSeconds += $1.processorSeconds
+        }
+    }
+}

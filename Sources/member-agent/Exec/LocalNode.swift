@@ -1,0 +1,100 @@
+import GossipCore
+import GossipRuntime
+import ShardRunner
+import Synchronization
+
+/// The node that `member-agent start` runs beside its programs. A guard ends it if the command is killed.
+final class LocalNode {
+    private enum Phase { case starting, ready, failed }
+
+    private final class Progress: Sendable {
+        let phase = Mutex(Phase.starting)
+    }
+
+    /// The first answer of Discord takes some seconds at most.
+    private static let sizePatience = Instant.Span.seconds(30)
+    private static let restartPause = Instant.Span.seconds(2)
+    /// More than the node needs for a clean stop.
+    private static let stopPatience = Instant.Span.seconds(6)
+    private static let never = Instant(nanoseconds: UInt64(Int64.max / 2))
+
+    private let environment: [String: String]
+    private let progress = Progress()
+    private var process: GuardedProgram?
+    private var restartAt = Instant.zero
+    private var isStopping = false
+
+    /// - Parameter environment: has all settings of the node.
+    init(_ environment: [String: String], state: StartedState, region: String) {
+        self.environment = environment
+        let progress = progress
+        Task { await LocalNode.watch(progress, state, region: region) }
+    }
+
+    /// Whether it knows the number of shards.
+    var isReady: Bool { progress.phase.withLock { $0 == .ready } }
+
+    /// Starts the node, and again after it has ended.
+    /// - Returns: false if it has never become ready, and will not.
+    func poll(_ exits: [ChildProcesses.Exit], among children: ChildProcesses) -> Bool {
+        let now = Clocks.monotonic()
+        if let code = process?.poll(exits) {
+            (process, restartAt) = (nil, now + Self.restartPause)
+            guard !isStopping else { return true }
+            guard isReady else { return false }
+            ProcessLog.write(line: "The node ended with \(code). It starts again.")
+        }
+        if process == nil, !isStopping, now >= restartAt {
+            process = try? GuardedProgram(
+                [ProcessStart.ownExecutable, "run"], environment, patience: Self.stopPatience,
+                until: Self.never,
+                lifelines: nil, name: "node", among: children)
+            if process == nil { return false }
+        }
+        return progress.phase.withLock { $0 != .failed }
+    }
+
+    /// - Returns: whether the node has ended.
+    func stop() -> Bool {
+        if !exchange(&isStopping, with: true) { process?.run(until: Clocks.monotonic() + Self.stopPatience) }
+        return process == nil
+    }
+
+    /// Prints the address of the view, and then each change of its headline and each new problem.
+    private static func watch(_ progress: Progress, _ state: StartedState, region: String) async {
+        let (begin, formerAccess) = (Clocks.monotonic(), LocalAccess(in: state.directory))
+        var (said, shards, askedAt) = ([String](), Int?.none, Instant.zero)
+        while true {
+            try? await Task.sleep(for: .milliseconds(shards == nil ? 50 : 1_000))
+            if shards == nil, Clocks.monotonic() - begin > sizePatience {
+                ProcessLog.write(
+                    line:
+                        "member-agent: Discord has not told the number of shards. Check DISCORD_TOKEN and the network."
+                )
+                return progress.phase.withLock { $0 = .failed }
+            }
+            // The former file may be that of another node, which keeps this one from starting.
+            guard let access = LocalAccess(in: state.directory), access != formerAccess,
+                Clocks.monotonic() - askedAt > .milliseconds(200)
+            else { continue }
+            askedAt = Clocks.monotonic()
+            guard let answer = try? await NodeClient(access).get("/v1/overview"),
+                let size = (try? NodeClient.decode(OverviewAnswer.self, from: answer))?.pools?.first?
+                    .totalShards,
+                let judgement = try? NodeClient.decode(JudgementAnswer.self, from: answer)
+            else { continue }
+            if shards == nil {
+                ProcessLog.write(line: "The view: http\(access.isSecure ? "s" : "")://\(access.http)/")
+                ProcessLog.write(line: "The bot has \(size) shard\(size == 1 ? "" : "s"). Ctrl-C stops it.")
+                progress.phase.withLock { $0 = .ready }
+            }
+            if exchange(&shards, with: size) != size { state.record(region: region, shards: size) }
+            let problems = judgement.problems.filter { $0.severity != "notice" }
+            let lines = [judgement.headline.text] + problems.map { "\($0.what.text). \($0.remedy.text)" }
+            for line in lines where !said.contains(line) {
+                ProcessLog.write(line: TerminalText.printable(line))
+            }
+            said = lines
+        }
+    }
+}

@@ -1,0 +1,96 @@
+import FoundationEssentials
+import GossipRuntime
+import SystemPackage
+
+#if canImport(Glibc)
+    import Glibc
+#elseif canImport(Musl)
+    import Musl
+#else
+    import Darwin
+#endif
+
+/// The state directory of `member-agent start`. `init` takes it over, so that the numbers stay (docs/start.md).
+struct StartedState: Sendable {
+    struct Settings: Codable {
+        var region: String
+        var shards: Int
+    }
+
+    let directory: String
+
+    /// All that the node remembers, but for its group key. The database comes last: it shows that a directory has a state.
+    private static let files = [
+        "node.key", "rotated.keys", "history.sqlite-wal", "history.sqlite", "state.sqlite-wal",
+        "state.sqlite",
+    ]
+    private var settingsPath: String { directory + "/started.json" }
+    /// Has the path to which the state was moved.
+    private var movedPath: String { directory + "/moved-to" }
+
+    /// nil unless `start` has run here.
+    var settings: Settings? {
+        (try? FileAccess.read(settingsPath)).flatMap {
+            try? JSONDecoder().decode(Settings.self, from: Data($0))
+        }
+    }
+
+    var wasMoved: Bool { FileAccess.exists(movedPath) }
+
+    func record(region: String, shards: Int) {
+        guard let data = try? JSONEncoder().encode(Settings(region: region, shards: shards)) else { return }
+        try? FileAccess.writeSecret(Array(data), to: settingsPath)
+    }
+
+    /// That of the user who has called `sudo`, or of this user.
+    static func find(_ environment: [String: String]) -> StartedState? {
+        let home = environment["SUDO_USER"].flatMap { getpwnam($0)?.pointee.pw_dir }.map {
+            String(cString: $0)
+        }
+        let own = RunSettings.Host.current(environment: environment).stateDirectory
+        let callers = home.flatMap { RunSettings.Host.current(environment: ["HOME": $0]).stateDirectory }
+        return [callers, own].compactMap { $0.map(StartedState.init) }.first {
+            $0.settings != nil && !$0.wasMoved
+        }
+    }
+
+    /// Moves the state to the node of a host that is about to be set up.
+    /// - Parameter configure: writes the configuration for this group key. It may fail; then nothing is moved.
+    func move(to setup: HostSetup, after configure: (_ groupKey: String) throws(Failure) -> Void)
+        throws(Failure)
+    {
+        guard let lock = try? FileAccess.lock(directory + "/lock") else {
+            throw .failed("`member-agent start` still runs with \(directory). Stop it, and run this again.")
+        }
+        defer { try? lock.close() }
+        guard let key = try? SecretText.read(directory + "/gossip.key") else {
+            throw .failed("Cannot read \(directory)/gossip.key. Run this as root.")
+        }
+        let target = try setup.stateDirectory()
+        let present = Self.files.filter { FileAccess.exists("\(directory)/\($0)") }
+        var copies: [String] = []
+        // Without a configuration no node starts there. So an attempt that was interrupted can be repeated.
+        func removeCopies() { for path in copies { unlink(path) } }
+        do {
+            try FileAccess.makeDirectory(target)
+            if let owner = setup.owner { try FileAccess.setOwner(owner, of: target) }
+            for file in target == directory ? [] : present {
+                copies.append("\(target)/\(file)")
+                let bytes = try FileAccess.read("\(directory)/\(file)", bytesMax: 1 << 30)
+                try FileAccess.writeSecret(bytes, to: "\(target)/\(file)", owner: setup.owner)
+            }
+        } catch {
+            removeCopies()
+            throw .failed("Cannot copy \(directory) to \(target): \(error). Run this as root.")
+        }
+        do { try configure(key.split(whereSeparator: \.isWhitespace).joined(separator: ",")) } catch {
+            removeCopies()
+            throw error
+        }
+        try? FileAccess.writeSecret(Array(target.utf8), to: movedPath)
+        guard target != directory else { return }
+        for file in present + ["state.sqlite-shm", "history.sqlite-shm", "gossip.key", "client"] {
+            unlink("\(directory)/\(file)")
+        }
+    }
+}

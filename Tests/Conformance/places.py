@@ -1,0 +1,55 @@
+"""`member-agent exec` with several places, and a small program that speaks its channel."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import shards
+from planes import AgentPlane, agent_binary, clean_environment
+from waiting import eventually
+
+SETTINGS = {"max_concurrency": 16, "shard_secret": shards.SECRET, "region": "asia"}
+CHANNEL = '''
+import json, os, socket, sys, time
+channel = socket.socket(socket.AF_UNIX)
+channel.connect(os.environ["ROLLCALL_CHANNEL"])
+lines, shard, index = channel.makefile(), int(os.environ["SHARD_ID"]), int(os.environ["ROLLCALL_PROCESS_INDEX"])
+def send(type, **fields): channel.sendall(json.dumps({"type": type, **fields}).encode() + b"\\n")
+def read(): return json.loads(lines.readline())
+def connect(**figures):
+    send("hello")
+    assert read() == {"type": "welcome"}
+    send("identify", shard=shard)
+    turn = read()
+    assert (turn["type"], turn["shard"]) == ("turn", shard) and turn["until"] / 1000 < time.time() + 0.6
+    send("state", shard=shard, state="connected")
+    send("figures", shards=[{"id": shard, "guilds": 10 + shard, "latency": 0.25}], cached_users=7, **figures)
+    print("runs as", os.getpid(), flush=True)
+'''
+BOT = CHANNEL + "connect()\ntime.sleep(600)"
+
+
+class Places:
+    def __init__(self, node: AgentPlane, log: Path, program: str, *flags: str, **variables: str) -> None:
+        self.log = log
+        environment = clean_environment({"ROLLCALL_URL": node.url, "SECRET_KEY": shards.SECRET} | variables)
+        with log.open("wb") as output:
+            self.process = subprocess.Popen([agent_binary(), "exec", *flags, "--", sys.executable, "-c", program],
+                                            env=environment, stdout=output, stderr=output)
+
+    def said(self) -> str:
+        return self.log.read_text()
+
+    def wait_said(self, text: str, count: int = 1, within: float = 30) -> None:
+        eventually(f"{count} lines have {text!r}", lambda: self.said().count(text) >= count, within=within)
+
+    def programs(self) -> dict[str, int]:
+        """The newest process of each place."""
+        return {name: int(pid) for name, pid in re.findall(r"^\[(\S+)\] runs as (\d+)$", self.said(), re.MULTILINE)}
+
+    def stop(self) -> int:
+        self.process.terminate()
+        return self.process.wait(30)

@@ -1,0 +1,198 @@
+"""`member-agent exec --processes`, the channel to its programs, and their clusters (docs/exec.md, docs/channel.md)."""
+
+import json
+import os
+import signal
+import socket
+import subprocess
+import uuid
+
+import pytest
+
+import shards
+from mesh import Mesh
+from places import BOT, CHANNEL, SETTINGS, Places
+from planes import agent_binary, clean_environment
+from waiting import eventually, throughout
+
+
+class Host:
+    def __init__(self, directory):
+        self.directory, self.started = directory, []
+        self.name = uuid.uuid4().hex[:8]
+
+    def node_with(self, count, **settings):
+        self.mesh = Mesh(self.directory, SETTINGS | {"max_shards": count} | settings)
+        self.node = self.mesh.grow(1).nodes[0]
+        return self.node
+
+    def run(self, program, *flags, **variables):
+        log = self.directory / f"exec-{len(self.started)}.log"
+        self.started.append(Places(self.node, log, program, *flags, **{"ROLLCALL_INSTANCE": self.name} | variables))
+        return self.started[-1]
+
+    def guilds(self):
+        """Of the clusters that are up."""
+        return {name: it["metrics"]["guilds"] for name, it in self.node.clusters().items() if it["status"] == "up"}
+
+    def wait_up(self):
+        eventually("the bot is up", lambda: self.node.native("/v1/overview")["bots"] == "up", within=30)
+
+
+@pytest.fixture
+def host(tmp_path):
+    made = Host(tmp_path)
+    yield made
+    for places in made.started:
+        places.stop()
+        print(places.said()[-4000:])
+    made.mesh.close()
+
+
+def test_places_are_clusters_that_keep_their_numbers(host):
+    node = host.node_with(3)
+    places = host.run(BOT, "--processes", "auto")
+    names = [f"{host.name}-p{index}" for index in range(3)]
+    eventually("each is in the view", lambda: sorted(host.guilds().values()) == [10, 11, 12], within=30)
+    numbers = eventually("each has a number", lambda: len(found := node.numbers()) == 3 and found)
+    assert sorted(numbers) == sorted(places.programs()) == names
+    assert sorted(numbers.values()) == [("asia", 1), ("asia", 2), ("asia", 3)]
+    eventually("the free places are spares", lambda: "3 spares wait" in shards.operate(node, "status").stdout, within=20)
+
+    os.kill(places.programs()[names[1]], signal.SIGKILL)
+    places.wait_said(f"[{names[1]}] runs as", 2)
+    eventually("the view has its restart and its memory", within=40, probe=lambda: any(
+        (extra := it["extra"] or {}).get("restarts") == 1 and extra["memory_mib"] > 1 for it in shards.board(node).values()))
+    eventually("the history names it", lambda: f"asia #{numbers[names[1]][1]}" in shards.operate(node, "events").stdout)
+    assert places.stop() == 0 and not shards.board(node)
+
+    again = host.run(BOT, "--processes", "5")
+    again.wait_said("runs as", 3)
+    host.wait_up()
+    assert node.numbers() == numbers and node.native("/v1/overview")["problems"] == []
+
+
+def test_two_commands_do_not_share_a_name(host):
+    host.node_with(1)
+    host.run(BOT, "--processes", "2").wait_said("runs as")
+    second = host.run(BOT, "--processes", "2")
+    assert second.process.wait(30) == 1 and "--instance of its own" in second.said()
+
+
+def test_a_place_that_has_become_free_is_not_down(host):
+    node = host.node_with(2, heartbeat_interval=2)
+    host.run(BOT, "--processes", "2")
+    eventually("both are in the view", lambda: len(host.guilds()) == 2, within=30)
+    assert shards.operate(node, "resize", "1").returncode == 0
+    eventually("one is free", lambda: sorted(host.guilds().values()) == [0, 10], within=40)
+    throughout("both are up", lambda: len(host.guilds()) == 2, seconds=8)
+    assert [it for it in node.native("/v1/overview")["problems"] if it["severity"] != "notice"] == []
+
+
+@pytest.mark.parametrize("require_lease", [False, True])
+def test_a_bot_that_reports_itself_takes_its_cluster_over(host, require_lease):
+    node = host.node_with(1, heartbeat_interval=1, ttl_factor=10, **({"require_lease": True} if require_lease else {}))
+    places = host.run(CHANNEL + "connect()\nprint('as', os.environ['ARGUS_FLEET_ID'])\ntime.sleep(600)", "--processes", "1")
+    name = f"{host.name}-p0"
+    places.wait_said(f"as {name}")
+    eventually("exec reports", lambda: host.guilds() == {name: 10}, within=30)
+    lease = node.register(name, "asia", version="0.4.2").json()["lease"]
+    own = {"metrics": {"guilds": {"samples": [{"name": "discord_guilds", "labels": {}, "value": 99}]}}}
+    assert node.beat(name, own, lease=lease).ok
+    eventually("its own figures count", lambda: host.guilds() == {name: 99})
+    throughout("exec leaves them alone", lambda: host.guilds() == {name: 99}, seconds=3)
+    assert node.numbers() == {name: ("asia", 1)}
+
+
+def test_one_program_with_argus_under_an_unknown_name_gets_no_second_cluster(host):
+    node = host.node_with(2)
+    host.run(CHANNEL + "connect(has_argus=True)\ntime.sleep(600)")
+    host.run(BOT, ROLLCALL_INSTANCE=f"{host.name}-plain")
+    host.wait_up()
+    eventually("the other one is in the view", node.clusters)
+    throughout("it is alone there", lambda: list(node.clusters()) == [f"{host.name}-plain"], seconds=3)
+
+
+def test_output_has_whole_lines_with_the_name_of_their_place(host):
+    host.node_with(2)
+    program = ("import os, sys\nfor n in range(2000):\n  os.write(1, b'line '); os.write(1, b'%d\\n' % n)\n"
+               "print('index', os.environ['ROLLCALL_PROCESS_INDEX'], end='', file=sys.stderr)")
+    places = host.run(program, "--processes", "2")
+    assert places.process.wait(30) == 0
+    for index in range(2):
+        prefix = f"[{host.name}-p{index}] "
+        own = [line.removeprefix(prefix) for line in places.said().splitlines() if line.startswith(prefix)]
+        assert [line for line in own if line != f"index {index}"] == [f"line {n}" for n in range(2000)] and len(own) == 2001
+
+
+def test_restart_always_starts_a_program_again_that_ends_with_0(host):
+    host.node_with(1)
+    places = host.run("print('ran')", "--processes", "1", "--restart", "always")
+    places.wait_said("] ran", 2)
+    assert places.stop() == 0
+
+
+def test_a_killed_guard_takes_only_its_own_program_along(host):
+    host.node_with(2)
+    places = host.run(BOT, "--processes", "2")
+    places.wait_said("runs as", 2)
+    (name, first), (other, second) = places.programs().items()
+    os.kill(int(subprocess.check_output(["ps", "-o", "ppid=", "-p", str(first)])), signal.SIGKILL)
+    places.wait_said(f"[{name}] runs as", 2)
+    os.kill(second, 0)
+    assert places.programs()[other] == second and not os.path.exists(f"/proc/{first}")
+
+
+def test_only_one_process_of_a_program_gets_its_shards(host):
+    host.node_with(1)
+    second = CHANNEL + "send('hello')\nprint('second:', read()['type'], repr(lines.readline()))"
+    places = host.run(CHANNEL + f"connect()\nimport subprocess\nsubprocess.run([sys.executable, '-c', {second!r}])\ntime.sleep(600)")
+    places.wait_said("second: refused ''")
+    host.wait_up()
+
+
+@pytest.mark.parametrize("flood", [r"b'{\"type\":\"alive\"}\n' * 1000", r"b'nonsense\n' * 1000", "b' ' * 65536"],
+                         ids=["valid", "answers are never read", "endless line"])
+def test_a_program_that_floods_its_channel_harms_only_itself(host, flood):
+    node = host.node_with(2, max_seconds=8)
+    program = CHANNEL + f"connect()\nwhile index == 0: channel.sendall({flood})\nwhile True: send('alive'); time.sleep(1)"
+    places = host.run(program, "--processes", "2")
+    places.wait_said("runs as", 2)
+    calm = f"{host.name}-p1"
+    process = places.programs()[calm]
+    throughout("the other program runs on", lambda: os.path.exists(f"/proc/{process}"), seconds=9)
+    assert host.guilds()[calm] >= 10 and f"[{calm}] Shard" not in places.said().split(f"[{calm}] Shard", 1)[1]
+    with open(f"/proc/{places.process.pid}/status") as status:
+        assert int(next(line for line in status if line.startswith("RssAnon")).split()[1]) < 30_000
+    assert node.get("/healthz").ok
+
+
+def test_exec_feeds_the_watchdog_of_systemd_also_as_a_spare(host):
+    node = host.node_with(1)
+    shards.take(node)
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+        systemd.bind(f"\0{host.name}")
+        systemd.settimeout(20)
+        host.run(BOT, "--processes", "auto", NOTIFY_SOCKET=f"@{host.name}", WATCHDOG_USEC="1000000")
+        lines = [line for _ in range(8) for line in systemd.recv(4096).decode().splitlines()]
+    assert "READY=1" in lines and lines.count("WATCHDOG=1") >= 5
+
+
+@pytest.mark.parametrize(("words", "advice"), [
+    (["exec", "--processes", "0"], "--processes must be auto, or from 1 to 256"),
+    (["exec", "--processes", "auto", "--max-processes", "0"], "--max-processes must be"),
+    (["exec", "--restart", "never"], "on-failure or always"),
+    (["exec", "--processes", "2", "--health-url", "http://127.0.0.1:1/"], "cannot share one --health-url"),
+    (["start"], "Set DISCORD_TOKEN")])
+def test_mistakes_get_advice(tmp_path, words, advice):
+    done = subprocess.run([agent_binary(), *words, "--", "true"], capture_output=True, text=True, timeout=30,
+                          env=clean_environment({"ROLLCALL_STATE_DIR": str(tmp_path)}))
+    assert done.returncode == 2 and advice in done.stderr, done.stderr
+
+
+def test_a_line_that_is_no_message_gets_an_error_and_changes_nothing(host):
+    host.node_with(1)
+    places = host.run(CHANNEL + "connect()\nsend('state', state='up')\nprint(json.dumps(read()), flush=True)\ntime.sleep(600)")
+    places.wait_said('"error"')
+    assert json.loads(next(line for line in places.said().splitlines() if line.startswith("{")))["message"]
+    host.wait_up()
