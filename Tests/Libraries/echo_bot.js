@@ -1,7 +1,7 @@
 // echo_bot.py for discord.js.
 
 const { existsSync } = require("node:fs");
-const { Client, GatewayIntentBits } = require("discord.js");
+const { Client, Events, GatewayIntentBits } = require("discord.js");
 const { attach } = require("../../clients/discord.js");
 
 const client = new Client({
@@ -10,9 +10,10 @@ const client = new Client({
 });
 attach(client);
 
-client.once("clientReady", () => console.log(`Process ${process.pid} is ready, with ${client.guilds.cache.size} guilds`));
+client.once(Events.ClientReady, () => console.log(`Process ${process.pid} is ready, with ${client.guilds.cache.size} guilds`));
 client.on("messageCreate", (message) => message.channel.send(message.content));
 
+if (process.env.STAY) setInterval(() => {}, 1000); // As the web server of a bot would.
 process.on("SIGHUP", () => client.destroy());
 process.on("SIGUSR2", () => {
   console.log("Blocked");

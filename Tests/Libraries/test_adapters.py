@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import signal
-import subprocess
 import time
 
 import judge
 import pytest
 from library_pool import PYTHON_LIBRARIES, TOKEN, Pool
-from waiting import eventually, throughout
+from waiting import throughout
 
 long = pytest.mark.long
 each_language = pytest.mark.parametrize("libraries", [
@@ -84,12 +83,14 @@ def test_a_wait_outlasts_the_timeouts_of_the_libraries_and_a_lost_connection(sta
 
 @long
 @each_language
-def test_a_refused_turn_is_no_permit_and_the_first_identify_can_wait(start):
-    pool = start(wrapper=("env", "SECRET_KEY=wrong"))
-    pool.wait_logged("got no turn to identify")
-    throughout("no identify and no close", seconds=65, every=1,
-               probe=lambda: not any(event["event"] in ("identify", "close") for event in pool.fake.events()))
-    pool.wait_state("starting")
+def test_the_first_identify_can_wait(start, tmp_path):
+    pool = start(wrapper=("sh", "-c", 'echo Held; until [ -e "$0" ]; do sleep 0.2; done; exec "$@"', str(tmp_path / "go")))
+    pool.wait_logged("Held")
+    with pool.no_turns():
+        (tmp_path / "go").touch()
+        throughout("no identify and no close", seconds=65, every=1,
+                   probe=lambda: not any(event["event"] in ("identify", "close") for event in pool.fake.events()))
+    pool.check_answers(identifies=pool.shard_count)
 
 
 @long
@@ -100,20 +101,16 @@ def test_a_blocked_event_loop_is_reported_and_does_not_use_its_expired_turn(star
     pool.fake.control("set", json={"heartbeat_ms": 120_000})
     with pool.no_turns():
         pool.end_sessions()
-        eventually("all ask for a turn", lambda: all(map(is_asking, pool.programs())), within=30)
+        pool.wait_in_line()
+        throughout("all ask for a turn", lambda: pool.identifies() == pool.shard_count, seconds=2)
         (pool.directory / "block").touch()
         pool.signal_programs(signal.SIGUSR2)
         pool.wait_logged("Blocked")
-    eventually("all have their turn", lambda: not any(map(is_asking, pool.programs())), within=30)
     pool.wait_state("silent")
     throughout("the turns expire unused", lambda: pool.identifies() == pool.shard_count, seconds=1)
     (pool.directory / "block").unlink()
     pool.wait_logged("missed its turn")
     pool.check_answers(identifies=2 * pool.shard_count)
-
-
-def is_asking(pid: int) -> bool:
-    return subprocess.run(["pgrep", "-P", str(pid), "-f", "member-agent identify"], capture_output=True).returncode == 0
 
 
 @long

@@ -2,23 +2,22 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 
 import pytest
 from library_pool import ADAPTERS, interpreter
-from planes import ROOT, agent_binary, clean_environment
+from planes import ROOT, clean_environment
 
 ENVIRONMENTS = [
     ({"ROLLCALL_EXEC": None}, "Start this bot with `member-agent exec"),
     ({"SHARDS": "4"}, "Does a .env file set them?"),
     ({"SHARD_COUNT": "1"}, "Does a .env file set them?"),
-    ({"PATH": "/nonexistent"}, "member-agent is not in PATH")]
+    ({"ROLLCALL_CHANNEL": None}, "needs member-agent 0.5.0")]
 
 
 def error_of(command: list[str], changes: dict[str, str | None]) -> str:
     variables = {"ROLLCALL_EXEC": "{}", "SHARDS": "[1]", "SHARD_COUNT": "2", "PYTHONPATH": str(ADAPTERS),
-                 "PATH": f"{agent_binary().parent}:{os.environ['PATH']}"} | changes
+                 "ROLLCALL_CHANNEL": "/unused"} | changes
     result = subprocess.run(command, env=clean_environment({name: value for name, value in variables.items() if value}),
                             capture_output=True, text=True, timeout=60)
     assert result.returncode == 1
@@ -27,6 +26,7 @@ def error_of(command: list[str], changes: dict[str, str | None]) -> str:
 
 @pytest.mark.parametrize(("code", "changes", "advice"), [
     *(("attach(bot)", *case) for case in ENVIRONMENTS),
+    ("discord.__version__ = '3.0.0a'; attach(bot)", {}, "supports discord.py from 2.0 on and before 3.0, not 3.0.0a"),
     ("attach(discord.Client)", {}, "not the class Client"),
     ("attach(attach(bot))", {}, "once in a process"),
     ("attach(bot)", {"SHARDS": "[0,1]"}, "Use the library's auto-sharded class")])

@@ -6,6 +6,7 @@ from typing import TypeVar
 
 from . import discord_py, hikari_bot, interactions_py
 from .program import Program, UsageError
+from .versions import require_supported
 
 __all__ = ["UsageError", "attach"]
 
@@ -23,7 +24,7 @@ _is_attached = False
 
 
 def attach(bot: Bot) -> Bot:
-    """Makes the bot run the shards that `exec` gave this process, identify in its turn, and report its connection.
+    """Makes the bot run the shards that `exec` gave this process, identify in its turn, and report its state and figures.
 
     The bot's own shard settings are replaced. Returns the bot, or raises `UsageError`.
     """
@@ -32,6 +33,7 @@ def attach(bot: Bot) -> Bot:
         raise UsageError("Call attach() once in a process. A second bot would run the same shards.")
     for base in type(bot).__mro__:
         if adapter := _ADAPTERS.get(f"{base.__module__}.{base.__name__}"):
+            require_supported(base.__module__.partition(".")[0])
             adapter(bot, base, Program())
             _is_attached = True
             return bot

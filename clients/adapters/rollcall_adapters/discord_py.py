@@ -3,12 +3,18 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
+import logging
 import sys
 from collections.abc import Callable
 from typing import Any
 
-from .gateway import CONNECTED_EVENTS, Shard, shards_of
+from .figures import Cache, Figures
+from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
+
+COMMAND_EVENTS = {f"{kind}command_{end}" for kind in ("", "application_", "slash_", "user_", "message_")
+                  for end in ("completion", "error")}
 
 
 def attach(bot: Any, base: Any, program: Program) -> None:
@@ -25,10 +31,15 @@ def attach(bot: Any, base: Any, program: Program) -> None:
         bot.before_identify_hook = _skip_pause
     shards = shards_of(program, _watch_close(bot))
     _watch_sockets(bot._connection, shards)
+    _watch_events(bot, shards, program.figures)
+    program.figures.watch(
+        lambda: Cache(bot._connection._guilds, len(bot._connection._users),
+                      dict(bot.latencies) if is_auto_sharded else {bot.shard_id: bot.latency}),
+        logging.getLogger(f"{library.__name__}.http"))
     login, ws_connect = bot.login, bot.http.ws_connect
 
     async def reporting_login(*arguments: Any, **options: Any) -> Any:
-        program.feed_watchdog()
+        program.open()
         try:
             return await login(*arguments, **options)
         except library.LoginFailure:
@@ -78,6 +89,40 @@ def _watch_close(bot: Any) -> Callable[[], bool]:
     return lambda: is_closing or bot.is_closed()
 
 
+def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
+    def on_command(context: Any, has_failed: bool) -> None:
+        if getattr(context, "command", True) is not None:  # An unknown command is no failure of the bot.
+            cause = getattr(context, "interaction", None) or (context if hasattr(context, "id") else context.message)
+            figures.on_command(cause.id, has_failed)
+
+    def watching(dispatch: Callable[..., None]) -> Callable[..., None]:
+        def watching_dispatch(event: str, /, *arguments: Any, **options: Any) -> None:
+            dispatch(event, *arguments, **options)
+            if event in ("ready", "shard_ready"):
+                for shard in [shards[arguments[0]]] if arguments else shards.values():
+                    shard.on_ready()
+            elif event in COMMAND_EVENTS:
+                with contextlib.suppress(AttributeError, IndexError):  # A bot may dispatch such an event itself.
+                    on_command(arguments[0], event.endswith("error"))
+        return watching_dispatch
+
+    bot.dispatch, bot._connection.dispatch = watching(bot.dispatch), watching(bot._connection.dispatch)
+
+    async def watched_call(interaction: Any) -> None:
+        has_failed = True
+        try:
+            await call(interaction)
+            has_failed = getattr(interaction, "command_failed", False)
+        finally:
+            # discord.py reports hybrid commands like those with a prefix.
+            if interaction.type.name == "application_command" and not hasattr(interaction.command, "wrapped"):
+                figures.on_command(interaction.id, has_failed)
+
+    # The slash commands of discord.py have no event for an error.
+    if call := getattr(getattr(bot, "tree", None), "_call", None):
+        bot.tree._call = watched_call
+
+
 def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
     update_references = state._update_references
     has_connected = {shard_id: asyncio.Event() for shard_id in shards}
@@ -86,9 +131,10 @@ def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
         shard, dispatch = shards[websocket.shard_id], websocket._dispatch
 
         def reporting_dispatch(event: str, *arguments: Any) -> None:
-            if event == "socket_event_type" and arguments[0] in CONNECTED_EVENTS:
-                shard.on_connected()
-                has_connected[websocket.shard_id].set()
+            if event == "socket_event_type":
+                shard.on_event(arguments[0])
+                if arguments[0] in ("READY", "RESUMED"):
+                    has_connected[websocket.shard_id].set()
             dispatch(event, *arguments)
 
         websocket.socket, websocket._dispatch = shard.wrap(websocket.socket), reporting_dispatch

@@ -16,7 +16,6 @@ from typing import Any
 from .program import Program
 
 HEARTBEAT, IDENTIFY, RESUME = 1, 2, 6
-CONNECTED_EVENTS = ("READY", "RESUMED")
 HELD_COMMANDS_MAX = 30
 """They are sent at once after the identify, and Discord allows 120 payloads a minute."""
 
@@ -27,6 +26,7 @@ class Shard:
     def __init__(self, shard_id: int, program: Program, is_stopping: Callable[[], bool]) -> None:
         self._id, self._program, self._is_stopping = shard_id, program, is_stopping
         self._socket: GatedSocket | None = None
+        self._has_session = self._is_ready = False
         self._identify: str | bytes | None = None
         self._commands: deque[str | bytes] = deque(maxlen=HELD_COMMANDS_MAX)
         self._waiting: asyncio.Task[None] | None = None
@@ -41,20 +41,39 @@ class Shard:
             return socket
         if self.is_open:  # After a timeout, some libraries drop a socket without closing it.
             self.on_disconnected()
-        self._program.feed_watchdog()
+        self._program.open()
         self._socket = GatedSocket(socket, self)
         return self._socket
 
-    def on_connected(self) -> None:
-        if self.is_open:  # Libraries that handle READY in another task may have seen the close first.
-            self._program.notify("READY=1", f"X_SHARD={self._id}")
+    def on_event(self, name: str) -> None:
+        """Takes the name of a gateway event."""
+        if name == "INTERACTION_CREATE":
+            self._program.figures.counts["interactions"] += 1
+        elif name in ("READY", "RESUMED"):
+            # Libraries that handle READY in another task may have seen the close first.
+            self._has_session, self._is_ready = self.is_open, self._is_ready and name == "RESUMED"
+            self._report()
+        elif name == "GUILD_MEMBERS_CHUNK":
+            # The guilds are there. Their members can take many minutes more, in which the library handles events.
+            self.on_ready()
+
+    def on_ready(self) -> None:
+        """The library has done what it does after READY."""
+        if not self._is_ready:
+            self._is_ready = True
+            self._report()
+
+    def _report(self) -> None:
+        if self._has_session:
+            self._program.send("state", shard=self._id, state="connected" if self._is_ready else "starting")
+            self._program.send_figures()
 
     def on_disconnected(self, close_code: int = 0) -> None:
-        self._socket = None
+        self._socket, self._has_session = None, False
         if self._waiting is not None:
             self._waiting.cancel()
         if not self._is_stopping():
-            self._program.notify(f"X_DISCONNECTED={close_code}", f"X_SHARD={self._id}")
+            self._program.send("state", shard=self._id, state="disconnected", close_code=close_code)
 
     def on_closed(self, socket: GatedSocket, close_code: int = 0) -> None:
         if socket is self._socket:

@@ -6,7 +6,8 @@ import asyncio
 from importlib import import_module
 from typing import Any
 
-from .gateway import CONNECTED_EVENTS, Shard, shards_of
+from .figures import Cache, Figures
+from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
 
 
@@ -22,10 +23,15 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     shards = shards_of(program, lambda: bot.http.closed)
     _watch_sockets(bot, shards)
     _fail_when_a_shard_ends(bot, shards)
+    _watch_events(bot, interactions.events, shards, program.figures)
+    program.figures.watch(
+        lambda: Cache(bot.cache.guild_cache, len(bot.cache.user_cache),
+                      getattr(bot, "latencies", None) or {program.shard_ids[0]: bot.latency}),
+        bot.http.logger)
     login = bot.login
 
     async def reporting_login(*arguments: Any, **options: Any) -> None:
-        program.feed_watchdog()
+        program.open()
         try:
             await login(*arguments, **options)
         except interactions.errors.LoginError:
@@ -35,6 +41,24 @@ def attach(bot: Any, base: Any, program: Program) -> None:
         bot.max_start_concurrency = 1
 
     bot.login = reporting_login
+
+
+def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figures) -> None:
+    dispatch = bot.dispatch
+
+    def watching_dispatch(event: Any, *arguments: Any, **options: Any) -> None:
+        dispatch(event, *arguments, **options)
+        if isinstance(event, events.Ready):
+            for shard in shards.values():
+                shard.on_ready()
+        elif isinstance(event, events.ShardConnect) and bot.is_ready:
+            shards[event.shard_id].on_ready()
+        elif isinstance(event, events.CommandCompletion):  # It follows an error, too.
+            figures.on_command(getattr(event.ctx, "id", None), has_failed=False)
+        elif isinstance(event, events.CommandError):
+            figures.counts["command_errors"] += 1
+
+    bot.dispatch = watching_dispatch
 
 
 def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
@@ -52,8 +76,8 @@ def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
         return await receive(self, force)
 
     async def reporting_dispatch_event(self: Any, data: Any, sequence: int, event: str) -> None:
-        if event in CONNECTED_EVENTS and self.state.client is bot:
-            shards[self.shard[0]].on_connected()
+        if self.state.client is bot:
+            shards[self.shard[0]].on_event(event)
         await dispatch_event(self, data, sequence, event)
 
     gateway.receive, gateway.dispatch_event = gated_receive, reporting_dispatch_event

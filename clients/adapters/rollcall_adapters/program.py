@@ -1,4 +1,4 @@
-"""This process as a program of `member-agent exec`: its shards, its turns and its notifications (docs/exec.md)."""
+"""This process as a program of `member-agent exec`: its shards, and its end of the channel (docs/channel.md)."""
 
 from __future__ import annotations
 
@@ -7,15 +7,15 @@ import contextlib
 import json
 import logging
 import os
-import shutil
 import socket
-import subprocess
 import threading
 import time
+from collections.abc import Callable, Iterable
+from typing import Any
 
-PERMIT_SECONDS = 0.5
-"""An identify must follow the exit of `member-agent identify` within this time."""
-RETRY_SECONDS = 5
+from .figures import Figures
+
+FIGURES_SECONDS = 5
 AUTHENTICATION_FAILED = 4004
 
 log = logging.getLogger("rollcall_adapters")
@@ -43,11 +43,12 @@ class Program:
             is_valid = False
         if not is_valid:
             raise UsageError("SHARDS and SHARD_COUNT are not as `member-agent exec` sets them. Does a .env file set them?")
-        if (agent := shutil.which("member-agent")) is None:
-            raise UsageError("member-agent is not in PATH. The bot runs it before every identify.")
-        self._agent = os.path.abspath(agent)
-        self._has_asked = False
-        self._watchdog: asyncio.TimerHandle | None = None
+        if "ROLLCALL_CHANNEL" not in self._environment:
+            raise UsageError("ROLLCALL_CHANNEL is not set. This adapter needs member-agent 0.5.0 or later.")
+        self.figures = Figures(self.shard_ids, self.shard_count)
+        self._socket: socket.socket | None = None
+        self._turns: dict[int, asyncio.Queue[float]] = {}
+        self._loop: asyncio.AbstractEventLoop | None = None
 
     def only_shard(self, bot: object) -> int:
         if len(self.shard_ids) > 1:
@@ -55,60 +56,57 @@ class Program:
                              "Use the library's auto-sharded class, or `member-agent exec` without --shards.")
         return self.shard_ids[0]
 
-    def notify(self, *lines: str) -> None:
-        if not (path := self._environment.get("NOTIFY_SOCKET")):
-            return
+    def open(self) -> None:
+        """Claims the shards. Then sends signs of life and figures for as long as the current event loop runs."""
+        if self._socket is None:
+            self._socket = socket.socket(socket.AF_UNIX)
+            self._socket.connect(self._environment["ROLLCALL_CHANNEL"])
+            self.send("hello")
+            lines = self._socket.makefile("rb")
+            if (answer := json.loads(lines.readline() or "{}")).get("type") != "welcome":
+                self._socket = None
+                raise UsageError(answer.get("message", "member-agent exec has closed the channel."))
+            # A thread, because a bot may close its event loop and start another one.
+            threading.Thread(target=self._listen, args=(lines,), name="rollcall-channel", daemon=True).start()
+        if self._loop is not (loop := asyncio.get_running_loop()):
+            self._loop = loop
+            self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
+            self._repeat(FIGURES_SECONDS, self.send_figures)
+
+    def send(self, kind: str, **fields: Any) -> None:
         try:
-            with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as sender:
-                sender.settimeout(1)  # The queue may hold only ten datagrams, and many shards can report at once.
-                sender.sendto("\n".join(lines).encode(), "\0" + path[1:] if path.startswith("@") else path)
+            if self._socket is not None:
+                self._socket.sendall(json.dumps({"type": kind, **fields}).encode() + b"\n", getattr(socket, "MSG_NOSIGNAL", 0))
         except OSError as error:
-            log.warning("Cannot report %s to member-agent exec: %s", lines[0], error)
+            log.warning("Cannot report to member-agent exec: %s", error)
+
+    def send_figures(self) -> None:
+        try:
+            self.send("figures", **self.figures.take())
+        except Exception:  # The library's cache may be half set up, and the bot works without figures.
+            log.debug("Cannot read the figures", exc_info=True)
 
     def on_login_refused(self) -> None:
-        self.notify(f"X_DISCONNECTED={AUTHENTICATION_FAILED}")
-
-    def feed_watchdog(self) -> None:
-        """Sends a sign of life now, and again for as long as the current event loop runs."""
-        if self._watchdog is not None:
-            self._watchdog.cancel()
-        self.notify("WATCHDOG=1")
-        seconds = int(self._environment.get("WATCHDOG_USEC", "10000000")) / 1e6
-        self._watchdog = asyncio.get_running_loop().call_later(seconds / 5, self.feed_watchdog)
+        self.send("state", state="disconnected", close_code=AUTHENTICATION_FAILED)
 
     async def wait_for_turn(self, shard_id: int) -> None:
         """Returns only when the shard may identify. It never gives up: `exec` ends a program that has lost its shard."""
+        turns = self._turns[shard_id] = asyncio.Queue()
         while True:
-            try:
-                permitted_at = await self._ask(shard_id)
-            except (OSError, subprocess.CalledProcessError) as error:
-                log.error("Shard %d got no turn to identify, and asks again in %d s: %s", shard_id, RETRY_SECONDS, error)
-                await asyncio.sleep(RETRY_SECONDS)
-                continue
-            if time.monotonic() - permitted_at <= PERMIT_SECONDS:
+            self.send("identify", shard=shard_id)
+            if await turns.get() >= time.time():
                 return
             log.warning("Shard %d missed its turn to identify, because the event loop was blocked", shard_id)
 
-    async def _ask(self, shard_id: int) -> float:
-        """Returns when the command exited. A thread notes that time, because the event loop may be blocked then."""
-        first = {} if self._has_asked else {"ROLLCALL_FIRST_IDENTIFY": "1"}
-        self._has_asked = True
-        command = subprocess.Popen([self._agent, "identify", str(shard_id)], env=self._environment | first,
-                                   stdin=subprocess.DEVNULL)
-        loop = asyncio.get_running_loop()
-        exits: asyncio.Queue[float] = asyncio.Queue()
+    def _repeat(self, seconds: float, work: Callable[[], None]) -> None:
+        asyncio.get_running_loop().call_later(seconds, self._repeat, seconds, work)
+        work()
 
-        def wait() -> None:
-            command.wait()
-            with contextlib.suppress(RuntimeError):  # The loop is closed.
-                loop.call_soon_threadsafe(exits.put_nowait, time.monotonic())
-
-        # Not the loop's executor: many waiting shards would occupy all of its threads, which also resolve names.
-        threading.Thread(target=wait, name=f"rollcall-identify-{shard_id}", daemon=True).start()
-        try:
-            exited_at = await exits.get()
-        finally:
-            command.kill()
-        if command.returncode != 0:
-            raise subprocess.CalledProcessError(command.returncode, command.args)
-        return exited_at
+    def _listen(self, lines: Iterable[bytes]) -> None:
+        with contextlib.suppress(OSError):
+            for message in map(json.loads, lines):
+                if message["type"] == "turn" and self._loop and (turns := self._turns.get(message["shard"])):
+                    with contextlib.suppress(RuntimeError):  # The loop is closed.
+                        self._loop.call_soon_threadsafe(turns.put_nowait, message["until"] / 1000)
+                elif message["type"] == "error":
+                    log.warning("member-agent exec: %s", message["message"])

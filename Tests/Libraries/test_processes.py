@@ -1,0 +1,196 @@
+"""Real bots under `member-agent start` and `exec --processes`."""
+
+from __future__ import annotations
+
+import os
+import re
+import signal
+import subprocess
+import time
+from collections import Counter
+from unittest.mock import patch
+
+import judge
+import pytest
+import requests
+import shards
+from fakes import BotProcess, Fake
+from library_pool import ADAPTERS, HERE, PYTHON_LIBRARIES, TOKEN, interpreter
+from planes import agent_binary, free_port
+from stage import Stage
+from waiting import eventually, throughout
+
+long = pytest.mark.long
+
+
+def program_of(library: str) -> list[str]:
+    return [interpreter(library), str(HERE / ("echo_bot.js" if library == "discord.js" else "echo_bot.py")), library, "plain"]
+
+
+def all_answer(fake: Fake, guilds: int) -> None:
+    """Writes in every guild, and expects one answer each."""
+    since = time.monotonic()
+    for guild in range(guilds):
+        fake.control("send", kind="message", guild=guild)
+    sent = Counter(str(event["id"]) for event in fake.events(since) if event["event"] == "message")
+    assert len(sent) == guilds
+    eventually("each is answered once", lambda: sent == Counter(
+        event["content"] for event in fake.events(since) if event["event"] == "reply"), within=20)
+
+
+class Start:
+    """`member-agent start`, with nothing but the token and the addresses of this test."""
+
+    def __init__(self, directory, library: str, count: int) -> None:
+        with patch("fakes.HERE", HERE):  # Starts the fake_discord.py of this folder.
+            self.fake = Fake(directory, shards=count, guilds=2 * count, max_concurrency=count, token=TOKEN, heartbeat_ms=2000,
+                             global_limit=1000)
+        self.url = f"http://127.0.0.1:{free_port()}"
+        self.bot = BotProcess("start", directory, self.fake.url, {
+            "DISCORD_TOKEN": TOKEN, "PYTHONPATH": str(ADAPTERS), "ROLLCALL_STATE_DIR": str(directory / "state"),
+            "ROLLCALL_DISCORD_URL": f"{self.fake.url}/api/v10", "ROLLCALL_HTTP": self.url.removeprefix("http://"),
+            "ROLLCALL_GOSSIP": "127.0.0.1:0", "ROLLCALL_READ_LIMIT": "0"})
+        self.bot.command = [str(agent_binary()), "start", "--region", "asia", "--", *program_of(library)]
+
+    def clusters(self) -> dict[str, dict]:
+        fleets = requests.get(f"{self.url}/api/fleet/view", timeout=5).json()["fleets"]
+        return {f"{fleet['name']} #{it['number']}": it for fleet in fleets for it in fleet["clusters"]}
+
+    def wait_said(self, text: str, count: int = 1) -> None:
+        eventually(f"it says {text!r}", lambda: self.bot.log.read_text().count(text) >= count, within=90, every=0.2)
+
+
+@pytest.fixture
+def start(tmp_path):
+    made = []
+
+    def make(library: str, count: int) -> Start:
+        made.append(Start(tmp_path, library, count))
+        return made[-1]
+    yield make
+    for each in made:
+        each.bot.kill()
+        each.fake.close()
+        print(each.bot.tail(60))
+
+
+@pytest.mark.parametrize(("library", "count"), [
+    ("discord.py", 2), *(pytest.param(library, 8, marks=long) for library in ("discord.py", "discord.js")),
+    *(pytest.param(library, 1, marks=long) for library in PYTHON_LIBRARIES[1:])])
+def test_one_command_runs_a_sharded_bot_twice_with_the_same_names(start, library, count):
+    host, identities = start(library, count), []
+    for run in (1, 2):
+        host.bot.start()
+        host.wait_said(f"The view: {host.url}/", run)
+        host.wait_said(" is connected", run * count)
+
+        def has_figures() -> bool:
+            metrics = [it["metrics"] for it in host.clusters().values()]
+            return len(metrics) == count and all(it["guilds"] == 2 and it["latency_seconds"] > 0 for it in metrics)
+        eventually("each process is in the view with its guilds and its latency", has_figures, within=60, every=0.5)
+        all_answer(host.fake, 2 * count)
+        identities.append({name: it["identity"] for name, it in host.clusters().items()})
+        assert host.bot.terminate() == 0
+    assert identities[0] == identities[1] and set(identities[0]) == {f"asia #{n + 1}" for n in range(count)}
+    events = host.fake.events()
+    assert judge.overlap_ms(events) == 0 and judge.wasted(events) == []
+    with pytest.raises(requests.ConnectionError):
+        host.clusters()
+
+
+@long
+def test_a_wrong_token_ends_start_before_any_program(start):
+    host = start("discord.py", 1)
+    host.bot.environment["DISCORD_TOKEN"] = "wrong"
+    assert host.bot.start().process.wait(60) == 1
+    assert "Check DISCORD_TOKEN" in host.bot.tail() and "Started" not in host.bot.tail()
+
+
+@long
+def test_start_outlives_its_node_and_takes_it_along_when_killed(start):
+    host = start("discord.py", 1)
+    host.bot.start()
+    host.wait_said(" is connected")
+    guard = subprocess.check_output(["pgrep", "-P", str(host.bot.process.pid), "-f", "exe run$"], text=True).strip()
+    os.kill(int(subprocess.check_output(["pgrep", "-P", guard])), signal.SIGKILL)
+    host.wait_said("The node ended")
+    eventually("the node is back", host.clusters, within=30)
+    all_answer(host.fake, 2)
+    assert judge.identifies(host.fake.events()) == 1
+    host.bot.kill()
+    eventually("nothing is left", lambda: not os.path.exists(f"/proc/{guard}/exe") and not host.fake.live())
+
+
+@long
+@pytest.mark.parametrize("library", ["discord.py", "discord.js"])
+def test_three_hosts_lose_one_and_double_their_shards_twice(tmp_path, library):
+    command = program_of(library)
+    stage = Stage(tmp_path, 3, shard_count=3, max_concurrency=3,
+                  fake={"shards": 3, "guilds": 24, "max_concurrency": 3, "token": TOKEN, "global_limit": 1000})
+    try:
+        for index, node in enumerate(stage.mesh.nodes):
+            bot = BotProcess(f"host{index}", tmp_path, stage.fake.url, {
+                "ROLLCALL_URL": node.url, "SECRET_KEY": shards.SECRET, "PYTHONPATH": str(ADAPTERS), "DISCORD_TOKEN": TOKEN})
+            bot.command = [str(agent_binary()), "exec", "--processes", "auto", "--instance", bot.name, "--", *command]
+            stage.bots.append(bot.start())
+        asked = stage.mesh.nodes[2]
+
+        def settle(count: int) -> list[int]:
+            stage.wait_pool(count, within=240)
+            eventually("the bot is up", lambda: asked.native("/v1/overview")["bots"] == "up", within=60)
+            all_answer(stage.fake, 24)
+            held = re.findall(r"connected .* node-(\d)", shards.operate(asked, "shards").stdout)
+            return [held.count(str(host)) for host in range(3)]
+        assert settle(3) == [1, 1, 1]
+        died_at = time.monotonic()
+        stage.kill_host(0)
+        eventually("its shard is dark", lambda: len(stage.live()) == 2)
+        assert sorted(settle(3)) == [0, 1, 2]
+        print(f"{library}: all answer {time.monotonic() - died_at:.0f} s after the death of a host")
+        stage.start_host(0)
+        stage.mesh.wait_whole()
+        for count in (6, 12):
+            since = time.monotonic()
+            resized = shards.operate(asked, "resize", str(count))
+            assert resized.returncode == 0, resized.stderr
+            loads = settle(count)
+            gap = max(judge.longest_gap(stage.fake.events(), guild, since, time.monotonic()) for guild in range(24))
+            print(f"{library}: {count} shards as {loads}, longest gap {gap:.1f} s")
+            assert max(loads) - min(loads) <= 2
+            eventually("the resize is over", lambda: not asked.native("/v1/shards")["applications"][0]["resize"])
+        eventually("no problem is left", lambda: shards.operate(asked, "doctor").returncode == 0, within=30)
+        assert judge.overlap_ms(stage.fake.events()) == 0 and judge.wasted(stage.fake.events()) == []
+    finally:
+        print("\n".join(bot.tail(15) for bot in stage.bots))
+        stage.close()
+
+
+@long
+def test_a_destroyed_client_of_discord_js_is_not_up(new_pool):
+    pool = new_pool(1, 1)
+    pool.start("discord.js", STAY="1")
+    pool.wait_ready()
+    pool.signal_programs(signal.SIGHUP)
+    pool.wait_logged("is disconnected")
+    assert pool.node.native("/v1/overview")["bots"] != "up"
+
+
+@long
+@pytest.mark.parametrize("library", [*PYTHON_LIBRARIES[:4], "discord.js"])
+def test_the_second_child_of_a_manager_gets_no_shard(new_pool, library):
+    pool = new_pool(1, 1)
+    pool.start(library, wrapper=("sh", "-c", '"$@" & "$@" & wait', "sh"))
+    pool.wait_logged("Another process of this program runs its shards")
+    pool.check_answers(identifies=1)
+
+
+@long
+@pytest.mark.parametrize("library", [*PYTHON_LIBRARIES, "discord.js"])
+def test_a_shard_is_starting_until_its_library_is_ready(new_pool, library):
+    """discord.py has a readiness for each shard. The others wait for the second one, which has no turn yet."""
+    pool = new_pool(2, 1)
+    pool.start(library, shards=2)
+    pool.wait_lives(1)
+    throughout("no shard is connected", lambda: "is connected" not in pool.bots[0].tail(),
+               seconds=1 if library == "discord.py" else 4)
+    pool.check_answers(identifies=2)

@@ -1,0 +1,97 @@
+// Tells `member-agent exec` whether a client can answer on each of its shards, and its figures.
+
+/** Values of `Status` in discord.js 14. */
+const READY = 0;
+const WAITING_FOR_GUILDS = 6;
+/** discord.js itself closes with these codes when it reconnects. They name no cause. */
+const OWN_CLOSE_CODES = [1000, 4200];
+/** Some changes have no event, such as `client.destroy()`. */
+const STATE_MS = 250;
+const FIGURES_MS = 5000;
+
+class Reporter {
+  #client;
+  #program;
+  #counts = { interactions: 0, ratelimits: 0 };
+  /** The close code of each shard that has lost its connection. */
+  #closed = new Map();
+  #sent = new Map();
+  #watched = new WeakSet();
+
+  /**
+   * @param {import("discord.js").Client} client
+   * @param {import("./program.js").Program} program
+   */
+  constructor(client, program) {
+    this.#client = client;
+    this.#program = program;
+    client.ws.on("INTERACTION_CREATE", () => this.#counts.interactions++);
+    client.rest.on("rateLimited", () => this.#counts.ratelimits++);
+    client.on("shardReconnecting", (shard) => {
+      if (!this.#watched.has(client.ws.shards.get(shard))) this.onClosed(shard, 0);
+    });
+    for (const event of ["shardReady", "shardResume"]) client.on(event, () => setImmediate(() => this.#sendStates()));
+    setInterval(() => this.#sendStates(), STATE_MS).unref();
+    setInterval(() => this.#sendFigures(), FIGURES_MS).unref();
+    this.#sendFigures();
+  }
+
+  /** Call it once the shards exist. Only their own event has the code of a close that discord.js recovers from. */
+  watchShards() {
+    for (const shard of this.#client.ws.shards.values()) {
+      if (!this.#watched.has(shard)) this.#watched.add(shard.on("close", ({ code }) => this.onClosed(shard.id, code)));
+    }
+  }
+
+  /**
+   * @param {number} shard
+   * @param {number} code
+   * @returns {Promise<unknown>}
+   */
+  onClosed(shard, code) {
+    this.#closed.set(shard, OWN_CLOSE_CODES.includes(code) ? 0 : code);
+    this.#sent.set(shard, "disconnected");
+    return this.#program.send({ type: "state", shard, state: "disconnected", close_code: this.#closed.get(shard) });
+  }
+
+  #sendStates() {
+    const { ws } = this.#client;
+    // If a shard resumes while the last one gets ready, discord.js would queue all events for ever (its issue 10485).
+    if (!ws.destroyed && ws.shards.size > 0) ws.checkShardsReady();
+    let hasNews = false;
+    for (const shard of this.#program.shardIds) {
+      const state = this.#stateOf(shard);
+      if (state === (this.#sent.get(shard) ?? "starting")) continue;
+      this.#sent.set(shard, state);
+      this.#program.send({ type: "state", shard, state });
+      hasNews = true;
+    }
+    if (hasNews) this.#sendFigures();
+  }
+
+  /**
+   * @param {number} shard
+   * @returns {"starting" | "connected" | "disconnected"}
+   */
+  #stateOf(shard) {
+    const { ws } = this.#client;
+    const status = ws.shards.get(shard)?.status;
+    if (ws.destroyed) return "disconnected";
+    if (status === READY || status === WAITING_FOR_GUILDS) this.#closed.delete(shard);
+    // discord.js handles no event until all shards of the process are ready.
+    if (status === READY && ws.status === READY) return "connected";
+    return this.#closed.has(shard) ? "disconnected" : "starting";
+  }
+
+  #sendFigures() {
+    const { guilds, users, ws } = this.#client;
+    const shards = new Map(this.#program.shardIds.map((id) => {
+      const ping = ws.shards.get(id)?.ping;
+      return [id, { id, guilds: 0, latency: ping >= 0 ? ping / 1000 : undefined }];
+    }));
+    for (const { shardId } of guilds.cache.values()) if (shards.has(shardId)) shards.get(shardId).guilds++;
+    this.#program.send({ type: "figures", shards: [...shards.values()], cached_users: users.cache.size, ...this.#counts });
+  }
+}
+
+module.exports = { Reporter };
