@@ -1,0 +1,159 @@
+"""Runs the commands of docs/start.md on three hosts with the Debian package, and compares what they print."""
+
+from __future__ import annotations
+
+import copy
+import json
+import re
+import shutil
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import pytest
+from debian import Debian, get, run
+from waiting import eventually
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "Tests/Discord"))
+
+import judge  # noqa: E402
+from fakes import TOKEN, Fake  # noqa: E402
+
+GUIDE = (ROOT / "docs/start.md").read_text()
+BLOCKS = {kind: re.findall(rf"```{kind}\n(.*?)```", GUIDE, re.DOTALL) for kind in ("sh", "text", "python")}
+NETWORK, BRIDGE, SHARDS = "10.215.0", "rollcall-start", 3
+TOWARDS_FAKE = """
+import discord, yarl
+discord.http.Route.BASE = "{url}/api/v10"
+discord.gateway.DiscordWebSocket.DEFAULT_GATEWAY = yarl.URL("{url}/gateway-socket").with_scheme("ws")
+"""
+
+
+class Host:
+    """A booted Debian, whose user `bot` types the commands."""
+
+    def __init__(self, debian: Debian, number: int, fake: str) -> None:
+        self.debian, self.number, self.fake = debian, number, fake
+
+    def boot(self) -> None:
+        self.debian.boot()
+        eventually("systemd runs", lambda: self.debian.run("systemctl", "list-jobs", "--quiet") is not None, within=60)
+        link = f"rc-start{self.number}"
+        eventually("its former link is gone", lambda: run("ip", "link", "show", link, check=False).returncode, within=30)
+        run("ip", "link", "add", link, "master", BRIDGE, "up", "type", "veth", "peer", "eth0", "netns", self.debian.init)
+        for words in (f"address add {NETWORK}.{self.number}/24 dev eth0", "link set eth0 up"):
+            run("nsenter", "--net", f"--target={self.debian.init}", "ip", *words.split())
+
+    def shell(self, commands: str) -> list[str]:
+        commands = re.sub(r"10\.0\.0\.\d", f"{NETWORK}.{self.number}", commands).replace("your-token", TOKEN)
+        return ["nsenter", f"--target={self.debian.init}", "--all", "--root", "--wd", "runuser", "--login", "bot", "-c",
+                f"set -e; export ROLLCALL_DISCORD_URL={self.fake}/api/v10\n{commands}"]
+
+    def type(self, commands: str, **options) -> str:
+        return run(*self.shell(commands), **options).stdout
+
+    def numbers(self) -> dict[str, str]:
+        token = self.debian.root / "etc/rollcall/read.token"
+        view = json.loads(get(self.debian.init, "/api/fleet/view", token=token.read_text().strip() if token.exists() else ""))
+        return {it["identity"]: f"{fleet['name']} #{it['number']}" for fleet in view["fleets"] for it in fleet["clusters"]}
+
+
+@pytest.fixture
+def fake(tmp_path):
+    run("ip", "link", "add", BRIDGE, "up", "type", "bridge")
+    run("ip", "address", "add", f"{NETWORK}.254/24", "dev", BRIDGE)
+    made = Fake(tmp_path / "discord", host="0.0.0.0", shards=SHARDS, max_concurrency=1)
+    yield made
+    made.close()
+    run("ip", "link", "delete", BRIDGE)
+
+
+@pytest.fixture
+def hosts(tmp_path, package, fake):
+    first, url = Debian(tmp_path / "one"), fake.seen_from(f"{NETWORK}.254")
+    shutil.copy(package(".deb"), first.root / "rollcall.deb")
+    first.prepare("apt-get", "install", "--yes", "--no-install-recommends", "/rollcall.deb", "python3-venv", "sudo", "procps")
+    first.prepare("useradd", "--create-home", "--shell", "/bin/bash", "bot")
+    (first.root / "etc/sudoers.d/bot").write_text("bot ALL=(ALL) NOPASSWD: ALL\nDefaults !fqdn\n")
+    # Only this machine knows how to reach its package index.
+    run(sys.executable, "-m", "pip", "download", "--quiet", "--python-version=3.11", "--only-binary=:all:",
+        f"--dest={first.root}/wheels", "discord.py", "hatchling")
+    first.prepare("runuser", "--login", "bot", "-c", f"set -e; export PIP_NO_INDEX=1 PIP_FIND_LINKS=/wheels\n{BLOCKS['sh'][0]}")
+    (first.root / "home/bot/bot/bot.py").write_text(BLOCKS["python"][0])
+    [packages] = first.root.glob("home/bot/bot/venv/lib/*/site-packages")
+    (packages / "towards_fake.py").write_text(TOWARDS_FAKE.format(url=url))
+    (packages / "towards_fake.pth").write_text("import towards_fake\n")
+    made = []
+    for number, name in enumerate(("one", "two", "three"), 1):
+        debian = copy.copy(first)
+        if number > 1:
+            debian.root = tmp_path / name
+            run("cp", "--archive", first.root, debian.root)
+        (debian.root / "etc/hostname").write_text(f"{name}\n")
+        made.append(Host(debian, number, url))
+    for host in made:
+        host.boot()
+    yield made
+    for host in made:
+        print(host.debian.run("journalctl", "--lines=25", "--unit=rollcall*", check=False))
+        host.debian.shut()
+
+
+def has(said: str, expected: str) -> bool:
+    """Three dots in the guide stand for any text."""
+    for line in expected.splitlines():
+        pattern = ".*".join(r"\s+".join(map(re.escape, part.split())) for part in line.split("..."))
+        assert re.search(pattern, said), f"{line!r} is not in:\n{said}"
+    return True
+
+
+def test_the_guide_is_short():
+    assert len(GUIDE.split()) < 900
+
+
+def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
+    _, start, view, kill, init, service, join, spread = BLOCKS["sh"]
+    started, viewed, killed, moved, healthy = BLOCKS["text"]
+    first, log = hosts[0], tmp_path / "start.log"
+
+    def wait_for_all(within: float) -> None:
+        eventually("all shards run", lambda: len(fake.live()) == SHARDS, within=within, every=0.5)
+
+    with log.open("w") as output:
+        terminal = subprocess.Popen(first.shell(start), stdout=output, stderr=output)
+    eventually("it has started", lambda: has(log.read_text(), started), within=90)
+    eventually("the view has it", lambda: has(first.type(view), viewed))
+    numbers = first.numbers()
+    first.type(kill)
+    eventually("it is back", lambda: has(log.read_text(), killed) and log.read_text().count(" is connected") > SHARDS, within=40)
+
+    assert "still runs" in run(*first.shell(init), check=False).stderr
+    first.type("pkill -INT --exact member-agent")
+    assert terminal.wait(30) == 0
+    said = first.type(init)
+    has(said, moved)
+    assert "`init` has set up a node" in run(*first.shell(start), check=False).stderr
+    first.type(service)
+    wait_for_all(within=90)
+    assert first.numbers() == numbers
+
+    [code] = re.findall(r"^  (\S{100,})$", said, re.MULTILINE)
+    for host in hosts[1:]:
+        host.type(join, input=code)
+        host.type(service)
+    eventually("all three vote", lambda: "all 3 voters vote" in first.type("sudo member-agent status"), within=60, every=1)
+    has(hosts[2].type(spread), healthy)
+    assert sorted(re.findall(r"connected +asia #\d+ +(\w+)", first.type("sudo member-agent shards"))) == ["one", "three", "two"]
+    assert hosts[2].numbers().items() >= numbers.items()
+
+    first.debian.shut()
+    eventually("its shard is dark", lambda: len(fake.live()) < SHARDS, within=60)
+    since = time.monotonic()
+    wait_for_all(within=150)
+    print(f"the others ran its shard after {time.monotonic() - since:.0f} s")
+    first.boot()
+    eventually("its bot is back after the reboot", within=90, every=1, probe=lambda: re.search(
+        r"spares wait at .*\bone\b", hosts[1].type("sudo member-agent status")))
+    assert judge.overlap_ms(fake.events()) == 0 and judge.wasted(fake.events()) == []
