@@ -57,7 +57,7 @@ package struct Runner: Sendable {
     package private(set) var hasCrashed = false
     /// How it asks while it has no shard.
     package var offer = HostShare.Offer()
-    /// Whether the program is known to ask for each turn on its channel. Then it may start while it waits for the first.
+    /// Whether the program is known to ask for each turn on its channel. Then it needs no turn to start.
     package var mayStartEarly = false
     /// False while other places run the same program well, so that one shard does not end them all.
     package var mayGiveUp = true
@@ -170,6 +170,7 @@ package struct Runner: Sendable {
             guard let settled = shards.settled(at: now) else {
                 return shards.held.isLost || mustEnd ? giveBack(.lost) : nil
             }
+            if mayStartEarly { return .running(ProgramRun(on: settled, of: &shards, at: now, &outbox)) }
             outbox.log(
                 .info, "Got \(shards[settled].names). The program starts when it may identify with Discord.")
             return .awaitingTurn(IdentifyPermit(for: settled, of: shards, at: now))

@@ -80,13 +80,25 @@ struct ChannelTests {
         arguments: [false, true])
     func earlyStart(hasAdapter: Bool) {
         var stage = Stage(hasNeighbours: true)
-        (stage.runner.mayStartEarly, stage.firstTurnAt) = (hasAdapter, stage.now + .seconds(20))
-        stage.run(seconds: 1)
+        stage.firstTurnAt = stage.now + .seconds(20)
+        stage.run(seconds: 0.5)
+        stage.runner.mayStartEarly = hasAdapter
+        stage.run(seconds: 0.5)
         stage.hand(.messages([.hello, .identify(shard: 0)]))
         stage.run(seconds: 18)
         #expect((stage.program != nil) == hasAdapter && turnRequests(stage).isEmpty)
         stage.run(seconds: 5)
         #expect(stage.program != nil && stage.turns.count == (hasAdapter ? 1 : 0))
+    }
+
+    @Test("A program that is known to have an adapter asks only for the turns of its shards")
+    func startWithoutTurn() {
+        var stage = Stage(hasNeighbours: true)
+        stage.runner.mayStartEarly = true
+        stage.run(seconds: 0.2)
+        stage.hand(.messages([.hello, .identify(shard: 0)]))
+        stage.run(seconds: 0.2)
+        #expect(stage.turns.count == 1 && stage.count(\.isIdentify) == 0)
     }
 
     @Test("A program that closes its channel is disconnected after a second, and then hangs")

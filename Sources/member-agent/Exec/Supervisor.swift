@@ -28,9 +28,11 @@ final class Supervisor {
     private var exitCode: Int32?
     private var isEnding = false
     private var measuredAt = Instant.zero
+    private var releasedAt = Clocks.monotonic()
     private var status = ""
 
     private static let measurePeriod = Instant.Span.seconds(15)
+    private static let releasePeriod = Instant.Span.seconds(60)
 
     init(_ plan: ProgramPlan) {
         self.plan = plan
@@ -120,6 +122,10 @@ final class Supervisor {
             let table = ProcessTable()
             for place in places { place.measure(in: table, at: now) }
             measuredAt = now
+        }
+        if now - releasedAt >= Self.releasePeriod {
+            UnusedCode.release()
+            releasedAt = now
         }
         let settled = places.count { $0.hasRunWell(at: now) }
         for place in places {
