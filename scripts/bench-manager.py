@@ -6,9 +6,11 @@
 Method
 - Each runs the same bot with one shard in a process, at its default settings, against a fake Discord of its own with
   max_concurrency 1. They run one after the other. ROLLCALL_AGENT names another executable.
-- Each shard has one guild. While the shard has a session, that gets messages until one is answered. The times end at the last guild's first answer.
+- Each shard has one guild. While the shard has a session, that gets messages until one is answered.
+  The times end at the last guild's first answer.
 - start: from the command. crash: from the SIGKILL of one process, as the median of several processes, 7 s apart.
-- memory: of all processes but the bots, once all run. PSS divides shared pages among their users, and RSS counts them for each.
+- memory: of all processes but the bots, once all run. PSS divides shared pages among their users, and
+  RSS counts them for each.
 """
 
 from __future__ import annotations

@@ -68,6 +68,10 @@ struct ProgramRun: Sendable {
     private mutating func stopIfDue(_ all: ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox) {
         if all[shards].isLost {
             isStopped = true
+            // If the node has said why, that is in the log already.
+            if outbox.hasNeighbours, all[shards].end - now > patience * 2 {
+                return outbox.log(.info, "Stopping the program")
+            }
             return outbox.log(
                 .warning, "Stopping the program: it has lost a shard, or no beat was accepted for too long")
         }

@@ -29,6 +29,8 @@ struct ProgramShards: Sendable {
     var isClosed = false
     /// Whether the node has answered a request for a shard.
     private(set) var wasAnswered = false
+    /// Since when the node has refused without saying that no shard is free.
+    private var refusedSince: Instant?
     private var offer = HostShare.Offer()
     private var places: [Place]
     /// Whether other places of this `exec` ask too. They need not all say that they wait.
@@ -118,7 +120,12 @@ struct ProgramShards: Sendable {
         case .refused(let refusal):
             let isFull = refusal.status == 401
             patience = isFull ? Self.freePatience : Self.resizePatience
-            if held.isEmpty, !hasNeighbours || offer.isFirst && !isFull { outbox.note(refusal) }
+            refusedSince = isFull ? nil : refusedSince ?? now
+            // In a resize, the node has no answer for a spare most of the time.
+            let isNews =
+                refusal.status != 503 || refusal.isHostDrained
+                || now - (refusedSince ?? now) > Self.resizePatience
+            if held.isEmpty, !hasNeighbours || offer.isFirst && !isFull && isNews { outbox.note(refusal) }
             var pause = isFull && settled(at: now) != nil ? Self.furtherShardPeriod : refusal.retryAfter
             if isFull, place == 0, held.isEmpty { pause = Self.sparePeriod }
             if isFull, !offer.isFirst, held.isEmpty { pause = Self.furtherShardPeriod }

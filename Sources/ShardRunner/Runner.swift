@@ -78,6 +78,7 @@ package struct Runner: Sendable {
     package init(_ settings: Settings) {
         self.settings = settings
         shards = ProgramShards(settings, hasFailed: false)
+        outbox.hasNeighbours = settings.hasNeighbours
         outbox.actions = [.status("Waiting for a shard")]
     }
 

@@ -6,6 +6,8 @@ struct RunnerOutbox: Sendable {
         "A shard is lost. If this repeats, another program may have the same --instance."
 
     var actions: [Runner.Action] = []
+    /// Whether there are other places. Then a shard that is taken back is usually part of a resize.
+    var hasNeighbours = false
     private var requestCount: UInt64 = 0
     private var trouble: String?
 
@@ -18,6 +20,9 @@ struct RunnerOutbox: Sendable {
     mutating func log(_ severity: Runner.Severity, _ text: String) { actions.append(.log(severity, text)) }
 
     mutating func note(_ refusal: ShardRefusal) {
+        if hasNeighbours, refusal.status == 401 || refusal.status == 404 {
+            return log(.notice, "The pool has taken the shard back, as it does in a resize.")
+        }
         let text =
             switch refusal.status {
             case 401: "No shard is free. This program waits as a spare."

@@ -72,6 +72,19 @@ def test_places_are_clusters_that_keep_their_numbers(host):
     assert node.numbers() == numbers and node.native("/v1/overview")["problems"] == []
 
 
+@pytest.mark.long
+def test_killed_programs_keep_their_places_beside_free_ones(host):
+    host.node_with(8)
+    places = host.run(BOT, "--processes", "auto")
+    places.wait_said("runs as", 8)
+    eventually("the free places are spares", lambda: "8 spares wait" in shards.operate(host.node, "status").stdout, within=20)
+    names = set(places.programs())
+    for count, process in enumerate(places.programs().values(), 9):
+        os.kill(process, signal.SIGKILL)
+        places.wait_said("runs as", count)
+    assert set(places.programs()) == names
+
+
 def test_two_commands_do_not_share_a_name(host):
     host.node_with(1)
     host.run(BOT, "--processes", "2").wait_said("runs as")

@@ -119,6 +119,8 @@ def test_start_outlives_its_node_and_takes_it_along_when_killed(start):
     assert judge.identifies(host.fake.events()) == 1
     host.bot.kill()
     eventually("nothing is left", lambda: not os.path.exists(f"/proc/{guard}/exe") and not host.fake.live())
+    host.bot.start()
+    eventually("it has its shard again long before the former lease ends", host.fake.live, within=15)
 
 
 @long

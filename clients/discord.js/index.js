@@ -26,7 +26,6 @@ function attach(client) {
   if (client.shard) throw new Error("`member-agent exec` replaces ShardingManager. Let it start the bot's own file.");
   const program = new Program();
   let reporter;
-  let ending;
   isAttached = true;
 
   client.options.shards = [...program.shardIds];
@@ -52,7 +51,7 @@ function attach(client) {
     } catch (error) {
       // Many bots only log this error. The client is destroyed and has lost its token, even if it connects later.
       process.exitCode = 1;
-      ending ??= setTimeout(() => process.exit(1), LAST_WORDS_MS).unref();
+      setTimeout(() => process.exit(1), LAST_WORDS_MS).unref();
       await program.send({ type: "state", state: "disconnected", close_code: error?.code === "TokenInvalid" ? AUTHENTICATION_FAILED : 0 });
       throw error;
     }

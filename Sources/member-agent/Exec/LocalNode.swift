@@ -1,5 +1,6 @@
 import GossipCore
 import GossipRuntime
+import Operations
 import ShardRunner
 import Synchronization
 
@@ -12,7 +13,9 @@ final class LocalNode {
     }
 
     /// The first answer of Discord takes some seconds at most.
-    private static let sizePatience = Instant.Span.seconds(30)
+    private static let sizePatience = Instant.Span.seconds(10)
+    /// A planned change passes within this time, and is no news.
+    private static let newsPatience = Instant.Span.seconds(10)
     private static let restartPause = Instant.Span.seconds(2)
     /// More than the node needs for a clean stop.
     private static let stopPatience = Instant.Span.seconds(6)
@@ -41,7 +44,11 @@ final class LocalNode {
         if let code = process?.poll(exits) {
             (process, restartAt) = (nil, now + Self.restartPause)
             guard !isStopping else { return true }
-            guard isReady else { return false }
+            guard isReady else {
+                ProcessLog.write(
+                    line: "member-agent: The node did not start. Does `start` or another node run already?")
+                return false
+            }
             ProcessLog.write(line: "The node ended with \(code). It starts again.")
         }
         if process == nil, !isStopping, now >= restartAt {
@@ -60,10 +67,10 @@ final class LocalNode {
         return process == nil
     }
 
-    /// Prints the address of the view, and then each change of its headline and each new problem.
+    /// Prints the address of the view, and then its headline and each problem once they have lasted.
     private static func watch(_ progress: Progress, _ state: StartedState, region: String) async {
         let (begin, formerAccess) = (Clocks.monotonic(), LocalAccess(in: state.directory))
-        var (said, shards, askedAt) = ([String](), Int?.none, Instant.zero)
+        var (said, seen, shards, askedAt) = ([String](), [String: Instant](), Int?.none, Instant.zero)
         while true {
             try? await Task.sleep(for: .milliseconds(shards == nil ? 50 : 1_000))
             if shards == nil, Clocks.monotonic() - begin > sizePatience {
@@ -89,12 +96,15 @@ final class LocalNode {
                 progress.phase.withLock { $0 = .ready }
             }
             if exchange(&shards, with: size) != size { state.record(region: region, shards: size) }
-            let problems = judgement.problems.filter { $0.severity != "notice" }
-            let lines = [judgement.headline.text] + problems.map { "\($0.what.text). \($0.remedy.text)" }
-            for line in lines where !said.contains(line) {
+            let problems = judgement.problems.filter { $0.severity != "notice" }.map(\.what.text)
+            let lines = [judgement.headline.text] + problems.map { "\($0). `member-agent doctor` says more." }
+            seen = Dictionary(lines.map { ($0, seen[$0] ?? askedAt) }) { first, _ in first }
+            let isUp = judgement.bots == .up && problems.isEmpty
+            let lasting = lines.filter { isUp || askedAt - (seen[$0] ?? askedAt) >= newsPatience }
+            for line in lasting where !said.contains(line) {
                 ProcessLog.write(line: TerminalText.printable(line))
             }
-            said = lines
+            said = lasting
         }
     }
 }

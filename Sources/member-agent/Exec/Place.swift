@@ -34,11 +34,17 @@ final class Place {
     func hasRunWell(at now: Instant) -> Bool { running.map { now - $0.startedAt > Self.minute } ?? false }
 
     func measure(in table: ProcessTable, at now: Instant) {
-        if let running { report.measure(running.program.usage(in: table), at: now) }
+        // A program that is still loading would look small.
+        guard let running, now - running.startedAt > .seconds(3) else { return }
+        report.measure(running.program.usage(in: table), at: now)
     }
 
-    func tick(_ exits: [ChildProcesses.Exit], in exec: Supervisor) {
-        for input in [.tick] + (running?.poll(exits) ?? []) { handle(input, in: exec) }
+    func listen(_ exits: [ChildProcesses.Exit], in exec: Supervisor) {
+        for input in running?.poll(exits) ?? [] { handle(input, in: exec) }
+    }
+
+    func tick(in exec: Supervisor) {
+        handle(.tick, in: exec)
         guard runner.activity != .ended,
             let request = report.request(
                 connected: runner.connected, looks: exec.lacksSize && number == 0, at: Clocks.monotonic())
@@ -92,7 +98,8 @@ final class Place {
             exec.hasAdapter = false
             do {
                 running = try RunningProgram(
-                    at: name, on: grants, patience: patience, until: end, lifelines: client.lifelines,
+                    at: name, in: report.fleet, on: grants, patience: patience, until: end,
+                    lifelines: client.lifelines,
                     in: exec)
                 report.onStart(on: grants, at: Clocks.monotonic())
                 return .started(canNotify: running?.canNotify == true)

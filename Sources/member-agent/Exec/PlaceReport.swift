@@ -36,7 +36,7 @@ struct PlaceReport {
 
     private let name: String
     /// That of the first node that answers, unless it is given. So another node's region does not renumber the place.
-    private var fleet: String?
+    private(set) var fleet: String?
     /// Whether Argus in the program would report under the same name.
     private let isNameShared: Bool
     private let asksWhileFree: Bool

@@ -31,7 +31,7 @@ struct ProgramPlan {
             after: base, from: former.map { $0.index + 1 } ?? 0, at: "\(client.nodes[0].endpoint)")
     }
 
-    func environment(at place: PlaceName, on grants: [ShardGrant]) -> [String: String] {
+    func environment(at place: PlaceName, in fleet: String?, on grants: [ShardGrant]) -> [String: String] {
         let numbers = grants.map(\.shard).sorted().map { "\($0)" }
         var environment = environment
         environment["SHARD_ID"] = numbers.count == 1 ? numbers[0] : nil
@@ -48,6 +48,7 @@ struct ProgramPlan {
         guard limit != nil else { return environment }
         // So that Argus in the program reports as the same cluster.
         environment["ARGUS_FLEET_ID"] = place.text
+        if let fleet { environment["ARGUS_FLEET_GROUP"] = fleet }
         if environment["ARGUS_CLUSTER_ID"] != nil { environment["ARGUS_CLUSTER_ID"] = place.text }
         // Python would hold its output back, since that goes to a pipe.
         environment["PYTHONUNBUFFERED"] = environment["PYTHONUNBUFFERED"] ?? "1"

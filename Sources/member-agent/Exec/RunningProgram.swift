@@ -18,11 +18,12 @@ final class RunningProgram {
     var canNotify: Bool { socket != nil }
 
     init(
-        at place: PlaceName, on grants: [ShardGrant], patience: Instant.Span, until end: Instant,
+        at place: PlaceName, in fleet: String?, on grants: [ShardGrant], patience: Instant.Span,
+        until end: Instant,
         lifelines: Lifelines?, in exec: Supervisor
     ) throws(Failure) {
         let plan = exec.plan
-        var environment = plan.environment(at: place, on: grants)
+        var environment = plan.environment(at: place, in: fleet, on: grants)
         var directory: SocketDirectory?
         // A container with a read-only root still has `/dev/shm`.
         for parent in [environment["TMPDIR"] ?? "", "/tmp", "/dev/shm"]

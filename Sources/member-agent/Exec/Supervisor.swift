@@ -92,6 +92,7 @@ final class Supervisor {
     private var wantedCount: Int { share?.count(places.map(\.runner.activity)) ?? 1 }
 
     private func end() {
+        if !isEnding, plan.limit != nil, !places.isEmpty { log.info("Stopping all programs") }
         isEnding = true
         for place in places { place.handle(.end, in: self) }
     }
@@ -130,8 +131,11 @@ final class Supervisor {
         let settled = places.count { $0.hasRunWell(at: now) }
         for place in places {
             place.runner.mayGiveUp = settled == (place.hasRunWell(at: now) ? 1 : 0)
-            place.tick(exits, in: self)
+            place.listen(exits, in: self)
         }
+        // A free place must not ask in the tick in which its neighbour gives a shard back.
+        offerPlaces()
+        for place in places { place.tick(in: self) }
         tellStatus()
     }
 

@@ -108,6 +108,8 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
 
     bot.dispatch, bot._connection.dispatch = watching(bot.dispatch), watching(bot._connection.dispatch)
 
+    call: Any = getattr(getattr(bot, "tree", None), "_call", None)
+
     async def watched_call(interaction: Any) -> None:
         has_failed = True
         try:
@@ -119,7 +121,7 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
                 figures.on_command(interaction.id, has_failed)
 
     # The slash commands of discord.py have no event for an error.
-    if call := getattr(getattr(bot, "tree", None), "_call", None):
+    if call:
         bot.tree._call = watched_call
 
 

@@ -52,7 +52,8 @@ class Figures:
         shards = []
         for shard_id in self._shard_ids:
             latency = cache.latencies.get(shard_id, math.nan)
-            shards.append({"id": shard_id, "guilds": guilds[shard_id], "latency": latency if 0 <= latency < math.inf else None})
+            is_known = 0 <= latency < math.inf
+            shards.append({"id": shard_id, "guilds": guilds[shard_id], "latency": latency if is_known else None})
         durations, self._durations = self._durations, []
         return {"shards": shards, "cached_users": cache.users, "durations": durations, "has_argus": "argus" in sys.modules,
                 **self.counts}

@@ -76,7 +76,7 @@ class Program:
     def send(self, kind: str, **fields: Any) -> None:
         try:
             if self._socket is not None:
-                self._socket.sendall(json.dumps({"type": kind, **fields}).encode() + b"\n", getattr(socket, "MSG_NOSIGNAL", 0))
+                self._socket.sendall(json.dumps({"type": kind, **fields}).encode() + b"\n")
         except OSError as error:
             log.warning("Cannot report to member-agent exec: %s", error)
 
