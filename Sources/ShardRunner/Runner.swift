@@ -228,7 +228,10 @@ package struct Runner: Sendable {
     private mutating func phase(after outcome: Outcome, at now: Instant) -> Phase {
         exitCode = 0
         switch outcome {
-        case .lost: return .pausing(until: now + .seconds(1), hasFailed: false)
+        case .lost:
+            // In a pause, the reserve of another host would get the shard, and a rolling restart would undo the spread.
+            let isPrompt = settings.hasNeighbours && shards.held.contains(where: \.hasProgram)
+            return .pausing(until: now + .seconds(isPrompt ? 0 : 1), hasFailed: false)
         case .lostOffline: return .pausing(until: now + Self.spareHeadStart, hasFailed: true)
         case .exited(let code, let span):
             exitCode = code

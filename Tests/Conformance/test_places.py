@@ -64,12 +64,14 @@ def test_places_are_clusters_that_keep_their_numbers(host):
     eventually("the view has its restart and its memory", within=40, probe=lambda: any(
         (extra := it["extra"] or {}).get("restarts") == 1 and extra["memory_mib"] > 1 for it in shards.board(node).values()))
     eventually("the history names it", lambda: f"asia #{numbers[names[1]][1]}" in shards.operate(node, "events").stdout)
-    assert places.stop() == 0 and not shards.board(node)
+    assert places.stop() == 0
+    eventually("the shards are given back", lambda: not shards.board(node))
 
     again = host.run(BOT, "--processes", "5")
     again.wait_said("runs as", 3)
     host.wait_up()
-    assert node.numbers() == numbers and node.native("/v1/overview")["problems"] == []
+    assert node.numbers() == numbers
+    eventually("there is no problem", lambda: node.native("/v1/overview")["problems"] == [])
 
 
 @pytest.mark.long

@@ -62,7 +62,8 @@ def test_it_installs_without_swift_and_does_not_start(booted):
 
 
 def test_units_are_valid_and_confined(booted):
-    verified = booted.run("sh", "-c", "systemd-analyze verify --man=no rollcall.service rollcall@x.service 2>&1")
+    units = "rollcall.service rollcall@x.service rollcall-bot@root.service"
+    verified = booted.run("sh", "-c", f"systemd-analyze verify --man=no {units} 2>&1")
     assert verified == ""
     # The threshold is ten times the score.
     booted.run("systemd-analyze", "security", "--offline=true", "--threshold=20", "rollcall.service")

@@ -17,6 +17,8 @@ private struct Hosts {
     var hosts: [Int: Host] = [:]
     /// The host of each shard that is granted.
     var holders: [Int: Int] = [:]
+    /// The shard that an operator wants back.
+    var leaving: Int?
     private let shardsEach: Int
     private var betterSpares: [[Int]: Instant] = [:]
     private var answers: [(host: Int, place: Int, id: RequestID, answer: NodeAnswer)] = []
@@ -86,7 +88,8 @@ private struct Hosts {
                 ShardGrant(
                     session: "\(shard)", shard: shard, shards: shards, end: now + .seconds(60),
                     span: .seconds(60)))
-        case .beat: return .renewed(until: now + .seconds(60), isAskedToLeave: false)
+        case .beat(let session, _, _):
+            return .renewed(until: now + .seconds(60), isAskedToLeave: Int(session) == leaving)
         case .identify, .turn: return .done
         case .disconnect(let session):
             holders[Int(session) ?? 0] = nil
@@ -129,6 +132,30 @@ struct PlacesTests {
             hosts.shards = shards
             hosts.run(seconds: 20)
             #expect(hosts.loads == [shards / 3, shards / 3, shards / 3])
+        }
+    }
+
+    @Test("A rolling restart spreads the shards of the first host, and a second one leaves them there")
+    func rollingRestart() {
+        var hosts = Hosts(shards: 6, nodes: 1)
+        for host in 0..<3 {
+            hosts.nodes = host + 1
+            hosts.start(host)
+            hosts.run(seconds: 20)
+        }
+        #expect(hosts.loads == [6, 0, 0])
+        for _ in 0..<2 {
+            for shard in 0..<6 {
+                guard let host = hosts.holders[shard],
+                    let place = hosts.hosts[host]?.programs.first(where: { $0.value == [shard] })?.key
+                else { continue }
+                hosts.leaving = shard
+                hosts.run(seconds: 6)
+                hosts.leaving = nil
+                hosts.hand(.exited(143), host, place)
+                hosts.run(seconds: 6)
+            }
+            #expect(hosts.loads == [2, 2, 2])
         }
     }
 

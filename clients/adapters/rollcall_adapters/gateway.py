@@ -16,6 +16,7 @@ from typing import Any
 from .program import Program
 
 HEARTBEAT, IDENTIFY, RESUME = 1, 2, 6
+STOPPING_SECONDS = 3
 HELD_COMMANDS_MAX = 30
 """They are sent at once after the identify, and Discord allows 120 payloads a minute."""
 
@@ -73,6 +74,12 @@ class Shard:
         if self._waiting is not None:
             self._waiting.cancel()
         if not self._is_stopping():
+            self._report_loss(close_code)
+        else:  # The process usually ends before this.
+            asyncio.get_running_loop().call_later(STOPPING_SECONDS, self._report_loss, close_code)
+
+    def _report_loss(self, close_code: int) -> None:
+        if not self.is_open:
             self._program.send("state", shard=self._id, state="disconnected", close_code=close_code)
 
     def on_closed(self, socket: GatedSocket, close_code: int = 0) -> None:

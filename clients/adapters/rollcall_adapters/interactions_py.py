@@ -10,6 +10,9 @@ from .figures import Cache, Figures
 from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
 
+STOP_SECONDS = 5
+"""The time that the library has to end by itself after `stop()`."""
+
 
 def attach(bot: Any, base: Any, program: Program) -> None:
     require_unstarted(bot.user)
@@ -87,7 +90,7 @@ def _fail_when_a_shard_ends(bot: Any, shards: dict[int, Shard]) -> None:
     """The library gives a shard up after one failed reconnect. It then runs without it, or exits with 0 and ends `exec`."""
     state = import_module("interactions.api.gateway.state").ConnectionState
     start_shard, astart = state.start, bot.astart
-    failures: asyncio.Queue[Exception] = asyncio.Queue()
+    failures: asyncio.Queue[Exception | None] = asyncio.Queue()
 
     async def watched_start(self: Any) -> Any:
         if self.client is not bot:
@@ -96,6 +99,8 @@ def _fail_when_a_shard_ends(bot: Any, shards: dict[int, Shard]) -> None:
             await start_shard(self)
             if not bot.http.closed:
                 raise ConnectionError(f"interactions.py has given up shard {self.shard_id}")
+            # After a `stop()` during its start, AutoShardedClient would wait for the stopped shards for ever.
+            asyncio.get_running_loop().call_later(STOP_SECONDS, failures.put_nowait, None)
         except Exception as error:
             shards[self.shard_id].on_disconnected()
             failures.put_nowait(error)
@@ -106,9 +111,10 @@ def _fail_when_a_shard_ends(bot: Any, shards: dict[int, Shard]) -> None:
         running, failure = asyncio.create_task(astart(*arguments, **options)), asyncio.create_task(failures.get())
         try:
             await asyncio.wait([running, failure], return_when=asyncio.FIRST_COMPLETED)
-            if failure.done():
-                raise failure.result()
-            running.result()
+            if not failure.done():
+                running.result()
+            elif error := failure.result():
+                raise error
         finally:
             running.cancel()
             failure.cancel()
