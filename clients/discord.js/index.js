@@ -36,6 +36,7 @@ function attach(client) {
   };
 
   client.on("shardDisconnect", async ({ code }, shard) => {
+    if (client.ws.destroyed) return; // Older versions also tell of their own close.
     // discord.js has given up the shard. It would run without it, or exit with 0, which ends `exec`.
     console.error(`Discord closed shard ${shard} with ${code}`);
     await reporter.onClosed(shard, code);

@@ -55,6 +55,15 @@ struct PoolWatch: Sendable {
             log.note(key(holder.shard), age: .seconds(evidence.age(of: since)), node: homes[holder.shard])
             isWhole = false
         }
+        // In a follower's copy, a short lease can run out before its bot has counted as silent.
+        for holder in pool.holders
+        where holder.state == .grace && holder.wasHeard && holder.endsAt <= evidence.now
+            && holder.shard < pool.size?.shards ?? 0
+        {
+            log.note(
+                key(holder.shard), age: .seconds(evidence.age(of: holder.lastBeat)), node: homes[holder.shard]
+            )
+        }
         for shard in 0..<(pool.wasUsed ? pool.size?.shards ?? 0 : 0) where !held.contains(shard) {
             log.note(key(shard), node: homes[shard])
             isWhole = false

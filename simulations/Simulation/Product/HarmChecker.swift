@@ -80,6 +80,8 @@ struct HarmChecker {
         let holders = world.bots.filter { $0.run != nil }
         switch command.goal {
         case .drain: return isDrained ? nil : "the node is not drained"
+        // The bots of a node that is cut off stop anyway, and it cannot know of them.
+        case .leave where !world.hosts[command.host].reachesMajority: return nil
         case .evacuate, .leave:
             return holders.contains { $0.host == command.host && $0.serves != nil }
                 ? "a shard still runs at its host" : nil

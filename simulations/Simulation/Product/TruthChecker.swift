@@ -1,6 +1,7 @@
 import GossipCore
 import Membership
 import Operations
+import Sharding
 
 /// The checker of INV-17: one node's answer agrees with what the simulator knows, or says that the node is cut off.
 struct TruthChecker {
@@ -51,7 +52,7 @@ struct TruthChecker {
 
     private var missedOutage: String? {
         for (shard, state) in truth.shards.enumerated() where state.failed.isEstablished(at: now) {
-            if isJustGranted(shard), judgement.bots != .up { continue }
+            if awaitsFirstBeat(shard), judgement.bots != .up { continue }
             if judgement.bots == .up || judgement.isHealthy && !state.unreported.isRecent(at: now, plus: 45) {
                 return "it misses the outage of shard \(shard)"
             }
@@ -61,12 +62,17 @@ struct TruthChecker {
         return isDark && judgement.bots == .up ? "it calls the bot up while a shard is offline" : nil
     }
 
-    /// The coordinator knows of a grant a round trip before its bot does.
-    private func isJustGranted(_ shard: Int) -> Bool {
+    /// Whether the shard has a grant that is on its way, or has reached no bot. No node can tell that from a bot that does
+    /// not report, and has 45 s for its first beat.
+    private func awaitsFirstBeat(_ shard: Int) -> Bool {
+        guard !world.bots.contains(where: { $0.run?.shard.number == shard }) else { return false }
         let picture = assessment.picture
-        return picture.pools.flatMap(\.holders).contains {
-            $0.shard == shard && $0.state == .held && picture.generatedAt.age(of: $0.since) < 2_000
-        }
+        guard let holder = picture.pools.first?.holders.first(where: { $0.shard == shard }),
+            holder.state == .held, holder.report.gateway == nil
+        else { return false }
+        // A node repeats a request for some seconds, and each answer counts as a sign of life.
+        return holder.lastBeat.age(of: holder.since) < 5_000
+            && picture.generatedAt.age(of: holder.since) < 45_000
     }
 
     private var missedHost: String? {
