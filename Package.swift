@@ -78,7 +78,7 @@ let package = Package(
         .target(
             name: "ShardRunner",
             dependencies: [
-                "CProcess", "GossipCore", "GossipRuntime",
+                "CProcess", "GossipCore", "GossipRuntime", "Membership",
                 .product(name: "SystemPackage", package: "swift-system"),
             ],
             exclude: ["README.md"],

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Membership
 
 /// A line from a program to `exec` (docs/channel.md).
 package enum ChannelMessage: Hashable, Sendable {
@@ -21,7 +22,11 @@ package enum ChannelMessage: Hashable, Sendable {
 
     /// - Returns: nil unless the line is a JSON object with the fields that its type needs.
     init?(line: some Sequence<UInt8>) {
-        let (data, decoder) = (Data(line), JSONDecoder())
+        // `JSONDecoder` can trap on malformed input, which would end all programs of the host.
+        guard let text = JSONText.compacted(Array(line), bytesMax: ChannelReader.lineBytesMax),
+            text.first == UInt8(ascii: "{")
+        else { return nil }
+        let (data, decoder) = (Data(text), JSONDecoder())
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         guard let fields = try? decoder.decode(Fields.self, from: data) else { return nil }
         switch (fields.type, fields.shard, fields.state) {
