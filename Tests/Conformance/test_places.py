@@ -79,7 +79,7 @@ def test_killed_programs_keep_their_places_beside_free_ones(host):
     host.node_with(8)
     places = host.run(BOT, "--processes", "auto")
     places.wait_said("runs as", 8)
-    eventually("the free places are spares", lambda: "8 spares wait" in shards.operate(host.node, "status").stdout, within=20)
+    eventually("the free places are spares", lambda: "8 spares wait" in shards.operate(host.node, "status").stdout)
     names = set(places.programs())
     for count, process in enumerate(places.programs().values(), 9):
         os.kill(process, signal.SIGKILL)
@@ -161,7 +161,8 @@ def test_a_killed_guard_takes_only_its_own_program_along(host):
 def test_only_one_process_of_a_program_gets_its_shards(host):
     host.node_with(1)
     second = CHANNEL + "send('hello')\nprint('second:', read()['type'], repr(lines.readline()))"
-    places = host.run(CHANNEL + f"connect()\nimport subprocess\nsubprocess.run([sys.executable, '-c', {second!r}])\ntime.sleep(600)")
+    child = f"import subprocess\nsubprocess.run([sys.executable, '-c', {second!r}])"
+    places = host.run(CHANNEL + f"connect()\n{child}\ntime.sleep(600)")
     places.wait_said("second: refused ''")
     host.wait_up()
 
@@ -207,7 +208,8 @@ def test_mistakes_get_advice(tmp_path, words, advice):
 
 def test_a_line_that_is_no_message_gets_an_error_and_changes_nothing(host):
     host.node_with(1)
-    places = host.run(CHANNEL + "connect()\nsend('state', state='up')\nprint(json.dumps(read()), flush=True)\ntime.sleep(600)")
+    program = "connect()\nsend('state', state='up')\nprint(json.dumps(read()), flush=True)\ntime.sleep(600)"
+    places = host.run(CHANNEL + program)
     places.wait_said('"error"')
     assert json.loads(next(line for line in places.said().splitlines() if line.startswith("{")))["message"]
     host.wait_up()

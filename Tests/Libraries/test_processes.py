@@ -24,7 +24,8 @@ long = pytest.mark.long
 
 
 def program_of(library: str) -> list[str]:
-    return [interpreter(library), str(HERE / ("echo_bot.js" if library == "discord.js" else "echo_bot.py")), library, "plain"]
+    file = "echo_bot.js" if library == "discord.js" else "echo_bot.py"
+    return [interpreter(library), str(HERE / file), library, "plain"]
 
 
 def all_answer(fake: Fake, guilds: int) -> None:
@@ -43,8 +44,8 @@ class Start:
 
     def __init__(self, directory, library: str, count: int) -> None:
         with patch("fakes.HERE", HERE):  # Starts the fake_discord.py of this folder.
-            self.fake = Fake(directory, shards=count, guilds=2 * count, max_concurrency=count, token=TOKEN, heartbeat_ms=2000,
-                             global_limit=1000)
+            self.fake = Fake(directory, shards=count, guilds=2 * count, max_concurrency=count, token=TOKEN,
+                             heartbeat_ms=2000, global_limit=1000)
         self.url = f"http://127.0.0.1:{free_port()}"
         self.bot = BotProcess("start", directory, self.fake.url, {
             "DISCORD_TOKEN": TOKEN, "PYTHONPATH": str(ADAPTERS), "ROLLCALL_STATE_DIR": str(directory / "state"),

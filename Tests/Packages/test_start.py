@@ -56,7 +56,8 @@ class Host:
 
     def numbers(self) -> dict[str, str]:
         token = self.debian.root / "etc/rollcall/read.token"
-        view = json.loads(get(self.debian.init, "/api/fleet/view", token=token.read_text().strip() if token.exists() else ""))
+        secret = token.read_text().strip() if token.exists() else ""
+        view = json.loads(get(self.debian.init, "/api/fleet/view", token=secret))
         return {it["identity"]: f"{fleet['name']} #{it['number']}" for fleet in view["fleets"] for it in fleet["clusters"]}
 
 
@@ -74,13 +75,15 @@ def fake(tmp_path):
 def hosts(tmp_path, package, fake):
     first, url = Debian(tmp_path / "one"), fake.seen_from(f"{NETWORK}.254")
     shutil.copy(package(".deb"), first.root / "rollcall.deb")
-    first.prepare("apt-get", "install", "--yes", "--no-install-recommends", "/rollcall.deb", "python3-venv", "sudo", "procps")
+    first.prepare("apt-get", "install", "--yes", "--no-install-recommends", "/rollcall.deb",
+                  "python3-venv", "sudo", "procps")
     first.prepare("useradd", "--create-home", "--shell", "/bin/bash", "bot")
     (first.root / "etc/sudoers.d/bot").write_text("bot ALL=(ALL) NOPASSWD: ALL\nDefaults !fqdn\n")
     # Only this machine knows how to reach its package index.
     run(sys.executable, "-m", "pip", "download", "--quiet", "--python-version=3.11", "--only-binary=:all:",
         f"--dest={first.root}/wheels", "discord.py", "hatchling")
-    first.prepare("runuser", "--login", "bot", "-c", f"set -e; export PIP_NO_INDEX=1 PIP_FIND_LINKS=/wheels\n{BLOCKS['sh'][0]}")
+    first.prepare("runuser", "--login", "bot", "-c",
+                  f"set -e; export PIP_NO_INDEX=1 PIP_FIND_LINKS=/wheels\n{BLOCKS['sh'][0]}")
     (first.root / "home/bot/bot/bot.py").write_text(BLOCKS["python"][0])
     [packages] = first.root.glob("home/bot/bot/venv/lib/*/site-packages")
     (packages / "towards_fake.py").write_text(TOWARDS_FAKE.format(url=url))
@@ -127,7 +130,7 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     eventually("the view has it", lambda: has(first.type(view), viewed))
     numbers = first.numbers()
     first.type(kill)
-    eventually("it is back", lambda: has(log.read_text(), killed) and log.read_text().count(" is connected") > SHARDS, within=40)
+    eventually("it is back", lambda: has(log.read_text(), killed) and log.read_text().count(" is connected") > SHARDS)
 
     assert "still runs" in run(*first.shell(init), check=False).stderr
     first.type("pkill -INT --exact member-agent")
@@ -145,7 +148,8 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
         host.type(service)
     eventually("all three vote", lambda: "all 3 voters vote" in first.type("sudo member-agent status"), within=60, every=1)
     has(hosts[2].type(spread), healthy)
-    assert sorted(re.findall(r"connected +asia #\d+ +(\w+)", first.type("sudo member-agent shards"))) == ["one", "three", "two"]
+    homes = re.findall(r"connected +asia #\d+ +(\w+)", first.type("sudo member-agent shards"))
+    assert sorted(homes) == ["one", "three", "two"]
     assert hosts[2].numbers().items() >= numbers.items()
 
     first.debian.shut()
