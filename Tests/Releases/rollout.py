@@ -153,7 +153,9 @@ class Rollout:
                 self.note(alarm["kind"], alarm["what"])
         assert not any(damage.values()), f"{damage} {alarms()}"
         assert handled(self.directory).total() > 0.8 * EVENTS_A_SECOND * (time.monotonic() - begin), "the load was too low"
-        self.mesh.same_everywhere("the numbers are kept", lambda node: node.numbers(), self.numbers)
+        # From 0.5.0 on, the program under `exec` becomes a further cluster, in the fleet of its node.
+        self.mesh.same_everywhere("the numbers are kept", lambda node: {
+            identity: name for identity, name in node.numbers().items() if name != ("default", 1)}, self.numbers)
         self.mesh.everywhere("the history is kept", lambda node: grants <= self._history(node, "shard"))
         self.note("outages in the history", len(self._history(self.nodes[0], "outage") - outages))
         self._check_alarms_work(alarms)
