@@ -34,7 +34,6 @@ struct ProgramShards: Sendable {
     private var offer = HostShare.Offer()
     private var places: [Place]
     /// Whether other places of this `exec` ask too. They need not all say that they wait.
-    private let hasNeighbours: Bool
     private let isShort: Bool
     /// Whether the program failed on its former shards.
     let hasFailed: Bool
@@ -46,7 +45,6 @@ struct ProgramShards: Sendable {
     init(_ settings: Runner.Settings, hasFailed: Bool) {
         places = Array(repeating: .waiting(until: .zero, isSpare: true), count: settings.shardsMax)
         isShort = settings.wantsShortLease
-        hasNeighbours = settings.hasNeighbours
         self.hasFailed = hasFailed
     }
 
@@ -125,7 +123,9 @@ struct ProgramShards: Sendable {
             let isNews =
                 refusal.status != 503 || refusal.isHostDrained
                 || now - (refusedSince ?? now) > Self.resizePatience
-            if held.isEmpty, !hasNeighbours || offer.isFirst && !isFull && isNews { outbox.note(refusal) }
+            if held.isEmpty, !outbox.hasNeighbours || offer.isFirst && !isFull && isNews {
+                outbox.note(refusal)
+            }
             var pause = isFull && settled(at: now) != nil ? Self.furtherShardPeriod : refusal.retryAfter
             if isFull, place == 0, held.isEmpty { pause = Self.sparePeriod }
             if isFull, !offer.isFirst, held.isEmpty { pause = Self.furtherShardPeriod }

@@ -184,9 +184,9 @@ extension Clusters {
     /// `exec` leaves a cluster to a bot that reports itself, unless that is down and was not heard in the present run of the
     /// program.
     /// - Returns: `unknownIdentity` if the place has to register; nil if the heartbeat counts.
-    private func refusal(ofStandIn heartbeat: HeartbeatBody, _ index: Int, at wall: WallTime) -> Answer
-        .Heartbeat?
-    {
+    private func refusal(
+        ofStandIn heartbeat: HeartbeatBody, _ index: Int, at wall: WallTime
+    ) -> Answer.Heartbeat? {
         guard let fleet = heartbeat.standInFleet else { return nil }
         let (entry, uptime) = (table[index].entry, heartbeat.digest?.uptimeSeconds ?? 0)
         if entry.isStandIn { return entry.fleet.text == fleet ? nil : .unknownIdentity }

@@ -32,6 +32,8 @@ extension FleetPicture {
 
         /// Whether it is known to be up, or known to be down.
         package var isKnown: Bool { isUp || down != nil }
+        /// `asia #3`, or the identity while the number is pending.
+        package var name: String { number.map { "\(fleet) #\($0.value)" } ?? identity }
 
         package init(
             identity: String, fleet: String, number: ClusterNumber?, down: DownReason?, since: WallTime,

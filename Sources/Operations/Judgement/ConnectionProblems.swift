@@ -64,7 +64,7 @@ enum ConnectionProblems {
             "\(Evidence.shards(dark.map(\.shard), of: pool)) \(dark.count == 1 ? "is" : "are") \(state)",
             why: isMass
                 ? "Most shards fail together, so none is moved.\(closed)"
-                : "Reported at \(evidence.places(of: dark)).\(closed)",
+                : "Reported at \(evidence.location(of: dark)).\(closed)",
             remedy: isMass
                 ? "Check Discord's status, your network, and the bot's last deploy."
                 : "Read the bot's log.\(move)")
@@ -92,7 +92,7 @@ enum ConnectionProblems {
             .shardStarting, pool.name, .down, shards: stuck.map(\.shard),
             "\(Evidence.shards(stuck.map(\.shard), of: pool)) \(stuck.count == 1 ? "is" : "are") still starting",
             why: "The bot's turn to identify was over a minute ago.",
-            remedy: "Read the bot's log at \(evidence.places(of: stuck)).")
+            remedy: "Read the bot's log at \(evidence.location(of: stuck)).")
     }
 
     private static func loops(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
@@ -111,7 +111,7 @@ enum ConnectionProblems {
             .crashLoop, pool.name, isDark ? .down : .warning, shards: loops.map(\.shard),
             "\(Evidence.shards(loops.map(\.shard), of: pool)) \(loops.count == 1 ? "identifies" : "identify") again and again",
             why:
-                "The bot at \(nodes(loops.map(\.node), evidence)) crashes or is disconnected after each start. Its identifies are slowed down, to keep enough for the others.",
+                "The bot at \(evidence.names(of: loops.map(\.node))) crashes or is disconnected after each start. Its identifies are slowed down, to keep enough for the others.",
             remedy:
                 "Read the bot's log. Once it is repaired, restart node \(node: pool.coordinator ?? "") to end the wait. Restart \(command: "member-agent exec") too, if you use it."
         )
@@ -125,10 +125,6 @@ enum ConnectionProblems {
                 why: "It is wrong, or was reset. Rollcall counts the identifies by itself meanwhile.",
                 remedy: "Give that node the current token, and restart it.")
         }
-    }
-
-    private static func nodes(_ nodes: [NodeID], _ evidence: Evidence) -> Phrase {
-        .list(Set(nodes).sorted().map(evidence.name(of:)))
     }
 }
 

@@ -104,9 +104,11 @@ struct Evidence {
         return onsets.map { $0.age(at: picture.now).seconds }.max() ?? 0
     }
 
+    func names(of nodes: [NodeID]) -> Phrase { .list(Set(nodes).sorted().map(name(of:))) }
+
     /// `tokyo-1`, or `tokyo-1 (asia #3)` if the clusters of the bots are known.
-    func places(of holders: [ShardPool.Holder]) -> Phrase {
-        let nodes = Phrase.list(Set(holders.map(\.home)).sorted().map(name(of:)))
+    func location(of holders: [ShardPool.Holder]) -> Phrase {
+        let nodes = names(of: holders.map(\.home))
         let identities = Set(holders.compactMap(\.cluster?.identity))
         guard !identities.isEmpty else { return nodes }
         let clusters = picture.fleets.flatMap(\.clusters).filter { identities.contains($0.identity) }

@@ -71,8 +71,7 @@ extension Phrase: ExpressibleByStringInterpolation {
         package mutating func appendInterpolation(node: String) { phrase.append(.node(node)) }
         package mutating func appendInterpolation(fleet: String) { phrase.append(.fleet(fleet)) }
         package mutating func appendInterpolation(cluster: FleetPicture.Cluster) {
-            let name = cluster.number.map { "\(cluster.fleet) #\($0.value)" } ?? cluster.identity
-            phrase.append(.cluster(identity: cluster.identity, name: name))
+            phrase.append(.cluster(identity: cluster.identity, name: cluster.name))
         }
         package mutating func appendInterpolation(shards text: String, of pool: ShardPool) {
             phrase.append(.shards(application: pool.name, text: text))

@@ -62,9 +62,8 @@ package struct HostShare: Sendable {
         case .fixed(let count): return count
         case .automatic(let cap):
             guard let processes else { return 1 }
-            let busy = places.count { $0 != .free && $0 != .ended }
             // A node may have no bots. Then the others run more than their share.
-            let hosts = min(max(nodes ?? 1, 1), Self.divide(processes, by: max(busy, 1)))
+            let hosts = min(max(nodes ?? 1, 1), Self.divide(processes, by: max(Self.busy(places), 1)))
             return min(cap, Self.divide(2 * processes, by: hosts))
         }
     }
@@ -79,7 +78,7 @@ package struct HostShare: Sendable {
         let isHeld = nodes == nil || places.contains { if case .returning = $0 { true } else { false } }
         let room = count(places) - places.count { $0 != .free }
         var even = (processes.map { Self.divide($0, by: max(nodes ?? 1, 1)) } ?? 1)
-        even -= places.count { $0 != .free && $0 != .ended }
+        even -= Self.busy(places)
         let isOverShare = even < 0 && processes != nil
         // Places that ask at once would split the free shards between them.
         if shardsEach > 1 { even = min(even, 1) }
@@ -95,6 +94,10 @@ package struct HostShare: Sendable {
 
     /// How many programs the pool needs.
     private var processes: Int? { shards.map { Self.divide(max($0, 1), by: shardsEach) } }
+
+    private static func busy(_ places: [Runner.Activity]) -> Int {
+        places.count { $0 != .free && $0 != .ended }
+    }
 
     private static func divide(_ count: Int, by divisor: Int) -> Int { (count + divisor - 1) / divisor }
 }

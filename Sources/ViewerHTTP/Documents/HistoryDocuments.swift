@@ -63,9 +63,7 @@ enum HistoryDocument {
         _ book: Logbook, isComplete: Bool, _ query: HistoryQuery, _ fleets: [FleetPicture.Fleet]
     ) -> JSONWriter {
         var names: [String: String] = [:]
-        for cluster in fleets.lazy.flatMap(\.clusters) {
-            names[cluster.identity] = cluster.number.map { "\(cluster.fleet) #\($0.value)" }
-        }
+        for cluster in fleets.lazy.flatMap(\.clusters) { names[cluster.identity] = cluster.name }
         // Another node's clock may be ahead of the present, but what lies days ahead would stay the newest event for ever.
         let until =
             query.window.upperBound >= query.now.milliseconds
