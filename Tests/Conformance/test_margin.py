@@ -22,6 +22,10 @@ def test_a_node_that_nobody_asked_shows_the_spares_and_an_old_outage(world):
     world.wait_voters(1)
     voter, other = (first, second) if first.status()["is_voter"] else (second, first)
     session = shards.take(voter, "holder")["session_id"]
+    # Otherwise the outage would go back to the voter's first look at the pool, which dates nothing.
+    assert shards.beat(voter, session, gateway_state="connected").ok
+    eventually("the voter has seen the shard run",
+               lambda: voter.native("/v1/shards")["applications"][0]["shard_states"][0]["state"] == "connected")
 
     def spare_is_counted() -> bool:
         assert shards.connect(voter, "spare").status_code == 401

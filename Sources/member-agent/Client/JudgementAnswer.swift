@@ -28,6 +28,19 @@ struct ProblemAnswer: Codable, Equatable {
     var why: PhraseAnswer
     var remedy: PhraseAnswer
     var consequences: [PhraseAnswer] = []
+
+    private enum CodingKeys: CodingKey { case severity, since, what, why, remedy, consequences }
+
+    /// An unknown start is null, as in the node's own answer.
+    func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: CodingKeys.self)
+        try fields.encode(severity, forKey: .severity)
+        try fields.encode(since, forKey: .since)
+        try fields.encode(what, forKey: .what)
+        try fields.encode(why, forKey: .why)
+        try fields.encode(remedy, forKey: .remedy)
+        try fields.encode(consequences, forKey: .consequences)
+    }
 }
 
 /// A text whose names and commands are marked.
