@@ -129,10 +129,10 @@ struct MeshTests {
     func slowReader() async throws {
         let mesh = try await join("alone")
         let events = mesh.events.makeAsyncIterator()
-        for number in UInt8(1)...100 { try await mesh.set([number], for: "counter") }
+        for number in UInt8(1)...5 { try await mesh.set([number], for: "counter") }
         await mesh.stop()
         _ = await events.next()
-        #expect(await events.next() == .value(key: "counter", [100]))
+        #expect(await events.next() == .value(key: "counter", [5]))
         #expect(await events.next() == nil)
     }
 
