@@ -703,6 +703,14 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-16",
     ),
     Mutant(
+        "waitsForItsOwnTerm",
+        SHARDS + "Election/Election.swift",
+        "candidacies.suffix(3) + [request]",
+        "[request].suffix(0)",
+        "--shards --story regions --seed 771",
+        "INV-16",
+    ),
+    Mutant(
         "overlooksCutLinks",
         "Sources/GossipCore/Paths/LinkWatch.swift",
         "roundsMax = 6",

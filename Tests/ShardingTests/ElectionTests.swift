@@ -34,4 +34,28 @@ struct ElectionTests {
         #expect(!first.mayAct(at: now))
         #expect(Int((now - .zero).seconds) == takeoverSecond)
     }
+
+    @Test(
+        "A voter that never heard of its own election asks again at once, and still honours its predecessor")
+    func lostOutcome() throws {
+        var first = Election(own: NodeID(high: 0, low: 1), boot: 1)
+        var second = Election(own: NodeID(high: 0, low: 2), boot: 2)
+        var register = first.takeOver(rank: 0, hold: 70_000, at: .zero) { _ in }?.applied(to: nil)
+        second.see(register, at: .zero)
+        for seconds in [5, 6, 7] {
+            let now = Instant.zero + .seconds(seconds)
+            let change = second.takeOver(rank: 0, hold: 1_000, at: now) { _ in }
+            register = try #require(change?.applied(to: register))
+            second.see(register, at: now)
+            if seconds < 7 { _ = second.decided(.unknown, at: now) }
+            #expect(!second.mayAct(at: now))
+        }
+        let now = Instant.zero + .seconds(7)
+        guard case .elected(_, _, let former?) = second.decided(.decided(register), at: now) else {
+            Issue.record("it is not elected")
+            return
+        }
+        #expect(second.mayAct(at: now))
+        #expect(former.hold == 70_000 && former.answeredUntil >= .zero + .seconds(4))
+    }
 }

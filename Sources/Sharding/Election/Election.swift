@@ -40,6 +40,8 @@ struct Election: Sendable {
     /// Until when this voter may act as the coordinator.
     private var rightEnd = Instant.zero
     private var request: Request?
+    /// The last requests to take over, until this voter knows that it is elected.
+    private var candidacies: [Request] = []
     /// When this voter last asked to renew.
     private var askedAt = Instant.zero
     /// The number of the last request to write the register.
@@ -170,6 +172,7 @@ struct Election: Sendable {
         rank: Int, hold: UInt64, at now: Instant, _ update: (inout PoolRecord) -> Void
     ) -> RegisterChange? {
         guard record == nil, request == nil else { return nil }
+        defer { if let request { candidacies = candidacies.suffix(3) + [request] } }
         guard let seen else {
             let since = unclaimedSince ?? now
             unclaimedSince = since
@@ -182,6 +185,13 @@ struct Election: Sendable {
             let former = Predecessors(answeredUntil: now, hold: hold + 3_000, turnsEnd: now)
             request = Request(record: next, at: now, predecessors: mayHaveLostGrants ? former : nil)
             return .ifEmpty(next.encoded)
+        }
+        // The request was written, and its outcome lost. Nobody has acted in this term, so there is nothing to wait for.
+        if let candidacy = candidacies.first(where: { $0.record == seen.record }) {
+            var next = seen.record
+            next.renewal = nextNumber()
+            request = Request(record: next, at: now, predecessors: candidacy.predecessors)
+            return Self.replace(seen.record, by: next)
         }
         let farewell = farewell.flatMap { $0.ends(seen.record, at: now) ? $0 : nil }
         // A coordinator that has lost its vote, or exits at once, cannot write its resignation.
@@ -240,6 +250,7 @@ struct Election: Sendable {
         rightEnd = request.at + Self.right + standing.extra
         defer { record = standing }
         guard record == nil else { return .renewed(standing, askedAt: request.at) }
+        candidacies = []
         return .elected(standing, askedAt: request.at, after: request.predecessors)
     }
 
