@@ -67,7 +67,7 @@ package enum NodeAnswer: Hashable, Sendable {
 
 extension Runner {
     package enum Input: Sendable {
-        /// Due every `tickPeriod`. The runner takes a longer gap for a pause of its process.
+        /// Due at least every `tickPeriod`. The runner takes a longer gap for a pause of its process.
         case tick
         case answer(RequestID, NodeAnswer)
         /// Follows `Action.start` at once. `canNotify` says whether the program has a `NOTIFY_SOCKET`.

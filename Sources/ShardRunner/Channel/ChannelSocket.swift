@@ -19,6 +19,10 @@ package final class ChannelSocket {
         var unsent: [UInt8] = []
         var isOwner = false
         var isClosed = false
+        /// What was read in the present `Runner.tickPeriod`.
+        var used = (since: Instant.zero, lines: 0, bytes: 0)
+
+        var isSpent: Bool { used.lines >= ChannelReader.linesMax || used.bytes >= ChannelReader.readBytesMax }
     }
 
     package static let variable = "ROLLCALL_CHANNEL"
@@ -41,17 +45,30 @@ package final class ChannelSocket {
 
     deinit { for descriptor in connections.map(\.descriptor) + [listener] { close(descriptor) } }
 
+    /// Those on which input would be read at once.
+    package var descriptors: [Int32] {
+        connections.filter { !$0.isSpent }.map(\.descriptor)
+            + (connections.count < Self.connectionsMax ? [listener] : [])
+    }
+
     /// Call it once a tick.
+    /// - Parameter isLast: whether the program has ended. Then the rate has no limit.
     /// - Returns: the messages of the owner, and whether its connection has ended after them.
-    package func poll() -> (messages: [ChannelMessage], hasEnded: Bool) {
+    package func poll(isLast: Bool) -> (messages: [ChannelMessage], hasEnded: Bool) {
         while connections.count < Self.connectionsMax, case let new = accept(listener, nil, nil), new >= 0 {
             GuardSocket.keepToItself(new)
             GuardSocket.waitNoMore(new)
             connections.append(Connection(descriptor: new))
         }
         var messages: [ChannelMessage] = []
+        let now = Clocks.monotonic()
         for index in connections.indices {
-            for item in read(&connections[index]) where !connections[index].isClosed {
+            if isLast || now - connections[index].used.since >= Runner.tickPeriod {
+                connections[index].used = (now, 0, 0)
+            }
+            let items = connections[index].isSpent ? [] : read(&connections[index])
+            connections[index].used.lines += items.count
+            for item in items where !connections[index].isClosed {
                 if let message = take(item, from: index) { messages.append(message) }
             }
             flush(&connections[index])
@@ -106,6 +123,7 @@ package final class ChannelSocket {
         return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: ChannelReader.readBytesMax) { bytes in
             let count = recv(connection.descriptor, bytes.baseAddress, ChannelReader.readBytesMax, 0)
             if count == 0 || count < 0 && errno != EAGAIN && errno != EINTR { connection.isClosed = true }
+            connection.used.bytes += max(count, 0)
             return count > 0 ? connection.reader.take(bytes[..<count]) : []
         }
     }

@@ -16,7 +16,8 @@ package final class GuardedProgram {
     private let guardian: pid_t
     /// nil until the guard has started it.
     private var program: pid_t?
-    private let socket: Int32
+    /// It becomes readable when the guard ends.
+    package let socket: Int32
     private var end: Instant
     private var exitCode: Int32?
     /// Whether the guard was killed. Then it has left its program behind.

@@ -31,6 +31,8 @@ final class Place {
         client.instance = plan.instance.map { hasNeighbours ? name.text : $0 }
     }
 
+    var descriptors: [Int32] { running?.descriptors ?? [] }
+
     func hasRunWell(at now: Instant) -> Bool { running.map { now - $0.startedAt > Self.minute } ?? false }
 
     func measure(in table: ProcessTable, at now: Instant) {

@@ -17,6 +17,9 @@ final class RunningProgram {
 
     var canNotify: Bool { socket != nil }
 
+    /// Those that become readable when the program speaks or ends.
+    var descriptors: [Int32] { [program.socket] + (channel?.descriptors ?? []) }
+
     init(
         at place: PlaceName, in fleet: String?, on grants: [ShardGrant], patience: Instant.Span,
         until end: Instant,
@@ -53,7 +56,7 @@ final class RunningProgram {
         for exit in exits { check?.onChildExit(exit.process, code: exit.code) }
         var inputs = (socket?.receive() ?? []).map { Runner.Input.notification($0) }
         for _ in 0..<(code == nil ? 1 : Self.lastReads) {
-            guard let (messages, hasEnded) = channel?.poll() else { break }
+            guard let (messages, hasEnded) = channel?.poll(isLast: code != nil) else { break }
             if !messages.isEmpty { inputs.append(.messages(messages)) }
             if hasEnded { inputs.append(.channelEnded) }
         }

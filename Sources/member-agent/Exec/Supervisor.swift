@@ -23,6 +23,7 @@ final class Supervisor {
     /// a turn, if a new version lacks its adapter.
     var hasAdapter = false
     private let events: AsyncStream<Event>
+    private let ticker = Ticker()
     private var places: [Place] = []
     private var share: HostShare?
     private var exitCode: Int32?
@@ -44,7 +45,8 @@ final class Supervisor {
     /// - Parameter node: the node of `member-agent start`. The places wait for it.
     /// - Returns: the exit code of a program that has made `exec` end; otherwise 0.
     func run(beside node: LocalNode? = nil) async -> Int32 {
-        await Self.forwardSignalsAndTicks(to: sink)
+        await Self.forwardSignals(to: sink)
+        ticker.start { [sink] in if case .enqueued = sink.yield(.tick) { true } else { false } }
         for await event in events {
             switch event {
             case .tick: tick(beside: node)
@@ -53,6 +55,8 @@ final class Supervisor {
             case .answer(let place, let id, let answer):
                 share?.take(answer, at: Clocks.monotonic())
                 places[place].handle(.answer(id, answer), in: self)
+                // A place that has given its shard back may ask again now.
+                if answer == .done { sink.yield(.tick) }
             case .reported(let place, let answer):
                 places[place].report.take(answer)
                 let (nodes, shards) = (answer?.nodes ?? share?.nodes ?? 1, answer?.shards ?? share?.shards)
@@ -136,6 +140,7 @@ final class Supervisor {
         // A free place must not ask in the tick in which its neighbour gives a shard back.
         offerPlaces()
         for place in places { place.tick(in: self) }
+        ticker.watch(places.flatMap(\.descriptors))
         tellStatus()
     }
 
@@ -153,17 +158,12 @@ final class Supervisor {
         if exchange(&status, with: text) != text { service.tell(text) }
     }
 
-    private static func forwardSignalsAndTicks(to sink: AsyncStream<Event>.Continuation) async {
+    private static func forwardSignals(to sink: AsyncStream<Event>.Continuation) async {
         let signals = await UnixSignalsSequence(
             trapping: .sigterm, .sigint, .sigquit, .sighup, .sigusr1, .sigusr2)
         Task {
             for await signal in signals {
                 sink.yield([.sigterm, .sigint, .sigquit].contains(signal) ? .end : .signal(signal.rawValue))
-            }
-        }
-        Task {
-            while case .enqueued = sink.yield(.tick) {
-                try? await Task.sleep(for: .nanoseconds(Runner.tickPeriod.nanoseconds))
             }
         }
     }
