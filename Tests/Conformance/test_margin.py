@@ -47,3 +47,15 @@ def test_a_node_that_nobody_asked_shows_the_spares_and_an_old_outage(world):
     margin = json.loads(shards.operate(other, "status", "--json").stdout)["margin"]
     assert margin["voters"] == [{"name": voter.name, "state": "voting"}]
     assert (margin["hosts_that_may_fail"], margin["pools"][0]["spares"], margin["alerting_nodes"]) == (0, 0, [])
+
+
+@pytest.mark.long
+def test_doctor_asks_for_no_process_while_a_spare_waits_for_a_former_lease(world):
+    world.settings |= {"max_seconds": 5, "lease_grace": 60}
+    (node,) = world.grow(1).nodes
+    shards.take(node, "holder")
+
+    def advice() -> str:
+        assert shards.connect(node, "spare").status_code == 401
+        return node.native("/v1/overview")["problems"] and shards.operate(node, "doctor").stdout
+    eventually("it says to wait", lambda: "Spares wait, and take over" in (advice() or ""), within=20, every=0.5)

@@ -213,3 +213,14 @@ def test_a_line_that_is_no_message_gets_an_error_and_changes_nothing(host):
     places.wait_said('"error"')
     assert json.loads(next(line for line in places.said().splitlines() if line.startswith("{")))["message"]
     host.wait_up()
+
+
+@pytest.mark.long
+def test_automatic_places_follow_automatic_growth(host):
+    node = host.node_with(2, grow_to=4)
+    places = host.run(CHANNEL + "connect()\nsend('figures', shards=[{'id': shard, 'guilds': 4400 // int(os.environ["
+                      "'SHARD_COUNT'])}])\ntime.sleep(3600)", "--processes", "auto")
+    eventually("the pool has grown", lambda: len(shards.board(node)) == 4, within=700, every=2)
+    host.wait_up()
+    eventually("it has room to double again", lambda: "4 spares wait" in shards.operate(node, "status").stdout, within=30)
+    assert len(places.programs()) == 4

@@ -72,6 +72,11 @@ enum PoolProblems {
             Bots get no shard at \(.list(drained.map { "\(node: $0)" })), because of a drain. If they wait there, run \
             \(command: "member-agent drain --undo") on that host. Otherwise:\(" ")
             """
+        let isLeased = missing.allSatisfy { shard in pool.holders.contains { $0.shard == shard } }
+        let wait: Phrase? =
+            free > 0 && pool.spares >= free && isLeased
+            ? "Spares wait, and take over when the former leases have ended, within \(evidence.takeoverSeconds) s."
+            : nil
         if free == size.shards {
             let what = size.shards == 1 ? "its shard" : "any of its \(size.shards) shards"
             return [
@@ -79,7 +84,7 @@ enum PoolProblems {
                     .botDown, pool.name, .down, shards: missing,
                     "The bot\(suffix(pool)) is down: no process reports for \(shards: what, of: pool)",
                     why: "Either no process runs, or none reaches its node. Both are offline in Discord.",
-                    remedy: """
+                    remedy: wait ?? """
                         \(undo)See whether the bot's processes run. If not, read their logs, and start them. If they do, check their \
                         Rollcall secret and the address of their node.
                         """)
@@ -110,7 +115,7 @@ enum PoolProblems {
             pool.spares > 0
             ? "Read the bot's log there. A spare takes over within \(evidence.takeoverSeconds) s of its last beat."
             : "Read the bot's log there, and restart it, or start it on another host."
-        let start: Phrase = "Start \(.count(unknown, "more process", "more processes")) of the bot."
+        let start: Phrase = wait ?? "Start \(.count(unknown, "more process", "more processes")) of the bot."
         return [
             Problem(
                 .botDown, pool.name, .down, shards: silent.map(\.shard) + missing, .list(what),
