@@ -78,7 +78,7 @@ let package = Package(
         .target(
             name: "ShardRunner",
             dependencies: [
-                "CProcess", "GossipCore", "GossipRuntime", "Membership",
+                "CProcess", "GossipCore", "GossipRuntime", "Membership", "Sharding",
                 .product(name: "SystemPackage", package: "swift-system"),
             ],
             exclude: ["README.md"],
@@ -101,6 +101,9 @@ let package = Package(
             exclude: ["README.md"],
             swiftSettings: strict),
         .target(
+            name: "Calls", dependencies: ["CSodium", "GossipCore", "Membership", "Sharding"],
+            exclude: ["README.md"], swiftSettings: strict),
+        .target(
             name: "CViewerAssets", exclude: ["page"]),
         .target(
             name: "ViewerHTTP",
@@ -120,7 +123,7 @@ let package = Package(
         .executableTarget(
             name: "member-agent",
             dependencies: [
-                "BuildInfo",
+                "BuildInfo", "Calls",
                 "CSodium", "GossipCore", "GossipRuntime", "Membership", "Operations", "Sharding",
                 "ShardRunner",
                 "ViewerHTTP",
@@ -165,7 +168,7 @@ let package = Package(
         .target(
             name: "Fuzzing",
             dependencies: [
-                "GossipCore", "Membership", "Operations", "Sharding", "ShardRunner", "ViewerHTTP",
+                "Calls", "GossipCore", "Membership", "Operations", "Sharding", "ShardRunner", "ViewerHTTP",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
@@ -183,6 +186,9 @@ let package = Package(
             swiftSettings: testing),
         .testTarget(
             name: "ShardRunnerTests", dependencies: ["GossipCore", "ShardRunner"], swiftSettings: testing),
+        .testTarget(
+            name: "CallsTests", dependencies: ["Calls", "GossipCore", "Membership", "Sharding"],
+            swiftSettings: testing),
         .testTarget(name: "ShardingTests", dependencies: ["GossipCore", "Sharding"], swiftSettings: testing),
         .testTarget(
             name: "MembershipTests",

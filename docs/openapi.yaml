@@ -334,6 +334,10 @@ paths:
                 What to do in a live resize: `prepare 16`, `now`, or `at` and a time. Only for bots that send `max_shards`.
               schema: {type: string}
               example: prepare 16
+            Rollcall-Rest-Share:
+              description: The requests a second that this process may send to Discord. Without it, the last share holds.
+              schema: {type: string}
+              example: "12.0"
             Rollcall-Dropped:
               description: The fields of this beat that were invalid or too large, with commas between them. The rest counts.
               schema: {type: string}
@@ -430,6 +434,74 @@ paths:
               example: {detail: "identity is required"}
         "403": {$ref: "#/components/responses/WrongSecret"}
         "413": {$ref: "#/components/responses/TooLarge"}
+        "422": {$ref: "#/components/responses/Invalid"}
+  /call:
+    post:
+      tags: [shards]
+      operationId: call
+      summary: Call a handler in the processes of the bot.
+      description: Without `shard` and `guild`, all processes are targets. The call runs at most once in each.
+      security: *bots
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Call"}
+            example: {"name": "guild_name", "args": "81384788765712384"}
+      responses:
+        "200":
+          description: Every target gave a value.
+          content: {application/json: {schema: {$ref: "#/components/schemas/CallAnswer"}}}
+        "400":
+          description: The call is invalid.
+          content: {application/json: {schema: {$ref: "#/components/schemas/CallRefusal"}}}
+        "403": {$ref: "#/components/responses/WrongSecret"}
+        "404":
+          description: The bot has no such shard.
+          content: {application/json: {schema: {$ref: "#/components/schemas/CallRefusal"}}}
+        "413":
+          description: The arguments have over 1 MiB, or the body over 4 MiB.
+          content:
+            application/json:
+              schema: {anyOf: [{$ref: "#/components/schemas/CallRefusal"}, {$ref: "#/components/schemas/Error"}]}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "429":
+          description: Too many calls or bytes are in flight.
+          content: {application/json: {schema: {$ref: "#/components/schemas/CallRefusal"}}}
+        "502":
+          description: A target gave no value, or a shard has no process.
+          content: {application/json: {schema: {$ref: "#/components/schemas/CallAnswer"}}}
+  /calls:
+    get:
+      tags: [shards]
+      operationId: connectForCalls
+      summary: Open a process's connection for calls.
+      description: "Send `Connection: Upgrade` and `Upgrade: rollcall-calls`. calls.md describes the lines that follow."
+      security: *bots
+      responses:
+        "101":
+          description: The connection carries lines of JSON from here on.
+          headers: {Upgrade: {schema: {type: string}, example: rollcall-calls}}
+        "403": {$ref: "#/components/responses/WrongSecret"}
+        "422": {$ref: "#/components/responses/Invalid"}
+        "426":
+          description: The request asks for no upgrade.
+          headers: {Upgrade: {schema: {type: string}, example: rollcall-calls}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+  /totals:
+    get:
+      tags: [shards]
+      operationId: totals
+      summary: The guilds and shards of the whole bot.
+      security: *bots
+      responses:
+        "200":
+          description: Unless it is complete, `guilds` is at least the last complete count.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Totals"}
+              example: {"complete": true, "guilds": 3600, "shards": 3, "running_shards": 3}
+        "403": {$ref: "#/components/responses/WrongSecret"}
         "422": {$ref: "#/components/responses/Invalid"}
   /disconnect:
     get:
@@ -1681,12 +1753,63 @@ components:
           description: The bot's connection to Discord. A bot that sends it beats at least every 5 s.
         close_code: {description: "With `disconnected`: the gateway's close code, if there is one."}
         hung_seconds: {description: "With `hung`: the time since the bot's last sign of life."}
+        rest_limit: {description: "Discord's global limit for the bot, from 1 to 100,000 requests a second. It asks for a share."}
+        rest_demand: {description: "With `rest_limit`: the requests a second that this process wants."}
         extra: {description: "Anything, for `/status` and the view. Dropped beyond 16 KiB of JSON without white space. Text in a form."}
         max_shards:
           description: >-
             For a live resize: the number of shards under which the bot handles events, 0 for a standby.
         ready_for: {description: "For a live resize: the number of shards for which the bot has another connection, or 0."}
         switched_at: {description: "For a live resize: since when the bot handles events under `max_shards`, in milliseconds, or 0."}
+    Call:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string, description: Of the handler.}
+        args: {description: Any JSON of up to 1 MiB.}
+        shard: {type: integer, minimum: 0}
+        guild: {type: [string, integer], description: The id of a guild.}
+        timeout: {type: number, exclusiveMinimum: 0, maximum: 100, default: 10, description: Seconds.}
+    CallAnswer:
+      type: object
+      required: [complete, shard_count, missing, results]
+      additionalProperties: false
+      properties:
+        complete: {type: boolean}
+        shard_count: {type: integer}
+        missing: {type: array, items: {type: integer}, description: The shards on which no process takes calls.}
+        results:
+          type: array
+          description: In the order of their shards.
+          items:
+            type: object
+            required: [process, node, shards]
+            additionalProperties: false
+            properties:
+              process: {type: [string, "null"], description: Null if the node did not answer.}
+              node: {type: string}
+              shards: {type: array, items: {type: integer}}
+              value: {description: What the handler returned. It is absent if there is an error.}
+              error: {type: string, description: One of the codes in calls.md.}
+              message: {type: string}
+              name: {type: string, description: The type of the handler's error.}
+    CallRefusal:
+      type: object
+      required: [complete, error, message]
+      additionalProperties: false
+      properties:
+        complete: {const: false}
+        error: {type: string, enum: [invalid, no_such_shard, too_large, busy]}
+        message: {type: string}
+    Totals:
+      type: object
+      required: [complete, guilds, shards, running_shards]
+      additionalProperties: false
+      properties:
+        complete: {type: boolean}
+        guilds: {type: integer}
+        shards: {type: integer}
+        running_shards: {type: integer}
     Permit:
       type: object
       required: [permit_seconds]
@@ -2420,7 +2543,7 @@ components:
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync, hidden node,
               shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares,
-              link]
+              link, calls]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.

@@ -711,6 +711,22 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-16",
     ),
     Mutant(
+        "movesUnderAnyBan",
+        SHARDS + "Coordinator/Failover.swift",
+        "bans.count * 2 <= hosts.count",
+        "bans.count <= hosts.count",
+        "--shards --story bans --seeds 6",
+        "INV-16",
+    ),
+    Mutant(
+        "grantsAtBannedHosts",
+        SHARDS + "Coordinator/Failover.swift",
+        "bans[bot.place.node] == nil ? 0 : 2",
+        "0",
+        "--shards --story bans --seeds 6",
+        "INV-16",
+    ),
+    Mutant(
         "overlooksCutLinks",
         "Sources/GossipCore/Paths/LinkWatch.swift",
         "roundsMax = 6",

@@ -129,6 +129,7 @@ extension Roster {
         case .weakSecrets(let secrets): findings.weakSecrets = secrets
         case .diskError(let error): noticeBoard.report(into: &effects) { $0.diskError = error }
         case .diskDelay(let delay): noticeBoard.report(into: &effects) { $0.note(delay) }
+        case .uncalled(let nodes): noticeBoard.report(into: &effects) { $0.uncalled = nodes }
         case .certificate(let validity): noticeBoard.report(into: &effects) { $0.certificate = validity }
         case .advertise(let gossip, let http):
             command(.advertise(gossip, http: http), at: moment, into: &outbox)

@@ -38,6 +38,8 @@ package enum RosterInput {
     case advertise(Address, http: Address?)
     /// The webhooks of this node whose last request failed.
     case webhookFailures([HostReport.WebhookFailure], hasOther: Bool = false)
+    /// `HostReport.uncalled`.
+    case uncalled([NodeID])
     /// Give out no more shards, and let another voter coordinate. This node's bots run on.
     case drain
     case undrain

@@ -29,6 +29,8 @@ struct HeldShard: Sendable {
     var hasProgram = false
     /// The state that the beats carry; nil unless a program that reports runs on the shard.
     var health: ProgramHealth.State?
+    /// Whether the program waits for a larger share of Discord's global limit, which only a beat can bring.
+    var wantsMoreRest = false
     private let isShort: Bool
     private var phase = Phase.beatIsDue
 
@@ -51,6 +53,9 @@ struct HeldShard: Sendable {
     mutating func expire(at now: Instant) {
         if grant.end - now <= patience + .milliseconds(500) { isLost = true }
     }
+
+    /// The program has asked to be started again.
+    mutating func giveUp() { isLost = true }
 
     /// Sends what is due.
     /// - Parameter isUnwanted: whether the program has ended, and needs no shard any more.
@@ -89,7 +94,8 @@ struct HeldShard: Sendable {
     private mutating func beatIfDue(at now: Instant, _ outbox: inout RunnerOutbox) {
         if case .beating = phase { return }
         if case .resting(let sent, let sentAt, let next) = phase,
-            now < (health == sent ? next : sentAt + Self.beatGapMin)
+            now < (health == sent ? next : sentAt + Self.beatGapMin),
+            !wantsMoreRest || now < sentAt + Self.retryPeriod
         {
             return
         }
@@ -101,7 +107,7 @@ struct HeldShard: Sendable {
     /// - Returns: whether the beat was accepted.
     private mutating func takeBeat(_ answer: NodeAnswer, _ outbox: inout RunnerOutbox) -> Bool {
         switch answer {
-        case .renewed(let until, let isAskedToLeave):
+        case .renewed(let until, let isAskedToLeave, _):
             grant.end = until
             outbox.endTrouble()
             if isAskedToLeave {

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// Derives the state of each shard from one program's notifications and health checks. It does no input or output.
 package struct ProgramHealth {
@@ -58,6 +59,7 @@ package struct ProgramHealth {
     private(set) var hasNotified = false
     /// The `uptime` at which the program closed its channel.
     private var closedAt: Instant.Span?
+    private var isBanned = false
 
     /// - Parameter expectsNotifications: whether the shards count as starting even before the first notification.
     init(shards: [Int], watchdog: Instant.Span, hasCheck: Bool, expectsNotifications: Bool, at now: Instant) {
@@ -81,14 +83,15 @@ package struct ProgramHealth {
 
     mutating func take(_ message: ChannelMessage) {
         hasNotified = true
-        if message == .hello { closedAt = nil }
+        if message == .hello { (closedAt, isBanned) = (nil, false) }
+        if case .rest(_, let isBanned) = message { self.isBanned = isBanned }
         for (shard, var source) in notified {
             switch message {
             case .hello: source.state = .starting
             case .state(shard, .disconnected(let code)), .state(nil, .disconnected(let code)):
                 source.disconnect(code: code)
             case .state(shard, let state), .state(nil, let state): source.state = state
-            case .state, .alive, .identify, .figures, .unknown: break
+            case .state, .alive, .identify, .figures, .rest, .restart, .calls, .unknown: break
             }
             if message == .alive || source.aliveAt != nil { source.aliveAt = uptime }
             notified[shard] = source
@@ -135,7 +138,9 @@ package struct ProgramHealth {
             }
             return .hung(seconds: Int((uptime - aliveAt).seconds))
         }
-        return states.max { $0.severity < $1.severity }
+        return (states + (isBanned ? [.disconnected(closeCode: CloseCode.banned)] : [])).max {
+            $0.severity < $1.severity
+        }
             ?? (hasNotified || expectsNotifications ? .starting : nil)
     }
 }

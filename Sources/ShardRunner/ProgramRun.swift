@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// One run of the program: moves its deadline with the leases, passes its state to the beats, and stops it when a shard is
 /// lost or there are more for it.
@@ -13,6 +14,11 @@ struct ProgramRun: Sendable {
     var turns: ProgramTurns
     /// Whether it was stopped because of its shards.
     private(set) var isStopped = false
+    /// Requests a second; nil until the program has said how many it wants.
+    private(set) var restDemand: Int?
+    private var restShare: Double?
+    /// What the process that has the channel was told; nil while none has it.
+    private var isLeader: Bool?
     private let patience: Instant.Span
     private var end: Instant
     /// Whether `end` is final.
@@ -34,19 +40,50 @@ struct ProgramRun: Sendable {
         outbox.actions.append(.start(all[shards].map(\.grant), patience: patience, until: end))
     }
 
+    mutating func take(_ message: ChannelMessage, _ all: inout ProgramShards, _ outbox: inout RunnerOutbox) {
+        health?.take(message)
+        switch message {
+        case .hello: (isLeader, restShare) = (false, nil)
+        case .identify(let shard) where all[shards].contains { $0.grant.shard == shard }: turns.want(shard)
+        case .rest(let demand, _): restDemand = demand
+        case .restart where !all[shards].isLost:
+            outbox.log(.notice, "The program has asked to be started again.")
+            for index in shards { all.held[index].giveUp() }
+        default: break
+        }
+    }
+
+    mutating func take(restShare share: Double, _ outbox: inout RunnerOutbox) {
+        if exchange(&restShare, with: share) != share { outbox.actions.append(.tell(.restShare(share))) }
+    }
+
     /// - Parameter mustEnd: whether somebody wants `exec` to end.
     mutating func advance(_ all: ProgramShards, mustEnd: Bool, at now: Instant, _ outbox: inout RunnerOutbox)
     {
         if !isStopped { stopIfDue(all, at: now, &outbox) }
         guard !isEnding else { return }
         isEnding = isStopped || mustEnd
+        lead(all[shards], &outbox)
         if !isEnding { turns.poll(all[shards], at: now, &outbox) }
         let new = isEnding ? min(all[shards].end, now + patience) : all[shards].end
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
     }
 
+    /// The program on shard 0 leads from that shard's first connection until it is stopped. No other program has a shard 0 before
+    /// this one has ended (INV-3).
+    private mutating func lead(_ held: [HeldShard], _ outbox: inout RunnerOutbox) {
+        guard let wasLeader = isLeader else { return }
+        let leads =
+            !isEnding && held.contains { $0.grant.shard == 0 && (wasLeader || $0.health == .connected) }
+        isLeader = leads
+        if leads != wasLeader { outbox.actions.append(.tell(.leader(leads))) }
+    }
+
     /// Passes the state of the program to its shards.
     mutating func report(to all: inout ProgramShards, _ outbox: inout RunnerOutbox) {
+        if let first = shards.first, let restDemand, let restShare {
+            all.held[first].wantsMoreRest = Double(restDemand) > restShare
+        }
         guard let health else { return }
         // A lost shard keeps the state in which it was lost, whatever the program says while it shuts down.
         for index in shards where !all.held[index].isLost {
@@ -55,6 +92,8 @@ struct ProgramRun: Sendable {
             switch (exchange(&all.held[index].health, with: state), state) {
             case (state, _), (_, nil), (_, .starting), (.hung, .hung): break
             case (_, .connected): outbox.log(.info, "Shard \(number) is connected")
+            case (_, .disconnected(CloseCode.banned)):
+                outbox.log(.warning, "Shard \(number) cannot answer: Discord's REST API has banned this host")
             case (_, .disconnected(let code)):
                 outbox.log(
                     .warning, "Shard \(number) is disconnected\(code.map { " with close code \($0)" } ?? "")")

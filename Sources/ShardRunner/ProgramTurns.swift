@@ -46,7 +46,7 @@ struct ProgramTurns: Sendable {
             waiting[shard] = .due(now)
         } else {
             waiting[shard] = nil
-            outbox.actions.append(.giveTurn(shard: shard))
+            outbox.actions.append(.tell(.turn(shard: shard)))
         }
     }
 

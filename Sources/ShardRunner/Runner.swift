@@ -98,6 +98,12 @@ package struct Runner: Sendable {
         return shards[run.shards].filter { $0.health == .connected }.map(\.grant.shard)
     }
 
+    /// How many requests a second the program wants to send to Discord; nil unless it says so.
+    package var restDemand: Int? {
+        guard case .running(let run) = phase else { return nil }
+        return run.restDemand
+    }
+
     /// - Parameter now: of the clock that the guard reads, too.
     /// - Returns: what the driver has to do, in order.
     package mutating func handle(_ input: Input, at now: Instant) -> [Action] {
@@ -143,17 +149,11 @@ package struct Runner: Sendable {
             outbox.actions.append(.status("Runs \(held.names)"))
         case .notification(let text): run.health?.onNotification(text)
         case .messages(let messages):
-            for message in messages {
-                run.health?.take(message)
-                if case .identify(let shard) = message,
-                    shards[run.shards].contains(where: { $0.grant.shard == shard })
-                {
-                    run.turns.want(shard)
-                }
-            }
+            for message in messages { run.take(message, &shards, &outbox) }
         case .channelEnded: run.health?.onChannelEnd()
         case .checked(let result): run.health?.onCheck(result)
         case .answer(let id, let answer):
+            if case .renewed(_, _, let share?) = answer { run.take(restShare: share, &outbox) }
             run.next?.take(answer, to: id, at: now)
             run.turns.take(answer, to: id, at: now, &outbox)
         case .signal(let number):

@@ -59,7 +59,7 @@ package enum NodeRequest: Hashable, Sendable {
 package enum NodeAnswer: Hashable, Sendable {
     case granted(ShardGrant)
     /// `until` counts from the sending of the beat, because the answer may be read much later than it was given.
-    case renewed(until: Instant, isAskedToLeave: Bool)
+    case renewed(until: Instant, isAskedToLeave: Bool, restShare: Double? = nil)
     /// To `identify`, `turn` and `disconnect`.
     case done
     case refused(ShardRefusal)
@@ -93,8 +93,8 @@ extension Runner {
         /// Move the end of the running program.
         case allow(until: Instant)
         case signal(Int32)
-        /// Tell the program on its channel that this shard may identify now.
-        case giveTurn(shard: Int)
+        /// Tell the program on its channel.
+        case tell(ChannelNews)
         /// No program runs, and all shards were given back.
         case cutLifelines
         case log(Severity, String)

@@ -28,6 +28,8 @@ package struct ViewerConfiguration: Sendable {
     package var lifelines: LifelineServer?
     /// Without it, the routes of the history and of actions answer 404.
     package var operations: (any OperationsService)?
+    /// Without it, the routes of calls answer 404.
+    package var calls: (any CallService)?
     /// Registrations per minute and client address; 0 for no limit.
     package var registerLimit = 60
     /// Heartbeats per minute and cluster; 0 for no limit.

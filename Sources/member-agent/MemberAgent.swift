@@ -37,7 +37,7 @@ struct MemberAgent: ParsableCommand {
             ShardsCommand.self, EventsCommand.self, RestartCommand.self, DrainCommand.self, LeaveCommand.self,
             ForgetCommand.self,
             ForgetClusterCommand.self, ResizeCommand.self, RotateKeyCommand.self, AdmitCommand.self,
-            ExecCommand.self, IdentifyCommand.self, NotifyCommand.self,
+            ExecCommand.self, IdentifyCommand.self, NotifyCommand.self, CallCommand.self,
             AdoptCommand.self,
             RecoverVotersCommand.self,
             DoctorCommand.self, TestWebhooksCommand.self, ImportNumbersCommand.self, DemoCommand.self,

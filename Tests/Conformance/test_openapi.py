@@ -11,6 +11,7 @@ import re
 import socket
 from collections.abc import Callable, Iterator
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
+from contextlib import closing
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -22,6 +23,7 @@ from jsonschema import Draft202012Validator
 from jsonschema.exceptions import best_match
 from openapi_spec_validator import validate
 
+from lines import Line
 from mesh import keygen
 from planes import ROOT, AgentPlane, agent_binary
 from waiting import eventually
@@ -315,6 +317,27 @@ def overtaken(bench: Bench) -> requests.Response:
     return ended
 
 
+def serving(node: AgentPlane) -> Line:
+    line = Line(node, CREDENTIALS["shardSecret"]["Authorization"])
+    line.send(type="serve", shards=[[0, 50]])
+    assert line.call("who", shard=0)["complete"]
+    return line
+
+
+def called(bench: Bench) -> requests.Response:
+    with closing(serving(bench.node)):
+        return ask(bench.node, "POST /call", body={"name": "who", "shard": 0})
+
+
+def flooded(bench: Bench) -> requests.Response:
+    node = bench.start("flooded", max_shards=50)
+    with closing(serving(node)) as line:
+        for _ in range(63):
+            line.send(type="call", id=1, name="never", args="x" * ((1 << 20) - 2), shard=0, timeout=100)
+            eventually("it has arrived", lambda count=_ + 2: len(line.runs) == count, every=0.005)
+        return ask(node, "POST /call", body={"name": "who", "args": "x" * ((1 << 20) - 2)})
+
+
 def silent(bench: Bench) -> requests.Response:
     """Forgets a cluster that is down."""
     node = bench.start("silent", heartbeat_interval=0.1, ttl_factor=1)
@@ -349,6 +372,15 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
         503: overtaken},
     "POST /place": {
         400: lambda b: ask(b.node, "POST /place", body={})},
+    "POST /call": {
+        200: called,
+        400: lambda b: ask(b.node, "POST /call", body={}),
+        404: lambda b: ask(b.node, "POST /call", body={"name": "who", "shard": 50}),
+        429: flooded,
+        502: lambda b: ask(b.node, "POST /call")},
+    "GET /calls": {
+        101: lambda b: ask(b.node, "GET /calls", headers={"Connection": "Upgrade", "Upgrade": "rollcall-calls"}),
+        426: lambda b: ask(b.node, "GET /calls")},
     "GET /disconnect": {
         204: lambda b: ask(b.node, "GET /disconnect", session_id=b.session(b.node)),
         404: lambda b: ask(b.node, "GET /disconnect"),
@@ -481,7 +513,7 @@ def test_the_document_has_exactly_the_routes_of_the_node(bench):
         token = CREDENTIALS["ingestToken" if path.startswith("/fleet/") else "viewerToken"]
         answer = requests.delete(bench.node.url + path.replace("{name}", "main.js"), headers=token, timeout=10)
         assert answer.status_code == 405, path
-        has_head = "get" in item and path not in ("/connect", "/disconnect")
+        has_head = "get" in item and path not in ("/connect", "/disconnect", "/calls")
         allowed = {method.upper() for method in item} | ({"HEAD"} if has_head else set())
         assert set(answer.headers["Allow"].split(", ")) == allowed, path
 
@@ -545,7 +577,8 @@ FIELDS = [(name, field) for name in ("POST /fleet/register", "POST /fleet/heartb
 @pytest.mark.parametrize("name, field", FIELDS)
 def test_the_node_reads_each_documented_field_of_a_body(bench, name, field):
     """The node refuses or drops a long list in each field, and names the field."""
-    is_dropped = name == "POST /beat" and field in ("loop_delay", "gateway_state", "close_code", "hung_seconds", "extra")
+    is_dropped = name == "POST /beat" and field in ("loop_delay", "gateway_state", "close_code", "hung_seconds", "extra",
+                                                    "rest_limit", "rest_demand")
     session = bench.session(bench.node) if is_dropped else "reader"
     answer = ask(bench.node, name, body={"identity": "reader", "session_id": session} | {field: ["x" * 17_000]})
     if is_dropped:

@@ -35,6 +35,8 @@ struct Stage {
     private(set) var signals: [Int32] = []
     private(set) var exitCode: Int32?
     private(set) var turns: [(at: Instant, shard: Int)] = []
+    private(set) var news: [ChannelNews] = []
+    var restShare: Double?
     /// Until then the node refuses turns.
     var firstTurnAt = Instant.zero
     var runner: Runner
@@ -85,7 +87,8 @@ struct Stage {
                 hand(.started(canNotify: true))
             case .allow(let until): program?.until = until
             case .signal(let number): signals.append(number)
-            case .giveTurn(let shard): turns.append((now, shard))
+            case .tell(.turn(let shard)): turns.append((now, shard))
+            case .tell(let line): news.append(line)
             case .cutLifelines: #expect(program == nil)
             case .log(_, let text): lines.append(text)
             case .status: break
@@ -129,7 +132,7 @@ struct Stage {
         case .beat(let session, _, _):
             guard promises[session] != nil else { return .refused(ShardRefusal(status: 404, text: "")) }
             promises[session]?.until = now + Self.promise
-            return .renewed(until: now + Self.promise, isAskedToLeave: asksToLeave)
+            return .renewed(until: now + Self.promise, isAskedToLeave: asksToLeave, restShare: restShare)
         case .identify, .turn:
             return now < firstTurnAt ? .refused(ShardRefusal(status: 503, text: "")) : .done
         case .disconnect(let session):

@@ -142,7 +142,8 @@ private struct TestPool {
         var report = SessionReport()
         report.switching = Switching(shards: shards)
         guard
-            case .renewed(_, let order)? = coordinator.beat(session, report, at: NodeID(high: 0, low: 1), now)
+            case .renewed(_, let order, _)? = coordinator.beat(
+                session, report, at: NodeID(high: 0, low: 1), now)
         else { return nil }
         return .some(order)
     }

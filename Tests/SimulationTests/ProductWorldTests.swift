@@ -26,6 +26,9 @@ struct ProductWorldTests {
     @Test("The judge errs in no scene", arguments: 1...36 as ClosedRange<UInt64>)
     func scenes(seed: UInt64) { #expect(ProductStory.scenes.perform(seed: seed).violation == nil) }
 
+    @Test("Shards leave a host that Discord's REST API bans, unless most hosts are banned", arguments: 1...6)
+    func bans(seed: UInt64) { #expect(ProductStory.bans.perform(seed: seed).violation == nil) }
+
     @Test("A crashed host takes all shards of its process along, and every node judges without a reader")
     func crashedHost() {
         var world = installation()

@@ -103,3 +103,14 @@ struct ShardStoryTests {
         #expect(world.running == 1)
     }
 }
+
+@Suite("At most one leader")
+struct LeaderCheckTests {
+    @Test("Two bots on shard 0 are a violation, whatever their counts", arguments: [1, 2, 3, 16], [1, 4, 6])
+    func twoLeaders(first: Int, second: Int) {
+        var checker = ShardChecker(buckets: 1)
+        checker.starts(0, ShardChecker.Shard(number: 0, count: first), at: 0)
+        checker.starts(1, ShardChecker.Shard(number: 0, count: second), at: 1)
+        #expect(checker.violation?.hasPrefix("INV-3") == true)
+    }
+}

@@ -12,7 +12,10 @@ struct PermissionTests {
         (tokens, ["/healthz", "/readyz", "/readyz/joined", "/assets/{name}"]),
         (
             ["worker", "shard"],
-            ["/connect", "/beat", "/disconnect", "/handover", "/identify", "/place", "/status"]
+            [
+                "/connect", "/beat", "/disconnect", "/handover", "/identify", "/place", "/calls", "/call",
+                "/totals", "/status",
+            ]
         ),
         (["worker", "ingest", "host"], ["/fleet/register", "/fleet/heartbeat"]),
         (

@@ -22,6 +22,7 @@ spec:
     app: bot
   ports:
     - {name: gossip, port: 9189, protocol: UDP}
+    - {name: calls, port: 9189, protocol: TCP}
     - {name: http, port: 9190}
 ---
 # One pod at a time, so that a majority of the voters stays.
@@ -90,6 +91,7 @@ spec:
             - {name: ROLLCALL_READ_TOKEN_FILE, value: /etc/rollcall/read-tokens}
           ports:
             - {name: gossip, containerPort: 9189, protocol: UDP}
+            - {name: calls, containerPort: 9189, protocol: TCP}
             - {name: http, containerPort: 9190}
           startupProbe:
             httpGet: {path: /readyz, port: http}

@@ -66,7 +66,7 @@ job "bot" {
       }
     }
 
-    # Keep the ports static: ROLLCALL_JOIN and the bot name them.
+    # Keep the ports static: ROLLCALL_JOIN and the bot name them. Open the first for UDP and TCP.
     network {
       mode = "host"
       port "gossip" {

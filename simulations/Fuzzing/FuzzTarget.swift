@@ -3,7 +3,7 @@ import GossipCore
 /// The parts of a node that take bytes from others. Whatever they get, they answer with a value or an error, and never crash
 /// (INV-10).
 package enum FuzzTarget: String, CaseIterable, Sendable {
-    case datagram, http, store, channel
+    case datagram, http, store, channel, calls
 
     /// Tries an input. It returns if the invariant holds, and traps otherwise. It may block.
     package func run(_ input: [UInt8]) {
@@ -14,6 +14,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
             case .http: HTTPTarget.run(input)
             case .store: StoreTarget.run(input)
             case .channel: ChannelTarget.run(input)
+            case .calls: CallsTarget.run(input)
             }
         }
     }
@@ -26,6 +27,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
             case .http: HTTPTarget.seeds
             case .store: StoreTarget.seeds
             case .channel: ChannelTarget.seeds
+            case .calls: CallsTarget.seeds
             }
         }
     }

@@ -26,6 +26,8 @@ package struct HostReport: Hashable, Sendable {
     package var webhookFailures: [WebhookFailure] = []
     /// Whether one webhook works while another fails.
     package var hasOtherWebhook = false
+    /// Nodes to which it cannot pass the calls of its bots.
+    package var uncalled: [NodeID] = []
 
     package var hasFailedDisk: Bool { diskError != nil || diskDelay == .hung }
 
@@ -40,21 +42,26 @@ package struct HostReport: Hashable, Sendable {
 }
 
 /// ```
-/// flags 1       1 disk error, 2 hung disk, 4 unreachable, 8 resigned, 16 another webhook works, 32 a region is cut
+/// flags 1       1 disk error, 2 hung disk, 4 unreachable, 8 resigned, 16 another webhook works, 32 a region is cut,
+///               64 calls fail
 /// disk          error: varint length, UTF-8 | slow: varint ms, 0 if it is not
 /// certificate   start, end: varint ms, 0 without one
 /// webhooks      count 1, each: setting, reason: varint length, UTF-8
 /// cut region    with flag 32: varint length, UTF-8
+/// uncalled      with flag 64: count 1, each: node 16
 /// ```
 extension HostReport {
     static let textBytesMax = 100
     private static let webhooksMax = 2
+    private static let uncalledMax = 4
 
     /// - Parameter textBytes: to which the texts are cut.
     func write(to writer: inout PayloadWriter, textBytes: Int) {
+        let uncalledFlag: UInt8 = uncalled.isEmpty ? 0 : 64
         writer.byte(
             (diskError == nil ? 0 : 1) | (diskDelay == .hung ? 2 : 0) | (isUnreachable ? 4 : 0)
-                | (isResigned ? 8 : 0) | (hasOtherWebhook ? 16 : 0) | (cutRegion == nil ? 0 : 32))
+                | (isResigned ? 8 : 0) | (hasOtherWebhook ? 16 : 0) | (cutRegion == nil ? 0 : 32)
+                | uncalledFlag)
         writer.text(diskError ?? "", max: textBytes)
         if case .slow(let milliseconds) = diskDelay {
             writer.varint(UInt64(milliseconds))
@@ -69,6 +76,10 @@ extension HostReport {
             for text in [failure.setting, failure.reason] { writer.text(text, max: textBytes) }
         }
         if let cutRegion { writer.text(cutRegion, max: Limits.nameBytesMax) }
+        guard !uncalled.isEmpty else { return }
+        let nodes = uncalled.prefix(textBytes == 0 ? 1 : Self.uncalledMax)
+        writer.byte(UInt8(nodes.count))
+        for node in nodes { writer.node(node) }
     }
 
     init?(from reader: inout PayloadReader) {
@@ -87,5 +98,6 @@ extension HostReport {
             webhookFailures.append(WebhookFailure(setting: setting, reason: reason))
         }
         if flags & 32 != 0 { cutRegion = reader.text(max: Limits.nameBytesMax) }
+        if flags & 64 != 0 { uncalled = (0..<(reader.byte() ?? 0)).compactMap { _ in reader.node() } }
     }
 }

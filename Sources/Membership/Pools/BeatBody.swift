@@ -5,7 +5,8 @@ package import Sharding
 /// live resize `"max_shards"?, "ready_for"?, "switched_at"?`. Other keys are ignored, and of a repeated key the last counts. A
 /// value that is omitted or null is unknown from then on.
 ///
-/// `"gateway_state"?, "close_code"?, "hung_seconds"?` give the `GatewayState`.
+/// `"gateway_state"?, "close_code"?, "hung_seconds"?` give the `GatewayState`, and `"rest_limit"?, "rest_demand"?` the
+/// `RestDemand`.
 ///
 /// As lax as the original, whose framework is pydantic 1: "7" is 7 and "0.12" is 0.12.
 ///
@@ -31,6 +32,7 @@ package struct BeatBody: Hashable, Sendable {
             var guilds = JSONScalar.null
             var (latency, loopDelay) = (JSONScalar.null, JSONScalar.null)
             var extra = 0..<0
+            var rest = (limit: JSONScalar.null, demand: JSONScalar.null)
             var gateway = (state: JSONScalar.null, code: JSONScalar.null, seconds: JSONScalar.null)
             var (shards, readyFor, since) = (JSONScalar.null, JSONScalar.null, JSONScalar.null)
             do throws(BodyError) {
@@ -51,6 +53,8 @@ package struct BeatBody: Hashable, Sendable {
                     if scanner.text(key, is: "gateway_state") { gateway.state = value }
                     if scanner.text(key, is: "close_code") { gateway.code = value }
                     if scanner.text(key, is: "hung_seconds") { gateway.seconds = value }
+                    if scanner.text(key, is: "rest_limit") { rest.limit = value }
+                    if scanner.text(key, is: "rest_demand") { rest.demand = value }
                 }
             } catch .notAnObject {
                 throw BeatProblems([.notAnObject])
@@ -63,6 +67,14 @@ package struct BeatBody: Hashable, Sendable {
                 scanner, session, guilds, latency, loopDelay, extra,
                 hasNone ? [] : [(.shards, shards), (.readyFor, readyFor), (.since, since)])
             body.report.gateway = scanner.gateway(gateway.state, gateway.code, gateway.seconds, &body.dropped)
+            let demand = try? scanner.guilds(rest.demand)
+            if demand == nil, rest.demand != .null { body.dropped.append("rest_demand") }
+            if rest.limit != .null {
+                body.report.rest = (try? scanner.guilds(rest.limit)).flatMap {
+                    RestDemand(limit: $0, demand: demand ?? 0)
+                }
+                if body.report.rest == nil { body.dropped.append("rest_limit") }
+            }
             return body
         }
     }

@@ -22,11 +22,12 @@ package enum Feature: String, CaseIterable, Sendable {
     case sharedProblems = "shared problems"
     case actionsInTurn = "actions in turn"
     case regions
+    case calls
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
-        case .sharedProblems, .actionsInTurn, .regions: FeatureLevel(3)
+        case .sharedProblems, .actionsInTurn, .regions, .calls: FeatureLevel(3)
         }
     }
 }

@@ -52,6 +52,7 @@ enum ConnectionProblems {
             $0.state == .held && $0.isHung || $0.shardState == .disconnected || isRetrying($0, pool, evidence)
         }
         guard !dark.isEmpty else { return nil }
+        if dark.contains(where: { $0.closeCode?.isBan == true }) { return banned(dark, pool, evidence) }
         let codes = Set(dark.compactMap { $0.closeCode?.number }).sorted()
         let closed: Phrase = codes.isEmpty ? "" : " Close code: \(.list(codes.map { "\(Int($0))" }))."
         let state = dark.allSatisfy(\.isHung) ? "hung" : "disconnected from Discord"
@@ -68,6 +69,23 @@ enum ConnectionProblems {
             remedy: isMass
                 ? "Check Discord's status, your network, and the bot's last deploy."
                 : "Read the bot's log.\(move)")
+    }
+
+    private static func banned(_ dark: [ShardPool.Holder], _ pool: ShardPool, _ evidence: Evidence) -> Problem
+    {
+        let hosts = evidence.location(of: dark.filter { $0.closeCode?.isBan == true })
+        let seconds = Int(evidence.settings.moveAfter.seconds)
+        let move: Phrase =
+            seconds == 0
+            ? "" : " A spare on another host takes over after \(seconds) s, unless most hosts are banned."
+        return Problem(
+            .shardDisconnected, pool.name, .down, shards: dark.map(\.shard),
+            "\(Evidence.shards(dark.map(\.shard), of: pool)) cannot answer: Discord's REST API has banned a host",
+            why:
+                "It refuses all requests from \(hosts), as after 10,000 answers of 401, 403 or 429 in ten minutes.",
+            remedy:
+                "Look for such answers in the bot's log, and remove their cause. The ban ends by itself.\(move)"
+        )
     }
 
     /// An attempt to connect again does not end the problem.

@@ -1,12 +1,13 @@
 import GossipCore
 import Membership
 
-/// What nodes report about their hosts: disk, address, certificate and webhooks. Every node shows these.
+/// What nodes report about their hosts: disk, address, certificate, webhooks and calls. Every node shows these.
 enum HostProblems {
     static func find(_ evidence: Evidence) -> [Problem] {
         let nodes = evidence.picture.members.map(\.record).filter { !$0.state.isGone }
         var problems: [Problem] = []
         var failures: [String: [(node: String, reason: String)]] = [:]
+        var callers: [NodeID: [String]] = [:]
         for (node, host) in evidence.picture.nodeNotices.hostReports(of: nodes) {
             problems += [
                 diskError(node.name, host), diskDelay(node.name, host), unreachable(node, host),
@@ -15,8 +16,27 @@ enum HostProblems {
             for failure in host.webhookFailures {
                 failures[failure.setting, default: []].append((node.name, failure.reason))
             }
+            for target in host.uncalled { callers[target, default: []].append(node.name) }
+        }
+        for node in nodes where node.state == .alive {
+            if let names = callers[node.id] { problems.append(calls(to: node, from: names, evidence)) }
         }
         return problems + failures.sorted { $0.key < $1.key }.map(webhook)
+    }
+
+    private static func calls(to node: MemberRecord, from callers: [String], _ evidence: Evidence) -> Problem
+    {
+        let isOld = evidence.picture.nodeNotices.level(of: node.id).map { $0 < Feature.calls.level } ?? false
+        let callers = Phrase.list(callers.sorted().map { "\(node: $0)" })
+        return Problem(
+            .calls, node.name, .warning, "Calls do not reach the bots of node \(node: node.name)",
+            why: isOld
+                ? "That node is too old for calls."
+                : "\(callers) cannot connect to \(node.gossip.description) by TCP.",
+            remedy: isOld
+                ? "Upgrade it to 0.5.0 or later."
+                : "Let TCP through to that port, as UDP is. If it is open, that node's log says why it does not listen."
+        )
     }
 
     private static func diskError(_ name: String, _ host: HostReport) -> Problem? {

@@ -55,6 +55,7 @@ extension Problem {
         case .clock: "The clock of node \(node) no longer differs from the others"
         case .clone: "The copy of node \(node) is no longer heard"
         case .name: "Only one node has the name \(node) now"
+        case .calls: "No node reports that calls fail to reach node \(node) any more"
         case .link: "No node reports a cut between \(subject) any more"
         case .settings where !subject.isEmpty: "--main-region is no longer a problem"
         case .settings: "The nodes have the same settings for shards now"

@@ -75,6 +75,7 @@ package struct Problem: Hashable, Sendable {
         case margin
         case spares
         case link
+        case calls
     }
 
     /// Names a problem while it lasts, whatever becomes of it.

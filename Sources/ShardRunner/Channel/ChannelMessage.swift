@@ -10,6 +10,12 @@ package enum ChannelMessage: Hashable, Sendable {
     case state(shard: Int?, ProgramHealth.State)
     case alive
     case figures(ProgramFigures)
+    /// How many requests a second it wants to send to Discord, and whether its address is banned there.
+    case rest(demand: Int, isBanned: Bool)
+    /// It wants to be stopped and started again.
+    case restart
+    /// The connection is for calls, and leads to the node from here on.
+    case calls
     /// A type of a later release.
     case unknown
 
@@ -18,6 +24,8 @@ package enum ChannelMessage: Hashable, Sendable {
         var shard: Int?
         var state: String?
         var closeCode: Int?
+        var demand: UInt32?
+        var banned: Bool?
     }
 
     /// - Returns: nil unless the line is a JSON object with the fields that its type needs.
@@ -32,6 +40,9 @@ package enum ChannelMessage: Hashable, Sendable {
         switch (fields.type, fields.shard, fields.state) {
         case ("hello", _, _): self = .hello
         case ("alive", _, _): self = .alive
+        case ("calls", _, _): self = .calls
+        case ("restart", _, _): self = .restart
+        case ("rest", _, _): self = .rest(demand: Int(fields.demand ?? 0), isBanned: fields.banned == true)
         case ("identify", let shard?, _): self = .identify(shard: shard)
         case ("state", let shard, "starting"): self = .state(shard: shard, .starting)
         case ("state", let shard, "connected"): self = .state(shard: shard, .connected)
@@ -45,6 +56,15 @@ package enum ChannelMessage: Hashable, Sendable {
         default: self = .unknown
         }
     }
+}
+
+/// A line from `exec` to its program.
+package enum ChannelNews: Hashable, Sendable {
+    /// This shard may identify now.
+    case turn(shard: Int)
+    case leader(Bool)
+    /// Requests a second.
+    case restShare(Double)
 }
 
 /// What a program knows of itself. Counters count from its start, and a figure that it lacks is nil.

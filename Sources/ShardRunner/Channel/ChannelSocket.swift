@@ -19,6 +19,7 @@ package final class ChannelSocket {
         var unsent: [UInt8] = []
         var isOwner = false
         var isClosed = false
+        var isForCalls = false
         /// What was read in the present `Runner.tickPeriod`.
         var used = (since: Instant.zero, lines: 0, bytes: 0)
 
@@ -53,8 +54,9 @@ package final class ChannelSocket {
 
     /// Call it once a tick.
     /// - Parameter isLast: whether the program has ended. Then the rate has no limit.
-    /// - Returns: the messages of the owner, and whether its connection has ended after them.
-    package func poll(isLast: Bool) -> (messages: [ChannelMessage], hasEnded: Bool) {
+    /// - Returns: the messages of the owner, whether its connection has ended after them, and new connections for calls, which
+    ///   the caller closes.
+    package func poll(isLast: Bool) -> (messages: [ChannelMessage], hasEnded: Bool, forCalls: [Int32]) {
         while connections.count < Self.connectionsMax, case let new = accept(listener, nil, nil), new >= 0 {
             GuardSocket.keepToItself(new)
             GuardSocket.waitNoMore(new)
@@ -74,16 +76,23 @@ package final class ChannelSocket {
             flush(&connections[index])
         }
         let hasEnded = connections.contains { $0.isOwner && $0.isClosed }
-        for connection in connections where connection.isClosed { close(connection.descriptor) }
+        let forCalls = connections.filter(\.isForCalls).map(\.descriptor)
+        for connection in connections where connection.isClosed && !connection.isForCalls {
+            close(connection.descriptor)
+        }
         connections.removeAll(where: \.isClosed)
-        return (messages, hasEnded)
+        return (messages, hasEnded, forCalls)
     }
 
-    /// Tells the owner that a shard may identify now.
-    package func giveTurn(to shard: Int) {
+    package func tellOwner(_ news: ChannelNews) {
         guard let index = connections.firstIndex(where: \.isOwner) else { return }
-        let end = Clocks.wall().milliseconds + Self.turnMilliseconds
-        tell(#""type":"turn","shard":\#(shard),"until":\#(end)"#, to: index)
+        switch news {
+        case .turn(let shard):
+            let end = Clocks.wall().milliseconds + Self.turnMilliseconds
+            tell(#""type":"turn","shard":\#(shard),"until":\#(end)"#, to: index)
+        case .leader(let isLeader): tell(#""type":"leader","is_leader":\#(isLeader)"#, to: index)
+        case .restShare(let share): tell(#""type":"rest","share":\#(share)"#, to: index)
+        }
         flush(&connections[index])
     }
 
@@ -101,6 +110,7 @@ package final class ChannelSocket {
             tell(#""type":"welcome""#, to: index)
             return .hello
         case .message(let message) where connections[index].isOwner: return message
+        case .message(.calls): (connections[index].isClosed, connections[index].isForCalls) = (true, true)
         case .message: refuse(index, "The first message must be hello.")
         case .invalid:
             tell(#""type":"error","message":"A line was no valid message, and was ignored.""#, to: index)

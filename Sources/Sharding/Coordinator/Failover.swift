@@ -31,6 +31,8 @@ struct Failover: Sendable {
     private var returns: [Int: Int] = [:]
     /// When a shard was last taken from each bot.
     private var failures: [BotPlace: Instant] = [:]
+    /// When a bot at each node last reported that its address is banned from the REST API.
+    private var bans: [NodeID: Instant] = [:]
     /// How often each shard was moved since it was last connected.
     private var moves: [Int: Int] = [:]
     /// Shards that were taken away, and until when the best spare is waited for.
@@ -42,12 +44,14 @@ struct Failover: Sendable {
     private static let reportLife = Instant.Span.seconds(3)
     private static let returnsMax = 4
     private static let failureMemory = Instant.Span.seconds(3_600)
+    /// A spare makes no request that would show that a ban goes on.
+    private static let banMemory = Instant.Span.seconds(600)
 
     var fatalCode: CloseCode? { fatalCodes.min { $0.key < $1.key }?.value.code }
 
     var withoutShards: Failover {
         var rest = Failover()
-        (rest.spares, rest.failures) = (spares, failures)
+        (rest.spares, rest.failures, rest.bans) = (spares, failures, bans)
         return rest
     }
 
@@ -114,7 +118,7 @@ struct Failover: Sendable {
     /// Lower is better. Only the bot's own word tells unnamed bots at one node apart, and outlives a coordinator.
     private func record(of bot: Spare) -> (admitted: Int, own: Instant, atNode: Instant) {
         (
-            bot.abilities.contains(.lastResort) ? 1 : 0,
+            (bot.abilities.contains(.lastResort) ? 1 : 0) + (bans[bot.place.node] == nil ? 0 : 2),
             bot.place.instance == 0 ? .zero : failures[bot.place] ?? .zero,
             failures.lazy.filter { $0.key.node == bot.place.node }.map(\.value).max() ?? .zero
         )
@@ -134,8 +138,11 @@ struct Failover: Sendable {
             let isInLine = lease.health.gateway == .starting && lease.health.isWaiting(at: now)
             return lease.health.isDark && (!isInLine || lease.health.isSlowed)
         }
-        // Discord cannot make a process hang.
-        let cut = failing.filter { !$0.health.isHung }
+        bans = bans.filter { now - $1 < Self.banMemory }
+        for node in failing.lazy.filter(\.health.isBanned).compactMap(\.node) { bans[node] = now }
+        let escapesBan = !bans.isEmpty && canEscapeBan(reporting)
+        // Discord cannot make a process hang, and a ban has its own rule.
+        let cut = failing.filter { !$0.health.isHung && !$0.health.isBanned }
         isMassFailure = cut.count >= 2 && cut.count * 2 > reporting.count && !isLocal(cut, among: reporting)
         // When Discord is back, the last shards to reconnect get their full time.
         for lease in patience == nil ? failing : isMassFailure ? cut : [] {
@@ -145,11 +152,17 @@ struct Failover: Sendable {
         let starved = reporting.filter { lease in
             isStarved(lease) && !failing.contains { $0.session == lease.session }
         }
-        let candidates = isMassFailure ? failing.filter(\.health.isHung) : failing + starved
+        let candidates = (isMassFailure ? failing.filter(\.health.isHung) : failing + starved)
+            .filter { escapesBan || !$0.health.isBanned }
         let trial = isMassFailure ? trial(among: cut, patience, at: now) : nil
         var ended: [Int] = []
         for lease in candidates + (trial.map { [$0] } ?? [])
         where lease.session == trial?.session || isDue(lease, backoff, patience, at: now) {
+            if lease.health.isBanned,
+                spares.keys.count(where: { bans[$0.place.node] == nil }) <= vacated.count
+            {
+                continue
+            }
             let shard = lease.session.shard
             leases.end(shard, deadline: lease.deadline)
             if let bot = lease.bot { failures[bot] = now }
@@ -158,6 +171,12 @@ struct Failover: Sendable {
             ended.append(shard)
         }
         return ended
+    }
+
+    /// If most hosts are banned, the bot itself earns the bans, and would take them to the next host.
+    private func canEscapeBan(_ reporting: [Lease]) -> Bool {
+        let hosts = Set(reporting.compactMap(\.node) + spares.keys.map(\.place.node)).union(bans.keys)
+        return bans.count * 2 <= hosts.count
     }
 
     /// Whether the shards are those of one process, or those of one host while another shard is connected.

@@ -30,6 +30,7 @@ extension PoolCoordinator {
             lease.health.onBeat(report.gateway, at: now)
             let known = lease.report.switching
             lease.report = report
+            lease.report.rest = nil
             // An old beat that comes late does not undo what the bot said since.
             if let known, report.switching.map({ $0.since < known.since }) ?? false {
                 lease.report.switching = known
@@ -40,7 +41,8 @@ extension PoolCoordinator {
         switch resize.step(on: session.shard, leases, at: now) {
         case .goOn(let order):
             return .renewed(
-                promise: promiseMilliseconds(of: lease), order ?? lease.leave.map { .leave($0.reason) })
+                promise: promiseMilliseconds(of: lease), order ?? lease.leave.map { .leave($0.reason) },
+                restShare: report.rest.flatMap { restShare(on: session.shard, $0, at: now) })
         case .hasMoved:
             leases.move(session.shard, to: resize.counts.generation)
             resize.noteChange(at: now)
@@ -48,6 +50,13 @@ extension PoolCoordinator {
         case .stop:
             leases.end(session.shard, deadline: leases[session.shard]?.deadline ?? now)
             return .notFound
+        }
+    }
+
+    private mutating func restShare(on shard: Int, _ wish: RestDemand, at now: Instant) -> Int? {
+        guard let process = leases[shard]?.process else { return nil }
+        return restShares.share(of: process, on: shard, wish, at: now) { [leases] process, shard in
+            leases[shard].map { $0.process == process && $0.phase == .held } ?? false
         }
     }
 

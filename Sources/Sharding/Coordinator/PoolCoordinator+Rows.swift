@@ -20,10 +20,12 @@ extension PoolCoordinator {
             let idleSince = idleMilliseconds(at: moment.now).map {
                 WallTime(milliseconds: moment.wall.milliseconds - min(moment.wall.milliseconds, $0))
             }
+            var health = supervisor.health
+            health.guilds = guildTotal
             return .pool(
                 PoolSummary(
                     size: size, term: term, discord: discord, resize: progress, idleSince: idleSince,
-                    health: supervisor.health, lastRelease: lastRelease))
+                    health: health, lastRelease: lastRelease))
         }
         guard key < leases.reach, let lease = leases[key], lease.phase != .granting else {
             return .free(shard: key)

@@ -53,6 +53,10 @@ struct PoolCoordinator: Sendable {
     var needsRenewal = false
     private var budget = DailyBudget()
     var supervisor = PoolSupervisor()
+    var restShares: RestShares
+    private(set) var guildTotal: GuildTotal?
+    /// The last complete total. It is kept in the register, so that it outlives this coordinator.
+    private var knownGuilds: UInt64?
     var discord: DiscordSchedule
     /// For how long no bot had held a shard, and when that was; nil while one does, and if none ever did.
     var idle: (milliseconds: UInt64, at: Instant)?
@@ -90,6 +94,9 @@ struct PoolCoordinator: Sendable {
         pacer = IdentifyPacer(opensAt: former.map { $0.turnsEnd + IdentifyPacer.window } ?? now)
         discord = DiscordSchedule(dueAt: now)
         idle = record.idle.map { ($0, now) }
+        restShares = RestShares(startsAt: former == nil ? now : now + Self.beatPause + .seconds(1))
+        knownGuilds = record.guilds
+        guildTotal = record.guilds.map { GuildTotal(guilds: $0, isComplete: false) }
         adopt(record, askedAt: askedAt)
     }
 
@@ -162,9 +169,17 @@ struct PoolCoordinator: Sendable {
                 supervisor.review(
                     &leases, resize, pacer, budget, discord, terms: terms, moveAfter: conditions.moveAfter,
                     at: now))
+            countGuilds(at: now)
         }
         if resize.isUnderWay { moveShards(at: now) }
         watchUse(at: now)
+    }
+
+    private mutating func countGuilds(at now: Instant) {
+        let total = GuildTotal(
+            leases, shards: resize.isUnderWay ? nil : size?.shards, former: knownGuilds, at: now)
+        if let total, total.isComplete { knownGuilds = total.guilds }
+        if exchange(&guildTotal, with: total) != total { changed.insert(ShardRow.poolKey) }
     }
 
     func nextDeadline(at now: Instant) -> Instant? { pacer.nextDeadline(at: now) }
@@ -196,6 +211,7 @@ struct PoolCoordinator: Sendable {
         record.reach = max(record.reach, UInt64(record.size?.shards ?? 0))
         resize.update(&record, leases, at: now)
         record.idle = idleMilliseconds(at: now)
+        if conditions.mayExtendRegisters { record.guilds = knownGuilds }
         budget.draw(
             from: &record, for: &pacer, wanted: connects.count, mayExtend: conditions.mayExtendRegisters,
             at: now)

@@ -45,6 +45,8 @@ package struct PoolHealth: Hashable, Sendable {
     package var spares = 0
     /// The first `sparePlacesMax`. A coordinator below feature level 3 names none.
     package var sparePlaces: [SparePlace] = []
+    /// A coordinator below feature level 3 has none.
+    package var guilds: GuildTotal?
 
     static let loopsMax = 8
     /// With 8 loops, the longest row stays below 700 bytes.
@@ -56,7 +58,7 @@ extension PoolHealth {
 }
 
 /// The fields in their order. Each optional one begins with a byte 0 or 1, and the loops with their count. The places of
-/// spares are left out if there are none.
+/// spares and the guilds are left out if nothing follows.
 extension PoolHealth {
     func write(to writer: inout PayloadWriter) {
         writer.optional(assumedBudget) { writer, budget in
@@ -75,12 +77,15 @@ extension PoolHealth {
             writer.node(loop.node)
         }
         writer.varint(UInt64(spares))
-        guard !sparePlaces.isEmpty else { return }
+        guard !sparePlaces.isEmpty || guilds != nil else { return }
         writer.byte(UInt8(sparePlaces.count))
         for place in sparePlaces {
             writer.node(place.node)
             writer.varint(UInt64(place.count))
         }
+        guard let guilds else { return }
+        writer.varint(guilds.guilds)
+        writer.byte(guilds.isComplete ? 1 : 0)
     }
 
     init(from reader: inout PayloadReader) {
@@ -103,6 +108,9 @@ extension PoolHealth {
         for _ in 0..<(reader.byte() ?? 0) {
             guard let node = reader.node(), let count = reader.varint() else { return }
             sparePlaces.append(SparePlace(node: node, count: Int(count)))
+        }
+        if let total = reader.varint(), let isComplete = reader.flag() {
+            guilds = GuildTotal(guilds: total, isComplete: isComplete)
         }
     }
 }

@@ -46,6 +46,8 @@ package struct PoolRecord: Hashable, Sendable {
 
     /// For how many milliseconds no bot has held a shard; nil while one does, and if none ever did.
     package var idle: UInt64?
+    /// The last complete `GuildTotal`.
+    var guilds: UInt64?
     /// Flags and trailing fields of a later release, which a rewrite keeps.
     private var unknownFlags: UInt8 = 0
     package var tail: [UInt8] = []
@@ -80,8 +82,9 @@ package struct PoolRecord: Hashable, Sendable {
 /// `format 1 | coordinator 16 | boot 8 | term, renewal varint | state 1, with 128 added if grants may be lost |
 /// hold, turns, reach varint |
 /// size, discord: each a byte 1 and the value, or a byte 0`. Then, only if one of them is set:
-/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | extra 1 | tail`. The flags are 1 generation,
-/// 2 live resize, 4 if something follows without `idle`, 8 if there is an assumed budget, and 16 if there are extra seconds.
+/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | extra 1 | guilds varint | tail`. The flags
+/// are 1 generation, 2 live resize, 4 if something follows without `idle`, and 8, 16 and 32 if there are an assumed budget, extra
+/// seconds and guilds.
 extension PoolRecord {
     private static let format: UInt8 = 1
     private static let lostGrantsFlag: UInt8 = 0x80
@@ -99,18 +102,20 @@ extension PoolRecord {
         for number in [hold, turns, reach] { writer.varint(number) }
         writer.optional(size) { $1.write(to: &$0) }
         writer.optional(discord) { $1.write(to: &$0) }
-        let skipsIdle = idle == nil && (assumed != nil || extraSeconds > 0 || !tail.isEmpty)
+        let skipsIdle = idle == nil && (assumed != nil || extraSeconds > 0 || guilds != nil || !tail.isEmpty)
         var flags = generation | unknownFlags
         if phase.isLive { flags |= 2 }
         if skipsIdle { flags |= 4 }
         if assumed != nil { flags |= 8 }
         if extraSeconds > 0 { flags |= 16 }
+        if guilds != nil { flags |= 32 }
         if formerShards != nil || flags != 0 || idle != nil {
             writer.varint(UInt64(formerShards ?? 0))
             writer.byte(flags)
             if let idle { writer.varint(idle) }
             assumed?.write(to: &writer)
             if extraSeconds > 0 { writer.byte(extraSeconds) }
+            if let guilds { writer.varint(guilds) }
         }
         return writer.bytes + tail
     }
@@ -135,7 +140,7 @@ extension PoolRecord {
         else { return nil }
         phase = ResizePhase(from: former == 0 ? nil : Int(former), isLive: generation & 2 != 0)
         self.generation = generation & 1
-        unknownFlags = generation & ~31
+        unknownFlags = generation & ~63
         if generation & 4 == 0, reader.remaining > 0 {
             guard let idle = reader.varint() else { return nil }
             self.idle = idle
@@ -147,6 +152,10 @@ extension PoolRecord {
         if generation & 16 != 0 {
             guard let seconds = reader.byte() else { return nil }
             extraSeconds = seconds
+        }
+        if generation & 32 != 0 {
+            guard let guilds = reader.varint() else { return nil }
+            self.guilds = guilds
         }
         tail = reader.tail()
     }

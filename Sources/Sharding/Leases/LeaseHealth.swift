@@ -38,6 +38,7 @@ struct LeaseHealth: Sendable {
     var mayBeBeforeIdentify: Bool { reported == nil || isStarting }
     var isDark: Bool { gateway != nil && gateway != .connected }
     var isHung: Bool { if case .hung = gateway { true } else { false } }
+    var isBanned: Bool { reported?.closeCode?.isBan == true }
     /// Whether the bot has had a turn to identify, and says that it did not get in.
     var hasFailedTurn: Bool { if case .disconnected = reported { firstTurn != nil } else { false } }
 

@@ -174,10 +174,10 @@ struct BotRequests: Sendable {
                 session, shard: session.shard, shards: Int(clamping: shards),
                 sleepSeconds: Double(sleep) / 1e3,
                 promise: .milliseconds(Int(clamping: promise)), handover: handover, isStandby: isStandby)
-        case .renewed(let promise, let order):
+        case .renewed(let promise, let order, let restShare):
             let promise = Instant.Span.milliseconds(Int(clamping: promise))
             if promise <= ShortLease.promise { self[route: request.application].hasShortLeases = true }
-            verdict = .renewed(promise: promise, order)
+            verdict = .renewed(promise: promise, order, restShare: restShare)
         case .ended: verdict = .done
         case .notFound: verdict = .notFound
         case .noShards: verdict = .noShards
@@ -212,7 +212,7 @@ struct BotRequests: Sendable {
     private mutating func remember(_ answer: ShardAnswer, to question: ShardQuestion, at now: Instant) {
         switch (question, answer) {
         case (_, .connected(let session, _, _, _, let promise, _, _)),
-            (.beat(let session, _), .renewed(let promise, _)):
+            (.beat(let session, _), .renewed(let promise, _, _)):
             confirmed?.confirm(session, for: promise, at: now)
         case (.beat(let session, _), .notFound), (.beat(let session, _), .noShards):
             confirmed?.forget(session)

@@ -21,6 +21,11 @@ package struct CloseCode: Hashable, Sendable {
         self.number = UInt16(number)
     }
 
+    /// Stands for a ban of the host's address from Discord's REST API. Discord closes no connection with it.
+    package static let banned = 3_429
+
+    package var isBan: Bool { number == Self.banned }
+
     /// Whether Discord would refuse any other process of the bot in the same way.
     package var isFatal: Bool { number == 4_004 || (4_010...4_014).contains(number) }
 }

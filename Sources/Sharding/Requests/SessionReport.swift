@@ -16,6 +16,8 @@ package struct SessionReport: Hashable, Sendable {
     package var gateway: GatewayState?
     /// A hash of `Rollcall-Process`, zero without one. It follows `gateway` in the tail.
     package var process: UInt32 = 0
+    /// nil unless the bot wants a share of Discord's global limit. It follows `process` in the tail of a beat.
+    package var rest: RestDemand?
 
     package init() {}
 }

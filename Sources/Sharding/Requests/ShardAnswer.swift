@@ -6,8 +6,8 @@ package enum ShardAnswer: Hashable, Sendable {
     case connected(
         SessionID, shard: Int, shards: Int, sleepSeconds: Double, promise: Instant.Span,
         handover: [UInt8] = [], isStandby: Bool = false)
-    /// 204 to `/beat`: run on for so long from the moment that the beat was sent.
-    case renewed(promise: Instant.Span, Switching.Order? = nil)
+    /// 204 to `/beat`: run on for so long from the moment that the beat was sent. `restShare` is as in `RestShares`.
+    case renewed(promise: Instant.Span, Switching.Order? = nil, restShare: Int? = nil)
     /// 204 to `/disconnect`.
     case done
     /// 503 with `Retry-After`, in seconds.

@@ -22,7 +22,7 @@ package enum ShardMessage: Hashable, Sendable {
     var atFirstLevel: ShardMessage {
         switch self {
         case .question(let number, let application, .beat(let session, var report)):
-            (report.gateway, report.process) = (nil, 0)
+            (report.gateway, report.process, report.rest) = (nil, 0, nil)
             return .question(number, application, .beat(session, report))
         case .question(
             let number, let application, .connect(let request, let instance, let cluster, let abilities, _)):
@@ -59,7 +59,7 @@ package enum CoordinatorAnswer: Hashable, Sendable {
     case connected(
         SessionID, shards: UInt64, promise: UInt64, sleep: UInt64, handover: [UInt8] = [],
         isStandby: Bool = false)
-    case renewed(promise: UInt64, Switching.Order? = nil)
+    case renewed(promise: UInt64, Switching.Order? = nil, restShare: Int? = nil)
     case ended
     /// No such session holds a shard.
     case notFound
@@ -183,10 +183,12 @@ extension ShardQuestion {
             writer.byte(2)
             writer.session(session)
             report.write(to: &writer)
-            if report.gateway != nil || report.process != 0 {
-                GatewayState.write(report.gateway, to: &writer)
+            let hasProcess = report.process != 0 || report.rest != nil
+            if report.gateway != nil || hasProcess { GatewayState.write(report.gateway, to: &writer) }
+            if hasProcess { writer.word32(report.process) }
+            if let rest = report.rest {
+                for number in [rest.limit, rest.demand] { writer.varint(UInt64(number)) }
             }
-            if report.process != 0 { writer.word32(report.process) }
         case .end(let session, let handover):
             writer.byte(3)
             writer.session(session)
@@ -241,6 +243,9 @@ extension ShardQuestion {
             guard var report = SessionReport(from: &reader) else { return nil }
             report.gateway = GatewayState(from: &reader)
             report.process = reader.word32() ?? 0
+            if let limit = reader.varint(), let demand = reader.varint() {
+                report.rest = RestDemand(limit: limit, demand: demand)
+            }
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }
@@ -272,10 +277,11 @@ extension CoordinatorAnswer {
             for number in [shards, promise, sleep] { writer.varint(number) }
             writer.bytes(handover)
             writer.byte(isStandby ? 1 : 0)
-        case .renewed(let promise, let order):
+        case .renewed(let promise, let order, let restShare):
             writer.byte(2)
             writer.varint(promise)
             Switching.Order.write(order, to: &writer)
+            if let restShare { writer.varint(UInt64(restShare)) }
         case .ended: writer.byte(3)
         case .notFound: writer.byte(4)
         case .noShards: writer.byte(5)
@@ -309,7 +315,8 @@ extension CoordinatorAnswer {
             guard let promise = reader.varint(), let order = Switching.Order.read(from: &reader) else {
                 return nil
             }
-            self = .renewed(promise: promise, order)
+            let share = reader.varint(max: UInt64(RestDemand.limits.upperBound) * 100)
+            self = .renewed(promise: promise, order, restShare: share.flatMap { $0 > 0 ? Int($0) : nil })
         case 3: self = .ended
         case 4: self = .notFound
         case 5: self = .noShards

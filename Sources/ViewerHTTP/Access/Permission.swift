@@ -19,7 +19,8 @@ extension Route {
     var permission: Permission {
         switch self {
         case .health, .ready, .joined, .asset: .open
-        case .connect, .beat, .disconnect, .handover, .identify, .place, .shardStatus: .shards
+        case .connect, .beat, .disconnect, .handover, .identify, .place, .calls, .call, .totals, .shardStatus:
+            .shards
         case .register, .heartbeat: .ingest
         case .view, .cluster, .targets, .config, .status, .members, .fleets, .overview, .fleet, .oneCluster,
             .shards, .scale, .events, .history, .availability, .action, .checkAction, .metrics, .page:

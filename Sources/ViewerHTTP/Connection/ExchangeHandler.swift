@@ -198,6 +198,8 @@ final class ExchangeHandler: ChannelInboundHandler {
             }
         case .stream(let order, let headers):
             stream(order, headers, call, context)
+        case .upgrade(let calls):
+            upgrade(to: calls, call, context)
         }
     }
 
@@ -271,6 +273,22 @@ final class ExchangeHandler: ChannelInboundHandler {
         phase = .streaming(stream)
         context.write(wrapOutboundOut(.head(head)), promise: nil)
         stream.start()
+        closeIfDone(context)
+    }
+
+    private func upgrade(to calls: any CallService, _ call: Call, _ context: ChannelHandlerContext) {
+        deadline.cancel()
+        phase = .lingering
+        responder.counters.count(call.route, .switchingProtocols)
+        let headers: HTTPHeaders = ["Connection": "Upgrade", "Upgrade": Responder.callsProtocol]
+        let head = HTTPResponseHead(version: .http1_1, status: .switchingProtocols, headers: headers)
+        context.write(wrapOutboundOut(.head(head)), promise: nil)
+        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
+        let handler = CallLineHandler(calls, call.bots) { [responder] in responder.stillAdmits(call) }
+        do {
+            let pipeline = context.pipeline.syncOperations
+            try pipeline.addHandler(handler, position: .after(pipeline.handler(type: ShutdownHandler.self)))
+        } catch { context.close(promise: nil) }
         closeIfDone(context)
     }
 

@@ -28,6 +28,7 @@ package struct DirectRequests: Sendable {
             case .now(let reply): return Answer(reply)
             case .later(let reply): return Answer(try reply.wait())
             case .stream(_, let headers): return Answer(status: .ok, headers: headers, body: [])
+            case .upgrade: return Answer(status: .switchingProtocols, headers: [], body: [])
             }
         }
     }

@@ -180,9 +180,11 @@ extension Responder {
     private static func reply(_ answer: ShardAnswer, to route: Route) -> Reply {
         switch answer {
         case .done: .noContent
-        case .renewed(let promise, let order):
+        case .renewed(let promise, let order, let restShare):
             Reply(
-                status: .noContent, headers: [runSeconds(promise)] + (order.map { [header(for: $0)] } ?? []),
+                status: .noContent,
+                headers: [runSeconds(promise)]
+                    + [order.map(header), restShare.map(restHeader)].compactMap(\.self),
                 body: nil)
         case .connected(
             let session, let shard, let shards, let sleepSeconds, let promise, let handover, let isStandby):
@@ -224,6 +226,10 @@ extension Responder {
     private static func runSeconds(_ promise: Instant.Span) -> (name: String, value: String) {
         let whole = promise.nanoseconds / 1_000_000_000
         return ("Rollcall-Run-Seconds", String(whole))
+    }
+
+    private static func restHeader(_ hundredths: Int) -> (name: String, value: String) {
+        ("Rollcall-Rest-Share", "\(Double(hundredths) / 100)")
     }
 
     /// The header that tells a bot what to do in a live resize, or to leave (docs/bots.md).

@@ -24,7 +24,7 @@ extension Answering {
         switch self {
         case .now(let reply): loop.makeSucceededFuture(reply)
         case .later(let reply): reply
-        case .stream: preconditionFailure("a stream does not wait for metrics")
+        case .stream, .upgrade: preconditionFailure("a stream does not wait for metrics")
         }
     }
 }

@@ -67,6 +67,7 @@ struct Responder: Sendable {
         case .handover: handOver(call, body, loop)
         case .identify: identify(call, body, loop)
         case .place: place(call, body, loop)
+        case .calls, .call, .totals: calls(call, body, loop)
         case .shardStatus: looking(call, loop) { shardStatus(call, loop) }
         case .heartbeat: heartbeat(call, body, loop)
         case .register: register(call, body, loop)

@@ -3,7 +3,7 @@ import NIOHTTP1
 /// The routes of the HTTP server.
 enum Route: Int, CaseIterable, Sendable {
     case register, heartbeat, view, cluster, targets, config
-    case connect, beat, disconnect, handover, identify, place, shardStatus
+    case connect, beat, disconnect, handover, identify, place, calls, call, totals, shardStatus
     case status, members, fleets, overview, fleet, oneCluster, shards, scale, events
     case leave, drain, forget, forgetCluster, resize, rotateKey, admit, testWebhooks
     case history, availability, restart, evacuate, undrain, action, cancelAction, checkAction
@@ -25,6 +25,9 @@ enum Route: Int, CaseIterable, Sendable {
         case "/handover": self = .handover
         case "/identify": self = .identify
         case "/place": self = .place
+        case "/calls": self = .calls
+        case "/call": self = .call
+        case "/totals": self = .totals
         case "/status": self = .shardStatus
         case "/v1/status": self = .status
         case "/v1/members": self = .members
@@ -86,6 +89,9 @@ enum Route: Int, CaseIterable, Sendable {
         case .handover: "/handover"
         case .identify: "/identify"
         case .place: "/place"
+        case .calls: "/calls"
+        case .call: "/call"
+        case .totals: "/totals"
         case .shardStatus: "/status"
         case .status: "/v1/status"
         case .members: "/v1/members"
@@ -125,7 +131,8 @@ enum Route: Int, CaseIterable, Sendable {
     var method: HTTPMethod {
         switch self {
         case .register, .heartbeat, .leave, .drain, .forget, .forgetCluster, .resize, .rotateKey, .admit,
-            .beat, .handover, .identify, .place, .restart, .evacuate, .undrain, .cancelAction, .testWebhooks:
+            .beat, .handover, .identify, .place, .call, .restart, .evacuate, .undrain, .cancelAction,
+            .testWebhooks:
             .POST
         default: .GET
         }
@@ -133,7 +140,7 @@ enum Route: Int, CaseIterable, Sendable {
 
     /// HEAD works where GET does, except on routes that change something: a HEAD to `/connect` would take a shard without
     /// saying which.
-    private var hasHead: Bool { method == .GET && self != .connect && self != .disconnect }
+    private var hasHead: Bool { method == .GET && self != .connect && self != .disconnect && self != .calls }
 
     func allows(_ method: HTTPMethod) -> Bool {
         method == self.method || (method == .HEAD && hasHead)

@@ -98,7 +98,7 @@ struct NodeClient: Sendable {
             : "It may have no HTTPS."
     }
 
-    private func protection() throws(Failure) -> TransportSecurity? {
+    func protection() throws(Failure) -> TransportSecurity? {
         if security == .none { return nil }
         let isChecked = security == .checked
         let more =

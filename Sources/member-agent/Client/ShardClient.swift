@@ -1,6 +1,7 @@
 import FoundationEssentials
 import GossipCore
 import GossipRuntime
+import Membership
 import NIOCore
 import NIOHTTP1
 import ShardRunner
@@ -41,8 +42,7 @@ struct ShardClient: Sendable {
             case .connect(let place, let hasFailed):
                 return .granted(try await connect(place, hasFailed: hasFailed))
             case .beat(let session, let health, let limit):
-                let (end, isAskedToLeave) = try await beat(session, health: health, within: limit)
-                return .renewed(until: end, isAskedToLeave: isAskedToLeave)
+                return try await beat(session, health: health, within: limit)
             case .identify(let sessions, let seconds): try await identify(sessions, seconds: seconds)
             case .turn(let session, let isFirst): try await identify([session], seconds: 1, isFirst: isFirst)
             case .disconnect(let session): await disconnect(session)
@@ -97,9 +97,8 @@ struct ShardClient: Sendable {
         _ = try await send(HTTPRequest(method: .POST, path: path), within: .seconds(50))
     }
 
-    /// - Returns: until when the bot may run the shard now, and whether an operator wants it back.
     func beat(_ session: String, health: ProgramHealth.State?, within limit: Instant.Span)
-        async throws(ShardRefusal) -> (end: Instant, isAskedToLeave: Bool)
+        async throws(ShardRefusal) -> NodeAnswer
     {
         let fields =
             switch health {
@@ -121,7 +120,10 @@ struct ShardClient: Sendable {
         }
         let (answer, end) = try await send(request, within: .nanoseconds(limit.nanoseconds))
         lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
-        return (end, answer.headers.contains(name: "Rollcall-Leave"))
+        let share = answer.headers.first(name: "Rollcall-Rest-Share").flatMap(Double.init)
+        return .renewed(
+            until: end, isAskedToLeave: answer.headers.contains(name: "Rollcall-Leave"),
+            restShare: share.flatMap { $0 > 0 && $0.isFinite ? $0 : nil })
     }
 
     /// Sends the report of a place. A failure does not change which node is asked for shards.

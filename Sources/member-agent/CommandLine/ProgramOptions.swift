@@ -78,15 +78,24 @@ struct ProgramOptions: ParsableArguments {
             valueName: "command"))
     var healthCommand: String?
 
+    @Option(
+        help: .init(
+            """
+            Discord's global limit of requests a second, usually 50, to be shared among all processes of the bot. It needs an \
+            adapter. With 0, each process assumes that it has them all. [ROLLCALL_REST_LIMIT; default: 0, for `start` 50]
+            """, valueName: "count"))
+    var restLimit: Int?
+
     @Argument(parsing: .postTerminator, help: "The program and its arguments, after --.")
     var program: [String] = []
 
     /// - Parameters:
     ///   - command: for messages.
     ///   - usual: stands in for `--processes`.
+    ///   - usualRestLimit: stands in for `--rest-limit`.
     ///   - variables: those that name the node and its secret.
     func plan(
-        named command: String, otherwise usual: String? = nil, _ sidecar: Sidecar,
+        named command: String, otherwise usual: String? = nil, usualRestLimit: Int = 0, _ sidecar: Sidecar,
         _ environment: [String: String],
         client variables: [String: String]
     ) throws -> ProgramPlan {
@@ -100,6 +109,13 @@ struct ProgramOptions: ParsableArguments {
         else {
             let name = self.shards == nil ? "ROLLCALL_SHARDS_PER_PROCESS" : "--shards"
             throw Failure.usage("\(name) must be from 1 to \(IdentifyTurn.othersMax + 1).")
+        }
+        let typed = TypedText.value(environment["ROLLCALL_REST_LIMIT"] ?? "")
+        guard let restLimit = restLimit ?? (typed.isEmpty ? usualRestLimit : Int(typed)),
+            restLimit == 0 || RestDemand.limits.contains(restLimit)
+        else {
+            let name = self.restLimit == nil ? "ROLLCALL_REST_LIMIT" : "--rest-limit"
+            throw Failure.usage("\(name) must be from 0 to \(RestDemand.limits.upperBound).")
         }
         guard (1...3_600).contains(watchdog) else {
             throw Failure.usage("--watchdog must be from 1 to 3600 seconds.")
@@ -123,7 +139,8 @@ struct ProgramOptions: ParsableArguments {
             command: program, runner: runner, shardsMax: shards, limit: limit, watchdog: .seconds(watchdog),
             check: check,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 },
-            environment: environment, sidecar: sidecar, client: client)
+            environment: environment, sidecar: sidecar, client: client,
+            restLimit: restLimit == 0 ? nil : restLimit)
     }
 
     /// Runs the programs, and ends this process.

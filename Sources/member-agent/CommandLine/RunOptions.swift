@@ -22,7 +22,7 @@ struct RunOptions: ParsableArguments {
 
     @Option(
         help: .init(
-            "UDP address to bind; IPv6 in brackets. [ROLLCALL_GOSSIP; default: 127.0.0.1:9189]",
+            "Address to bind for UDP, and for the TCP of calls; IPv6 in brackets. [ROLLCALL_GOSSIP; default: 127.0.0.1:9189]",
             valueName: "host:port"))
     var gossip: String?
 

@@ -39,7 +39,8 @@ struct StartCommand: AsyncParsableCommand {
         }
         own["ROLLCALL_URL"] = nil
         var plan = try options.plan(
-            named: "start", otherwise: "auto", Sidecar(http: nil, shardSecretFile: nil), environment,
+            named: "start", otherwise: "auto", usualRestLimit: 50, Sidecar(http: nil, shardSecretFile: nil),
+            environment,
             client: own)
         let token = ["DISCORD_TOKEN", "BOT_TOKEN"].lazy.compactMap { environment[$0] }.first { !$0.isEmpty }
         if let token, own["ROLLCALL_BOT_TOKEN_FILE"] == nil {

@@ -92,7 +92,12 @@ final class Place {
         switch action {
         case .ask(let id, let request):
             var client = client
-            if case .beat(let session, _, _) = request { client.figures = report.beatFields(of: session) }
+            if case .beat(let session, _, _) = request {
+                client.figures = report.beatFields(of: session)
+                if let limit = exec.plan.restLimit, let demand = runner.restDemand {
+                    client.figures += #","rest_limit":\#(limit),"rest_demand":\#(demand)"#
+                }
+            }
             Task { [client, number, sink = exec.sink] in
                 sink.yield(.answer(place: number, id, await client.ask(request)))
             }
@@ -111,7 +116,7 @@ final class Place {
             }
         case .allow(let end): running?.program.run(until: end)
         case .signal(let number): running?.program.send(number)
-        case .giveTurn(let shard): running?.channel?.giveTurn(to: shard)
+        case .tell(let news): running?.channel?.tellOwner(news)
         case .cutLifelines:
             // All shards of this round are given back.
             client.process = Self.newProcessName()

@@ -15,6 +15,8 @@ struct ProgramPlan {
     var environment: [String: String]
     var sidecar: Sidecar
     var client: ShardClient
+    /// Discord's global limit, if it is to be shared.
+    var restLimit: Int?
 
     /// The identity that the environment has for Argus.
     var argusIdentity: String? {

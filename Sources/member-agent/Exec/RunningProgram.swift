@@ -2,6 +2,7 @@ import GossipCore
 import GossipRuntime
 import Logging
 import ShardRunner
+import Synchronization
 
 /// The processes of one run of the program, with its channel, its `NOTIFY_SOCKET` and its health check.
 final class RunningProgram {
@@ -11,9 +12,13 @@ final class RunningProgram {
     private let directory: SocketDirectory?
     private let socket: NotifySocket?
     private let check: HealthCheck?
+    private let client: ShardClient
+    /// The newest ones. A program needs one at a time.
+    private var relays: [CallRelay] = []
 
     /// How many ticks' worth of lines are still read after the exit. The last one may have a close code.
     private static let lastReads = 10
+    private static let relaysMax = 8
 
     var canNotify: Bool { socket != nil }
 
@@ -33,7 +38,7 @@ final class RunningProgram {
         where directory == nil && parent.hasPrefix("/") {
             directory = SocketDirectory(in: parent)
         }
-        self.directory = directory
+        (self.directory, client) = (directory, plan.client)
         socket = directory.flatMap { try? NotifySocket(in: $0) }
         channel = directory.flatMap { ChannelSocket(in: $0) }
         if socket == nil {
@@ -55,8 +60,11 @@ final class RunningProgram {
         let code = program.poll(exits)
         for exit in exits { check?.onChildExit(exit.process, code: exit.code) }
         var inputs = (socket?.receive() ?? []).map { Runner.Input.notification($0) }
+        // Calls come to the node at which the program's shards beat.
+        relays.removeAll { $0.place != client.choice.place.load(ordering: .relaxed) }
         for _ in 0..<(code == nil ? 1 : Self.lastReads) {
-            guard let (messages, hasEnded) = channel?.poll(isLast: code != nil) else { break }
+            guard let (messages, hasEnded, forCalls) = channel?.poll(isLast: code != nil) else { break }
+            relays = (relays + forCalls.map { CallRelay($0, to: client) }).suffix(Self.relaysMax)
             if !messages.isEmpty { inputs.append(.messages(messages)) }
             if hasEnded { inputs.append(.channelEnded) }
         }

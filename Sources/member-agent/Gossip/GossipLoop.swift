@@ -6,6 +6,7 @@ import Membership
 import NIOCore
 import NIOPosix
 import Operations
+import Synchronization
 
 /// The gossip of a running node: its roster on an event loop, and what other threads share with it.
 final class GossipLoop: Sendable {
@@ -32,6 +33,7 @@ final class GossipLoop: Sendable {
     let chronicle: Chronicle
     let known: KnownClusters
     let pulse: Pulse
+    let keys: SharedKeys
     let looks = LookClock()
     /// For the `HistoryService`, with their senders. It drops what does not fit, as the network may.
     let historyMessages: AsyncStream<(NodeID, [UInt8])>
@@ -53,6 +55,8 @@ final class GossipLoop: Sendable {
             settings: plan.settings, configuration: plan.configuration, restored: plan.restored,
             now: Clocks.monotonic())
         var judge = Judge()
+        let keys = SharedKeys(plan.configuration.keyring)
+        self.keys = keys
         let pictures = PictureBox(judge.assess(roster.picture(at: Clocks.monotonic(), wall: Clocks.wall())))
         chronicle = Chronicle(pictures.assessment)
         let addresses = AddressWatch(
@@ -72,6 +76,7 @@ final class GossipLoop: Sendable {
                 loops.disk.submit { _ in
                     do {
                         try RotatedKeys.write(keyring, in: directory)
+                        keys.keyring.withLock { $0 = keyring }
                         mailbox.post(.keyring(keyring))
                     } catch {
                         log.error("cannot store the new group key", metadata: ["reason": "\(error)"])

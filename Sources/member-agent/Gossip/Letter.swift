@@ -27,6 +27,7 @@ enum Letter: DriverLetter {
     case certificate(Range<WallTime>)
     case advertise(Address)
     case webhookFailures([HostReport.WebhookFailure], hasOther: Bool)
+    case uncalled([NodeID])
     case drain
     case undrain
     case leadRestart(ApplicationID, RestartState)
@@ -59,7 +60,7 @@ extension Letter {
         case .scraped, .prometheus, .persisted, .seeds, .leave, .discord, .tokenRefused, .refusals,
             .weakSecrets, .diskError, .drain, .undrain, .leadRestart, .ticket, .clusterIdle, .history,
             .keyring,
-            .webhookFailures, .diskDelay, .certificate, .advertise:
+            .webhookFailures, .uncalled, .diskDelay, .certificate, .advertise:
             break
         }
     }

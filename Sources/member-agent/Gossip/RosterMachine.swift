@@ -140,6 +140,8 @@ final class RosterMachine: StateMachine {
             handle(.advertise(gossip, http: services.http.advertised(beside: gossip)))
         case .webhookFailures(let failures, let hasOther):
             handle(.webhookFailures(failures, hasOther: hasOther))
+        case .uncalled(let nodes):
+            handle(.uncalled(nodes))
         case .drain:
             handle(.drain)
         case .undrain:

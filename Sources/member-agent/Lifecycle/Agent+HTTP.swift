@@ -21,11 +21,14 @@ extension Agent {
         let name = certificate == nil ? "HTTP" : "HTTPS"
         var configuration = viewerConfiguration(settings)
         (configuration.lifelines, configuration.operations) = (lifelines, operations)
+        configuration.calls = calls
         return ViewerServer(
             configuration: configuration, service: service, eventLoopGroup: loops.http
         ) { address in
             log.notice(
                 "\(name) is up", metadata: ["address": "\(address.ipAddress ?? ""):\(address.port ?? 0)"])
+            // Only now, in case HTTP has the same number.
+            await calls.listen(at: gossipAddress, log: log)
         }
     }
 

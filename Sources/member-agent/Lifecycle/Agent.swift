@@ -16,6 +16,7 @@ struct Agent: Sendable {
     let httpAddress: Address
     let gossip: GossipLoop
     let operations: AgentOperations
+    let calls: CallDriver
     /// The client for other services: Discord and webhooks.
     let web: WebClient
     let exposure: Exposure
@@ -88,7 +89,8 @@ struct Agent: Sendable {
             return Agent(
                 settings: settings, id: identity.id, gossipAddress: plan.bound, httpAddress: httpAddress,
                 gossip: gossip,
-                operations: AgentOperations(gossip: gossip, directory: directory.path, log: log), web: web,
+                operations: AgentOperations(gossip: gossip, directory: directory.path, log: log),
+                calls: CallDriver(gossip, on: loops.calls.next()), web: web,
                 exposure: exposure, certificate: certificate,
                 localAccess: localAccess, store: writer,
                 directory: directory, log: log)
@@ -99,6 +101,7 @@ struct Agent: Sendable {
 
     /// Closes the socket and waits for the disk. Call it after the goodbye.
     func stop() async {
+        await calls.stop()
         await gossip.stop()
         if await !store.close() {
             log.error(

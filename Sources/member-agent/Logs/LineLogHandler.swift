@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Logging
+import Membership
 
 /// Writes each log message as one line, as text or as JSON.
 struct LineLogHandler: LogHandler {

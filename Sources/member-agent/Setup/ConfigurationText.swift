@@ -1,4 +1,5 @@
 import GossipRuntime
+import Membership
 
 /// The text of a configuration file, for changing single settings. Comments and all other lines stay as they are.
 struct ConfigurationText {

@@ -15,6 +15,8 @@ enum ProductStory: String, CaseIterable {
     case hosts
     /// Short leases.
     case failover
+    /// Discord's REST API bans one host, and then most.
+    case bans
     /// The grant to a healthy spare comes too late, while a broken one waits.
     case lateSpare
     /// Brief moments in which a judge could err.
@@ -29,6 +31,7 @@ enum ProductStory: String, CaseIterable {
             case .liveness: LivenessRun.run(seed: seed, sink: sink)
             case .hosts: HostsRun.run(seed: seed, sink: sink)
             case .failover: FailoverRun.run(seed: seed, sink: sink)
+            case .bans: BansRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
             }

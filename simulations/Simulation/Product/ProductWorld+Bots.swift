@@ -108,7 +108,9 @@ extension ProductWorld {
             if let refusal = refusal(of: bot) { bots[bot].set(refusal) }
         }
         ask(bot, .beat) { .beat(Self.application, run.session, $0.bots[bot].report(at: $0.now)) }
-        if run.gateway != .connected || run.preparesFor > 0, fault != .neverStarts {
+        if run.gateway != .connected || run.preparesFor > 0, fault != .neverStarts,
+            run.gateway.closeCode?.isBan != true
+        {
             ask(bot, .identify) { _ in .identify(Self.application, run.session) }
         }
     }
@@ -130,7 +132,8 @@ extension ProductWorld {
     }
 
     private func refusal(of bot: Int) -> GatewayState? {
-        closeCode != nil || bots[bot].fault?.kind == .refused ? .disconnected(closeCode) : nil
+        if bannedHosts.contains(bots[bot].host) { return .disconnected(CloseCode(UInt64(CloseCode.banned))) }
+        return closeCode != nil || bots[bot].fault?.kind == .refused ? .disconnected(closeCode) : nil
     }
 
     private mutating func onAnswer(
@@ -147,7 +150,7 @@ extension ProductWorld {
                 preparesFor: isStandby ? UInt64(shards) : 0)
             bots[bot].due[.identify] = now + sleep - 5
             if bots[bot].program?.kind == .exec { startProgram(of: bot) }
-        case .renewed(let promise, let order):
+        case .renewed(let promise, let order, _):
             bots[bot].run?.endsAt = sentAt + promise.seconds
             if let order { bots[bot].follow(order, at: now) }
             let isCalm =

@@ -21,6 +21,8 @@ struct ProductWorld {
     var calls = BotCalls()
     /// While set, Discord closes every connection with this code.
     var closeCode: CloseCode?
+    /// Those whose requests Discord's REST API refuses.
+    var bannedHosts: Set<Int> = []
     /// How long after it has connected the code crashes that is on the disks now; nil if it is healthy.
     var newCodeCrashesAfter: Double?
     /// The size of the pool, or the size that it is changing to.

@@ -1,7 +1,8 @@
 import Membership
 
 /// The checker of INV-3: at any true time, at most one bot gets the events of a guild. It also checks that two
-/// identifies of a bucket are at least five seconds apart.
+/// identifies of a bucket are at least five seconds apart. The leader is the bot on shard 0, and the shards 0 of any two counts
+/// share guilds, so two leaders are a violation too.
 struct ShardChecker {
     /// A shard as Discord knows it: the guilds whose ids are `number` modulo `count`.
     struct Shard: Equatable {

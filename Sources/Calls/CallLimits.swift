@@ -1,0 +1,35 @@
+package import GossipCore
+
+/// Every bound of calls (docs/calls.md, Limits).
+package enum CallLimits {
+    /// The arguments of a call, and the value of each process, as compact JSON.
+    package static let valueBytesMax = 1 << 20
+    /// A line of a process, or a message of a node. JSON with blanks or escapes is longer than its compact form.
+    package static let lineBytesMax = 2 << 20
+    /// All values of one answer.
+    static let answerBytesMax = 16 << 20
+    static let nameBytesMax = 128
+    /// The text of an error. A longer one is cut.
+    static let messageBytesMax = 2_000
+    static let shardsEachMax = 64
+    /// The connections of processes at one node.
+    static let processesMax = 1_024
+
+    /// Open calls from one process, from all of a node, and to one process.
+    static let callsEachMax = 128
+    static let callsMax = 1_024
+    static let invocationsMax = 512
+    /// Arguments, values and unsent bytes of a node. Beyond it, calls are refused.
+    static let memoryBytesMax = 64 << 20
+    /// A connection with more unsent bytes gets no further call.
+    static let backlogBytesBusy = 8 << 20
+    /// With more it is closed.
+    static let backlogBytesMax = 48 << 20
+    /// So it is if it takes no byte for this long.
+    static let stallSpan = Instant.Span.seconds(30)
+
+    package static let timeoutUsual = Instant.Span.seconds(10)
+    package static let timeoutMax = Instant.Span.seconds(100)
+    /// For the connection to a node, with its greeting.
+    package static let greetingSpan = Instant.Span.seconds(2)
+}

@@ -1,0 +1,271 @@
+package import GossipCore
+import Membership
+package import Sharding
+
+/// A node's part in the calls of bots, without input or output (docs/calls.md).
+package struct Switchboard: Sendable {
+    package enum Input: Sendable {
+        case joined(process: UInt64, ApplicationID)
+        /// Any part of the stream of a process, or one message of a node.
+        case received(CallConnection, [UInt8])
+        /// The body of an HTTP request for a call; nil for the totals.
+        case request(UInt64, ApplicationID, [UInt8]?)
+        /// The node has answered the greeting.
+        case connected(NodeID)
+        /// It follows each `dial` that fails, and each connection that ends without a `close`.
+        case ended(CallConnection)
+        /// So many of the bytes for it have left.
+        case written(CallConnection, Int)
+        /// The pools are up to date. Due while `needsPools`.
+        case pools(MeshMap)
+        /// Due at `nextDeadline`.
+        case wake(MeshMap)
+    }
+
+    package enum Output: Hashable, Sendable {
+        case write(CallConnection, [UInt8])
+        case dial(NodeID)
+        case close(CallConnection)
+        case reply(request: UInt64, CallAnswer)
+        /// `HostReport.uncalled` has changed.
+        case report([NodeID])
+    }
+
+    /// A question that waits for the pools.
+    private struct Waiting: Sendable {
+        var caller: OpenCalls.Caller
+        var application: ApplicationID
+        /// nil for the totals.
+        var call: Call?
+        var since: Instant
+    }
+
+    private var map: MeshMap
+    private var processes = Processes()
+    private var cutters: [UInt64: LineCutter] = [:]
+    private var calls = OpenCalls()
+    private var waiting: [Waiting] = []
+    private var peers = Peers()
+    private var backlogs: [CallConnection: (bytes: Int, movedAt: Instant)] = [:]
+    /// Those of `backlogs`, `waiting` and `cutters`.
+    private var queuedBytes = 0
+    private var reported: [NodeID] = []
+    private var reviewAt: Instant?
+    private var now = Instant.zero
+    private var outputs: [Output] = []
+
+    private static let reviewPeriod = Instant.Span.seconds(1)
+
+    package init(_ map: MeshMap) { self.map = map }
+
+    package var needsPools: Bool { !waiting.isEmpty }
+    package var nextDeadline: Instant? { [calls.dueAt, reviewAt].compactMap(\.self).min() }
+    package var keptBytes: Int { queuedBytes + calls.bytes }
+    private var room: Int { CallLimits.memoryBytesMax - keptBytes }
+
+    package mutating func handle(_ input: Input, at now: Instant) -> [Output] {
+        self.now = now
+        reviewAt = reviewAt ?? now + Self.reviewPeriod
+        switch input {
+        case .joined(let process, let application):
+            guard processes.count < CallLimits.processesMax else { return [.close(.process(process))] }
+            processes.add(process, of: application)
+            cutters[process] = LineCutter()
+            write(Array("{\"type\":\"welcome\"}\n".utf8), to: .process(process))
+        case .received(.process(let process), let bytes): read(bytes, from: process)
+        case .received(let connection, let bytes):
+            if case .dialled(let node) = connection { peers.onMessage(from: node) }
+            if let message = PeerMessage(bytes) { take(message, from: connection) }
+        case .request(let id, let application, let body):
+            let call = body.map { body in
+                JSONObject(body).map { Call.read($0, of: application) }
+                    ?? .failure(Fault(.invalid, "The body must be a JSON object."))
+            }
+            admit(call, of: application, for: .request(id))
+        case .connected(let node):
+            for case .call(let id, let call) in peers.onOpen(node) where calls.isOpen(id) {
+                send(.call(id, call), to: node)
+            }
+        case .ended(let connection): forget(connection)
+        case .written(let connection, let count):
+            guard let unsent = backlogs[connection]?.bytes else { break }
+            backlogs[connection] = count < unsent ? (unsent - count, now) : nil
+            queuedBytes -= min(count, unsent)
+        case .pools(let map):
+            self.map = map
+            for question in exchange(&waiting, with: []) { start(question) }
+        case .wake(let map):
+            self.map = map
+            carryOut(calls.expire(at: now))
+            if reviewAt.map({ $0 <= now }) == true { review() }
+        }
+        return exchange(&outputs, with: [])
+    }
+
+    private mutating func read(_ bytes: [UInt8], from process: UInt64) {
+        guard let application = processes.application(of: process), let kept = cutters[process]?.keptBytes
+        else { return }
+        let lines = cutters[process]?.take(bytes)
+        queuedBytes += (cutters[process]?.keptBytes ?? 0) - kept
+        guard let lines else {
+            complain("A line was over 2 MiB.", to: process)
+            return close(.process(process))
+        }
+        for line in lines where cutters[process] != nil {
+            switch CallLine(line, of: application) {
+            case .serve(let card): processes.serve(card, as: process)
+            case .call(let id, let call): admit(call, of: application, for: .line(process: process, id: id))
+            case .totals(let id): admit(nil, of: application, for: .line(process: process, id: id))
+            case .result(let id, let result):
+                if let message = processes.take(result, id: id, from: process) { reply([message]) }
+            case .unknown: break
+            case nil: complain("A line was no valid message, and was ignored.", to: process)
+            }
+        }
+    }
+
+    private mutating func complain(_ message: String, to process: UInt64) {
+        write(Array("{\"type\":\"error\",\"message\":\"\(message)\"}\n".utf8), to: .process(process))
+    }
+
+    private mutating func admit(
+        _ call: Result<Call, Fault>?, of application: ApplicationID, for caller: OpenCalls.Caller
+    ) {
+        do throws(Fault) {
+            let call = try call?.get()
+            let bytes = call?.arguments.count ?? 0
+            guard calls.count + waiting.count < CallLimits.callsMax, bytes < room else { throw .busy }
+            if let process = caller.process {
+                let open = calls.count(of: process) + waiting.count { $0.caller.process == process }
+                guard open < CallLimits.callsEachMax, hasRoom(.process(process)) else { throw .busy }
+            }
+            queuedBytes += bytes
+            waiting.append(Waiting(caller: caller, application: application, call: call, since: now))
+        } catch {
+            carryOut([.answer(caller, CallAnswer(refusing: error))])
+        }
+    }
+
+    private mutating func start(_ question: Waiting) {
+        guard let call = question.call else {
+            return carryOut([
+                .answer(question.caller, CallAnswer(totalsOf: map.pool(of: question.application)))
+            ])
+        }
+        queuedBytes -= call.arguments.count
+        carryOut(calls.start(call, for: question.caller, until: question.since + call.timeout, map))
+    }
+
+    private mutating func take(_ message: PeerMessage, from connection: CallConnection) {
+        switch (message, connection) {
+        case (.call(let id, let call), .accepted), (.call(let id, let call), .dialled(map.own)):
+            var room = room
+            let (messages, line, targets) = processes.run(call, id: id, from: connection, at: now) {
+                [backlogs] process in
+                room -= call.arguments.count
+                let unsent = [.process(process), connection].map { backlogs[$0]?.bytes ?? 0 }
+                return room > 0 && unsent.allSatisfy { $0 < CallLimits.backlogBytesBusy }
+            }
+            reply(messages)
+            for target in targets { write(line, to: .process(target)) }
+        case (_, .dialled(let node)): carryOut(calls.take(message, from: node, room: room))
+        default: break
+        }
+    }
+
+    /// Passes on what the processes of this node have done with a call.
+    private mutating func reply(_ messages: [Processes.Message]) {
+        for (origin, message) in messages {
+            if origin == .dialled(map.own) {
+                take(message, from: origin)
+            } else {
+                write(message.encoded, to: origin)
+            }
+        }
+    }
+
+    private mutating func carryOut(_ effects: [OpenCalls.Effect]) {
+        for effect in effects {
+            switch effect {
+            case .answer(.request(let id), let answer): outputs.append(.reply(request: id, answer))
+            case .answer(.line(let process, let id), let answer):
+                write(answer.line(id: id), to: .process(process))
+            case .send(map.own, let message): take(message, from: .dialled(map.own))
+            case .send(let node, let message): send(message, to: node)
+            }
+        }
+    }
+
+    private mutating func send(_ message: PeerMessage, to node: NodeID) {
+        guard case .call(let id, let call) = message else { return }
+        guard call.arguments.count < room, hasRoom(.dialled(node)) else {
+            return carryOut(calls.fail(node, .busy, only: id))
+        }
+        let isNew = peers.status(of: node) == nil
+        peers.want(node, message, isTooOld: map.nodes[node]?.takesCalls == false, at: now)
+        switch peers.status(of: node) {
+        case .open: write(message.encoded, to: .dialled(node))
+        case .dialling: if isNew { outputs.append(.dial(node)) }
+        case .failing, nil: carryOut(calls.fail(node, unreachable(node), only: id))
+        }
+    }
+
+    private func unreachable(_ node: NodeID) -> Fault {
+        let isOld = map.nodes[node]?.takesCalls == false
+        return Fault(
+            .unreachable,
+            isOld ? "Its node is too old for calls." : "Its node cannot be reached by TCP on the gossip port."
+        )
+    }
+
+    private func hasRoom(_ connection: CallConnection) -> Bool {
+        backlogs[connection]?.bytes ?? 0 < CallLimits.backlogBytesBusy
+    }
+
+    private mutating func write(_ bytes: [UInt8], to connection: CallConnection) {
+        if case .process(let process) = connection, cutters[process] == nil { return }
+        let (unsent, movedAt) = backlogs[connection] ?? (0, now)
+        // A connection that reads gets its answers even when the memory is used up, since they only move there.
+        guard
+            unsent + bytes.count <= (room < 0 ? 3 * CallLimits.backlogBytesBusy : CallLimits.backlogBytesMax)
+        else {
+            return close(connection)
+        }
+        backlogs[connection] = (unsent + bytes.count, movedAt)
+        queuedBytes += bytes.count
+        outputs.append(.write(connection, bytes))
+    }
+
+    private mutating func close(_ connection: CallConnection) {
+        outputs.append(.close(connection))
+        forget(connection)
+    }
+
+    private mutating func forget(_ connection: CallConnection) {
+        queuedBytes -= backlogs.removeValue(forKey: connection)?.bytes ?? 0
+        switch connection {
+        case .process(let process):
+            queuedBytes -= cutters.removeValue(forKey: process)?.keptBytes ?? 0
+            reply(processes.remove(process))
+        case .dialled(let node):
+            let lost = Fault(.lost, "The connection to its node ended before it answered.")
+            let wasOpen = peers.onEnd(node, at: now)
+            carryOut(calls.fail(node, wasOpen ? lost : unreachable(node)))
+        case .accepted: break
+        }
+    }
+
+    private mutating func review() {
+        processes.expire(at: now)
+        for (connection, backlog) in backlogs where now - backlog.movedAt >= CallLimits.stallSpan {
+            close(connection)
+        }
+        let (dial, useless) = peers.review(map, at: now)
+        outputs += dial.map { .dial($0) }
+        for node in useless { close(.dialled(node)) }
+        let failing = peers.failing(at: now)
+        if exchange(&reported, with: failing) != failing { outputs.append(.report(failing)) }
+        let isIdle = peers.isEmpty && backlogs.isEmpty && !processes.hasInvocations
+        reviewAt = isIdle ? nil : now + Self.reviewPeriod
+    }
+}

@@ -1,0 +1,90 @@
+import ArgumentParser
+import Calls
+import GossipCore
+import GossipRuntime
+import Membership
+import NIOCore
+import NIOHTTP1
+
+struct CallCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "call",
+        abstract: "Call a handler in the processes of a bot, and print their results as JSON.",
+        discussion: """
+            Without --shard or --guild, all processes are called. The secret says which application is meant. The exit code is 0 \
+            only if every target gave a value.
+            """)
+
+    @Argument(help: "The name of the handler.")
+    var name: String
+
+    @Argument(help: .init("Its arguments, or - to read them from the standard input.", valueName: "json"))
+    var arguments = "null"
+
+    @Option(help: .init("Call only the process that runs this shard.", valueName: "number"))
+    var shard: UInt32?
+
+    @Option(help: .init("Call only the process that has this guild.", valueName: "id"))
+    var guild: UInt64?
+
+    @Option(help: .init("How long to wait for the results.", valueName: "seconds"))
+    var timeout = CallLimits.timeoutUsual.seconds
+
+    @Option(
+        help: .init(
+            "HTTP address of the node to ask, as for `exec`. [default: the node on this host]",
+            valueName: "host:port"))
+    var http: String?
+
+    @Option(
+        help: .init(
+            "File with the shard secret of the nodes. The variables of `exec` work too.", valueName: "path"))
+    var shardSecretFile: String?
+
+    func run() async throws {
+        guard timeout > 0, timeout <= CallLimits.timeoutMax.seconds else {
+            throw Failure.usage(
+                "--timeout must be above 0, and at most \(Int(CallLimits.timeoutMax.seconds)) seconds.")
+        }
+        let client = try Sidecar(http: http, shardSecretFile: shardSecretFile).client(
+            RunSettings.Host.environment)
+        let target = [shard.map { #""shard":\#($0),"# }, guild.map { #""guild":\#($0),"# }].compactMap(\.self)
+            .joined()
+        let head = #"{"name":\#(JSONText.quoted(name)),"timeout":\#(timeout),\#(target)"args":"#
+        let request = HTTPRequest(
+            method: .POST, path: "/call", headers: ["Authorization": client.secret.text],
+            body: Array(head.utf8) + (try json()) + "}".utf8)
+        // No other node is tried, because the call may have run.
+        let node = client.nodes[0]
+        let answer = try await node.send(request, within: .milliseconds(Int64(timeout * 1_000) + 5_000))
+        let fields = JSONObject(answer.body)
+        if fields?.has("results") == true {
+            StandardOutput.write(answer.text)
+            guard answer.status == 200 else { throw Failure.failed("Not every target gave a value.") }
+        } else if let message = fields?.text("message") {
+            throw Failure.failed(TerminalText.printable(message))
+        } else if answer.status == 403 {
+            throw Failure.failed("The node refuses the secret. Set --shard-secret-file or SECRET_KEY.")
+        } else {
+            throw Failure.failed(
+                "The node at \(node.endpoint) answered \(answer.status). Calls need a node of 0.5.0 or later."
+            )
+        }
+    }
+
+    private func json() throws(Failure) -> [UInt8] {
+        var bytes = Array(arguments.utf8)
+        if arguments == "-" {
+            bytes = []
+            while bytes.count <= CallLimits.lineBytesMax, let line = readLine(strippingNewline: false) {
+                bytes += line.utf8
+            }
+            if bytes.starts(with: "\u{FEFF}".utf8) { bytes.removeFirst(3) }
+        }
+        guard let json = JSONText.compacted(bytes, bytesMax: CallLimits.valueBytesMax) else {
+            throw .usage(
+                #"The arguments must be one JSON value of up to 1 MiB, such as '{"user": "1"}' or '"text"'."#)
+        }
+        return json
+    }
+}
