@@ -1,4 +1,46 @@
 import type { Client } from "discord.js";
 
+export interface AttachOptions {
+  /** Turns `client.shard.broadcastEval` on. The processes of the bot can then run code in each other. */
+  eval?: boolean;
+  /** Signs what `client.shard` sends, in place of the bot's token. All processes need the same. */
+  key?: string;
+}
+
 /** Makes the client run the shards that `member-agent exec` gave it, identify in its turn, and report its state and figures. */
-export function attach<Bot extends Client>(client: Bot): Bot;
+export function attach<Bot extends Client>(client: Bot, options?: AttachOptions): Bot;
+
+/** Calls, the leader and the totals of an attached client. */
+export function peers(client: Client): Peers;
+
+export interface Peers {
+  readonly isLeader: boolean;
+  on(event: "leaderGained" | "leaderLost", listener: () => void): this;
+  off(event: "leaderGained" | "leaderLost", listener: () => void): this;
+  /** Its argument and its value are JSON. */
+  handle(name: string, handler: (args: any) => unknown): void;
+  /** Gives the value of one process. It rejects with a `CallError`. `timeout` is in milliseconds. */
+  call<Value = unknown>(name: string, args: unknown, options: ({ shard: number } | { guild: string }) & { timeout?: number }): Promise<Value>;
+  /** Gives one value for each process, in the order of their shards. */
+  call<Value = unknown>(name: string, args?: unknown, options?: { timeout?: number }): Promise<Value[]>;
+  totals(): Promise<{ guilds: number; shards: number; runningShards: number; complete: boolean }>;
+  /** Runs the job in the leader, at each multiple of so many milliseconds since 1970. Returns a function that stops it. */
+  every(interval: number, job: (signal: AbortSignal) => unknown): () => void;
+}
+
+export interface CallResult {
+  process: string | null;
+  node: string;
+  shards: number[];
+  value?: unknown;
+  error?: string;
+  message?: string;
+  name?: string;
+}
+
+export class CallError extends Error {
+  code: string;
+  results: CallResult[];
+  /** The shards on which no process takes calls. */
+  missing: number[];
+}

@@ -1,32 +1,46 @@
 // Runs a discord.js bot under `member-agent exec`: call `attach(client)` before `client.login()`.
 
+const { CallError, Line } = require("./line.js");
+const { Peers } = require("./peers.js");
 const { Program } = require("./program.js");
 const { Reporter } = require("./reporter.js");
+const { RestShare } = require("./rest.js");
+const { install } = require("./shard.js");
 
 const AUTHENTICATION_FAILED = 4004;
 /** The bot's own handler of a failed login has this long before the process ends. */
 const LAST_WORDS_MS = 1000;
+const KEY_LENGTH_MIN = 16;
 
-let isAttached = false;
+/** @type {{ client: unknown, peers: Peers } | undefined} */
+let attached;
 
 /**
  * Makes the client run the shards that `exec` gave this process, identify in its turn, and report its state and figures.
  * The client's own shard settings and identify throttler are replaced.
  * @template {import("discord.js").Client} Bot
  * @param {Bot} client
+ * @param {{ eval?: boolean, key?: string }} [options] `eval` turns `client.shard.broadcastEval` on. `key` signs it in place of the token
  * @returns {Bot}
  */
-function attach(client) {
+function attach(client, options = {}) {
   // Other versions would ignore the throttler.
   if (client?.ws?._ws === undefined || !`${Object.getPrototypeOf(client.ws).constructor}`.includes("buildIdentifyThrottler")) {
     throw new TypeError("attach() takes an instance of Client of discord.js 14.12 or a later 14.");
   }
-  if (isAttached) throw new Error("Call attach() once in a process. A second bot would run the same shards.");
+  if (attached) throw new Error("Call attach() once in a process. A second bot would run the same shards.");
   if (client.ws._ws) throw new Error("Call attach() before client.login().");
   if (client.shard) throw new Error("`member-agent exec` replaces ShardingManager. Let it start the bot's own file.");
+  const unknown = Object.keys(options).find((name) => name !== "eval" && name !== "key");
+  if (unknown) throw new TypeError(`attach() has no option "${unknown}", only "eval" and "key".`);
+  if ("key" in options && !(typeof options.key === "string" && options.key.length >= KEY_LENGTH_MIN)) {
+    throw new TypeError(`The key must be a text of at least ${KEY_LENGTH_MIN} characters.`);
+  }
   const program = new Program();
+  const line = new Line(program, () => client.isReady());
   let reporter;
-  isAttached = true;
+  attached = { client, peers: new Peers(program, line) };
+  install(client, program, attached.peers, options);
 
   client.options.shards = [...program.shardIds];
   client.options.shardCount = program.shardCount;
@@ -46,7 +60,10 @@ function attach(client) {
   const login = client.login.bind(client);
   client.login = async (token) => {
     program.open();
-    reporter ??= new Reporter(client, program);
+    if (!reporter) {
+      reporter = new Reporter(client, program, line);
+      new RestShare(client, program);
+    }
     try {
       return await login(token);
     } catch (error) {
@@ -60,4 +77,14 @@ function attach(client) {
   return client;
 }
 
-module.exports = { attach };
+/**
+ * Calls, the leader and the totals of an attached client.
+ * @param {import("discord.js").Client} client
+ * @returns {Peers}
+ */
+function peers(client) {
+  if (!attached || attached.client !== client) throw new Error("Call attach(client) before peers(client).");
+  return attached.peers;
+}
+
+module.exports = { attach, peers, CallError };

@@ -1,15 +1,18 @@
 // This process as a program of `member-agent exec`: its shards, and its end of the channel (docs/channel.md).
 
+const { EventEmitter } = require("node:events");
 const { connect } = require("node:net");
 const { createInterface } = require("node:readline");
 
-class Program {
+/** Emits the messages `leader` and `rest`. */
+class Program extends EventEmitter {
   #env = { ...process.env };
   #socket;
   /** @type {Map<number, (until: number) => void>} */
   #waiting = new Map();
 
   constructor() {
+    super();
     const { ROLLCALL_EXEC, ROLLCALL_CHANNEL, SHARDS, SHARD_COUNT } = this.#env;
     if (!ROLLCALL_EXEC) throw new Error("Start this bot with `member-agent exec -- node bot.js`, which gives it its shards.");
     /** @type {number[]} */
@@ -19,6 +22,8 @@ class Program {
       throw new Error("SHARDS and SHARD_COUNT are not as `member-agent exec` sets them. Does a .env file set them?");
     }
     if (!ROLLCALL_CHANNEL) throw new Error("ROLLCALL_CHANNEL is not set. This adapter needs member-agent 0.5.0 or later.");
+    this.channel = ROLLCALL_CHANNEL;
+    this.name = this.#env.ROLLCALL_PROCESS_NAME;
   }
 
   /** Claims the shards, and sends signs of life for as long as the event loop runs. The process ends if it cannot have them. */
@@ -28,11 +33,13 @@ class Program {
       console.error(`rollcall-discord.js: ${reason}`);
       process.exit(1);
     };
-    this.#socket = connect(this.#env.ROLLCALL_CHANNEL).unref();
+    this.#socket = connect(this.channel).unref();
     this.#socket.on("error", (error) => fail(`The channel to member-agent exec failed: ${error.message}`));
     this.#socket.on("close", () => fail("member-agent exec has closed the channel."));
     createInterface({ input: this.#socket }).on("line", (line) => {
-      const { type, shard, until, message } = JSON.parse(line);
+      const fields = JSON.parse(line);
+      const { type, shard, until, message } = fields;
+      if (type === "leader" || type === "rest") this.emit(type, fields);
       if (type === "turn") this.#waiting.get(shard)?.(until);
       if (type === "refused") fail(message);
       if (type === "error") console.error(`member-agent exec: ${message}`);

@@ -12,6 +12,7 @@ const FIGURES_MS = 5000;
 class Reporter {
   #client;
   #program;
+  #line;
   #counts = { interactions: 0, ratelimits: 0 };
   /** The close code of each shard that has lost its connection. */
   #closed = new Map();
@@ -21,10 +22,12 @@ class Reporter {
   /**
    * @param {import("discord.js").Client} client
    * @param {import("./program.js").Program} program
+   * @param {import("./line.js").Line} line
    */
-  constructor(client, program) {
+  constructor(client, program, line) {
     this.#client = client;
     this.#program = program;
+    this.#line = line;
     client.ws.on("INTERACTION_CREATE", () => this.#counts.interactions++);
     client.rest.on("rateLimited", () => this.#counts.ratelimits++);
     client.on("shardReconnecting", (shard) => {
@@ -58,15 +61,14 @@ class Reporter {
     const { ws } = this.#client;
     // If a shard resumes while the last one gets ready, discord.js would queue all events for ever (its issue 10485).
     if (!ws.destroyed && ws.shards.size > 0) ws.checkShardsReady();
-    let hasNews = false;
-    for (const shard of this.#program.shardIds) {
-      const state = this.#stateOf(shard);
-      if (state === (this.#sent.get(shard) ?? "starting")) continue;
-      this.#sent.set(shard, state);
-      this.#program.send({ type: "state", shard, state });
-      hasNews = true;
+    this.#line.refresh();
+    const news = this.#program.shardIds.map((shard) => ({ type: "state", shard, state: this.#stateOf(shard) }))
+      .filter(({ shard, state }) => state !== (this.#sent.get(shard) ?? "starting"));
+    if (news.length > 0) this.#sendFigures();
+    for (const message of news) {
+      this.#sent.set(message.shard, message.state);
+      this.#program.send(message);
     }
-    if (hasNews) this.#sendFigures();
   }
 
   /**

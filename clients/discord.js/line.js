@@ -1,0 +1,155 @@
+// This process's connection for calls. It leads through `exec` to the node (docs/calls.md, The lines).
+
+const { connect } = require("node:net");
+
+const VALUE_BYTES_MAX = 1 << 20;
+/** How long a call waits for the connection, and for its answer beyond its own timeout. */
+const PATIENCE_MS = 2000;
+
+/** A call that gave no value from every target. `results` has what there is, and `missing` the shards that nobody answered for. */
+class CallError extends Error {
+  constructor(code, message, { results = [], missing = [] } = {}) {
+    super(message);
+    Object.assign(this, { name: "CallError", code, results, missing });
+  }
+}
+
+/** Throws unless the value can travel. */
+function toJSON(value, what) {
+  const text = JSON.stringify(value) ?? "null";
+  if (text.length > VALUE_BYTES_MAX / 3 && Buffer.byteLength(text) > VALUE_BYTES_MAX) {
+    throw new CallError("too_large", `${what} over 1 MiB of JSON.`);
+  }
+  return text;
+}
+
+/** The `onread` of a socket that passes on each whole line. */
+function lineReader(take) {
+  const buffer = Buffer.alloc(65_536);
+  let parts = [];
+  const callback = (count) => {
+    for (let start = 0; start < count; ) {
+      const end = buffer.indexOf(10, start);
+      if (end < 0 || end >= count) return void parts.push(Buffer.from(buffer.subarray(start, count)));
+      const line = parts.length > 0 ? Buffer.concat([...parts, buffer.subarray(start, end)]).toString() : buffer.toString("utf8", start, end);
+      [parts, start] = [[], end + 1];
+      take(line);
+    }
+  };
+  return { buffer, callback };
+}
+
+class Line {
+  /** @type {Map<string, (args: any) => any>} */
+  handlers = new Map();
+  #program;
+  #isReady;
+  #isStarted = false;
+  /** Set while the node listens. */
+  #socket;
+  #isServing = false;
+  #trouble = "The node does not answer.";
+  #retrySeconds = 0;
+  #lastId = 0;
+  /** @type {Map<number, { line?: string, end: (outcome: object) => void }>} A question has its line until that is sent. */
+  #questions = new Map();
+
+  /**
+   * @param {import("./program.js").Program} program
+   * @param {() => boolean} isReady whether the process can take calls
+   */
+  constructor(program, isReady) {
+    this.#program = program;
+    this.#isReady = isReady;
+  }
+
+  /** Connects, and tells the node of the shards once the process is ready. */
+  refresh() {
+    if (!this.#isStarted) this.#connect();
+    if (!this.#socket || this.#isServing || !this.#isReady()) return;
+    const { name, shardIds, shardCount } = this.#program;
+    this.#isServing = true;
+    this.#socket.write(`${JSON.stringify({ type: "serve", process: name, shards: shardIds.map((id) => [id, shardCount]) })}\n`);
+  }
+
+  /**
+   * @param {object} fields of a line, without its id and arguments
+   * @param {unknown} args
+   * @returns {Promise<any>} the node's answer
+   */
+  ask(fields, args) {
+    return new Promise((resolve, reject) => {
+      const id = ++this.#lastId;
+      const line = `${JSON.stringify({ ...fields, id }).slice(0, -1)},"args":${toJSON(args, "The arguments have")}}\n`;
+      const end = (outcome) => {
+        timers.forEach(clearTimeout);
+        this.#questions.delete(id);
+        if (outcome instanceof Error) reject(outcome);
+        else resolve(outcome);
+      };
+      const milliseconds = Math.min(Number(fields.timeout) || 10, 100) * 1000 + 2 * PATIENCE_MS;
+      const timers = [setTimeout(() => end(new CallError("timeout", "The node gave no answer.")), milliseconds)];
+      const question = { line, end };
+      if (!this.#socket) timers.push(setTimeout(() => question.line && end(new CallError("unreachable", this.#trouble)), PATIENCE_MS));
+      this.#questions.set(id, question);
+      this.#send([question]);
+    });
+  }
+
+  #send(questions) {
+    this.refresh();
+    for (const question of this.#socket ? questions : []) {
+      this.#socket.write(question.line);
+      question.line = undefined;
+    }
+  }
+
+  #connect() {
+    this.#isStarted = true;
+    this.#retrySeconds = 0.5;
+    // A stream with readline would double the processor time of a call.
+    const onread = lineReader((text) => this.#take(JSON.parse(text), socket));
+    const socket = connect({ path: this.#program.channel, onread }).unref();
+    socket.write('{"type":"calls"}\n');
+    socket.on("error", () => {}); // `close` follows.
+    socket.on("close", () => {
+      this.#socket = undefined;
+      this.#isServing = false;
+      for (const { line, end } of this.#questions.values()) {
+        if (!line) end(new CallError("lost", "The connection to the node ended before the answer."));
+      }
+      setTimeout(() => this.#connect(), this.#retrySeconds * 1000).unref();
+    });
+  }
+
+  #take(message, socket) {
+    if (message.type === "answer") this.#questions.get(message.id)?.end(message);
+    else if (message.type === "call") this.#run(message, socket);
+    else if (message.type === "refused") [this.#trouble, this.#retrySeconds] = [message.message, message.retry_after ?? 1];
+    else if (message.type === "error") console.error(`member-agent: ${message.message}`);
+    else if (message.type === "welcome") {
+      this.#socket = socket;
+      this.#send(this.#questions.values());
+    }
+  }
+
+  #run({ id, name, args }, socket) {
+    const answer = (members) => socket.writable && socket.write(`{"type":"result","id":${id},${members}}\n`);
+    const succeed = (value) => answer(`"value":${toJSON(value, "The value has")}`);
+    const fail = (error) => {
+      const code = error instanceof CallError && error.code === "too_large" ? error.code : "failed";
+      answer(JSON.stringify({ error: code, name: error?.name, message: String(error?.message ?? error).slice(0, 2000) }).slice(1, -1));
+    };
+    const handler = this.handlers.get(name);
+    if (!handler) return answer('"error":"no_handler","message":"The process has no such handler."');
+    try {
+      const value = handler(args);
+      if (typeof value?.then === "function") Promise.resolve(value).then(succeed).catch(fail);
+      else succeed(value);
+    } catch (error) {
+      fail(error);
+    }
+  }
+}
+
+module.exports = { CallError, Line };

@@ -1,0 +1,99 @@
+// What a process can do together with the other processes of its bot (docs/calls.md).
+
+const { EventEmitter } = require("node:events");
+const { CallError } = require("./line.js");
+
+/** `setTimeout` takes no more than 24 days, and does not see the clock being set. */
+const PAUSE_MS_MAX = 60_000;
+
+/** Throws unless every target gave a value. */
+function requireComplete({ complete, error, message, results, missing }) {
+  if (complete) return;
+  if (error) throw new CallError(error, message);
+  const failed = results.find((result) => result.error);
+  if (failed) throw new CallError(failed.error, `Shard ${failed.shards.join(", ")}: ${failed.message}`, { results, missing });
+  throw new CallError("missing", `No process takes calls on shard ${missing.join(", ") || "0"}.`, { results, missing });
+}
+
+/** Emits `leaderGained` and `leaderLost`. */
+class Peers extends EventEmitter {
+  #line;
+  #isLeader = false;
+  #term = new AbortController();
+
+  /**
+   * @param {import("./program.js").Program} program
+   * @param {import("./line.js").Line} line
+   */
+  constructor(program, line) {
+    super();
+    this.#line = line;
+    program.on("leader", ({ is_leader: isLeader }) => {
+      this.#isLeader = isLeader;
+      if (isLeader) this.#term = new AbortController();
+      else this.#term.abort();
+      this.emit(isLeader ? "leaderGained" : "leaderLost");
+    });
+  }
+
+  get isLeader() {
+    return this.#isLeader;
+  }
+
+  /**
+   * @param {string} name
+   * @param {(args: any) => unknown} handler
+   */
+  handle(name, handler) {
+    if (typeof name !== "string" || typeof handler !== "function") throw new TypeError("handle() takes a name and a function.");
+    if (this.#line.handlers.has(name)) throw new Error(`There is a handler named ${name} already.`);
+    this.#line.handlers.set(name, handler);
+  }
+
+  /**
+   * @param {string} name
+   * @param {unknown} [args]
+   * @param {{ shard?: number, guild?: string, timeout?: number }} [options] `timeout` is in milliseconds
+   * @returns {Promise<any>} the value of that shard or guild, or else one value for each process
+   */
+  async call(name, args, { shard, guild, timeout = 10_000 } = {}) {
+    const answer = await this.#line.ask({ type: "call", name, shard, guild: guild?.toString(), timeout: timeout / 1000 }, args);
+    requireComplete(answer);
+    const values = answer.results.map(({ value }) => value);
+    return (shard ?? guild ?? null) === null ? values : values[0];
+  }
+
+  /** @returns {Promise<{ guilds: number, shards: number, runningShards: number, complete: boolean }>} */
+  async totals() {
+    const { error, message, guilds, shards, running_shards: runningShards, complete } = await this.#line.ask({ type: "totals" });
+    if (error) throw new CallError(error, message);
+    return { guilds, shards, runningShards, complete };
+  }
+
+  /**
+   * Runs a job at each multiple of the interval since 1970, if this process is the leader then and the last run has ended.
+   * @param {number} interval in milliseconds
+   * @param {(signal: AbortSignal) => unknown} job the signal says that the process is no longer the leader
+   * @returns {() => void} stops it
+   */
+  every(interval, job) {
+    if (!(interval > 0) || typeof job !== "function") throw new TypeError("every() takes milliseconds and a function.");
+    const next = () => (Math.floor(Date.now() / interval) + 1) * interval;
+    let [due, isRunning, timer] = [next(), false];
+    const wait = () => (timer = setTimeout(wake, Math.min(due - Date.now(), PAUSE_MS_MAX)).unref());
+    const wake = () => {
+      const isDue = Date.now() >= due;
+      if (isDue) due = next();
+      wait();
+      if (!isDue || !this.#isLeader || isRunning) return;
+      isRunning = true;
+      new Promise((resolve) => resolve(job(this.#term.signal)))
+        .catch((error) => console.error("A periodic job failed:", error))
+        .finally(() => (isRunning = false));
+    };
+    wait();
+    return () => clearTimeout(timer);
+  }
+}
+
+module.exports = { Peers };

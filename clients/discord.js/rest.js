@@ -1,0 +1,90 @@
+// Keeps a client to its share of Discord's global limit, and notices a ban of this host (docs/rest.md).
+
+const { performance } = require("node:perf_hooks");
+
+/** A little over a second, because requests are not equally long on their way. */
+const WINDOW_MS = 1050;
+const BAN_MS = 60_000;
+const DEMAND_SECONDS = 5;
+/** Interactions, and webhooks with a token of their own, do not count for the bot. */
+const EXEMPT = /\/(interactions|webhooks)\/\d+\/[^/?]+/;
+
+class RestShare {
+  #program;
+  /** Requests a second. There is no limit until `exec` has told one. */
+  #share = Infinity;
+  #sentAt = [];
+  #queue = [];
+  #timer;
+  #second = { sent: 0, hasWaited: false };
+  #demands = [];
+  #bannedUntil = 0;
+  #told;
+
+  /**
+   * @param {import("discord.js").Client} client
+   * @param {import("./program.js").Program} program
+   */
+  constructor({ rest }, program) {
+    this.#program = program;
+    program.on("rest", ({ share }) => {
+      this.#share = share;
+      this.#release();
+    });
+    const { makeRequest } = rest.options;
+    rest.options.makeRequest = async (url, options) => {
+      // The library's timeout has begun already, and should not count the wait.
+      if (!EXEMPT.test(url) && (await this.#waitForTurn())) options = { ...options, signal: AbortSignal.timeout(rest.options.timeout) };
+      const response = await makeRequest(url, options);
+      this.#take(response);
+      return response;
+    };
+    setInterval(() => this.#endSecond(), 1000).unref();
+    this.#endSecond();
+  }
+
+  /** @returns {Promise<boolean>} whether the request had to wait */
+  async #waitForTurn() {
+    const turn = new Promise((resolve) => this.#queue.push(resolve));
+    this.#release();
+    const hasToWait = this.#queue.length > 0;
+    await turn;
+    return hasToWait;
+  }
+
+  #release() {
+    clearTimeout(this.#timer);
+    const count = Math.max(1, Math.floor(this.#share));
+    const [span, now] = [WINDOW_MS / Math.min(this.#share, 1), performance.now()];
+    while (this.#sentAt[0] <= now - span) this.#sentAt.shift();
+    while (this.#queue.length > 0 && this.#sentAt.length < count) {
+      this.#sentAt.push(now);
+      this.#second.sent++;
+      this.#queue.shift()();
+    }
+    if (this.#queue.length === 0) return;
+    this.#second.hasWaited = true;
+    this.#timer = setTimeout(() => this.#release(), this.#sentAt[0] + span - now);
+  }
+
+  /** Discord's own refusals are JSON. Those of Cloudflare, which stands before it, are not. */
+  #take({ status, headers }) {
+    if ([403, 429].includes(status) && !headers.get("content-type")?.includes("json")) {
+      this.#bannedUntil = performance.now() + Math.max(BAN_MS, Number(headers.get("retry-after")) * 1000 || 0);
+    } else if (status < 500) {
+      this.#bannedUntil = 0;
+    }
+  }
+
+  #endSecond() {
+    // Callers that wait send no more, so their demand is higher than it looks.
+    const { sent, hasWaited } = this.#second;
+    this.#demands = [...this.#demands, (sent + this.#queue.length) * (hasWaited ? 2 : 1)].slice(-DEMAND_SECONDS);
+    this.#second = { sent: 0, hasWaited: false };
+    const message = { type: "rest", demand: Math.max(...this.#demands), banned: performance.now() < this.#bannedUntil };
+    if (message.demand !== this.#told?.demand || message.banned !== this.#told.banned) this.#program.send(message);
+    this.#told = message;
+  }
+}
+
+module.exports = { RestShare };
