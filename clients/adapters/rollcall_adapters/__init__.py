@@ -6,9 +6,10 @@ from typing import TypeVar
 
 from . import discord_py, hikari_bot, interactions_py
 from .program import Program, UsageError
+from .together import CallError, Peers, Result, Totals
 from .versions import require_supported
 
-__all__ = ["UsageError", "attach"]
+__all__ = ["CallError", "Peers", "Result", "Totals", "UsageError", "attach", "peers"]
 
 Bot = TypeVar("Bot")
 
@@ -21,6 +22,12 @@ _ADAPTERS = {
     "interactions.client.client.Client": interactions_py.attach,
 }
 _is_attached = False
+_peers = Peers()
+
+
+def peers(bot: object) -> Peers:
+    """Calls, the leader and the totals of this process's bot."""
+    return _peers
 
 
 def attach(bot: Bot) -> Bot:
@@ -34,7 +41,7 @@ def attach(bot: Bot) -> Bot:
     for base in type(bot).__mro__:
         if adapter := _ADAPTERS.get(f"{base.__module__}.{base.__name__}"):
             require_supported(base.__module__.partition(".")[0])
-            adapter(bot, base, Program())
+            adapter(bot, base, Program(_peers))
             _is_attached = True
             return bot
     given = f"the class {bot.__name__}" if isinstance(bot, type) else f"an object of type {type(bot).__name__}"

@@ -66,8 +66,10 @@ class Shard:
 
     def _report(self) -> None:
         if self._has_session:
-            self._program.send("state", shard=self._id, state="connected" if self._is_ready else "starting")
             self._program.send_figures()
+            self._program.send("state", shard=self._id, state="connected" if self._is_ready else "starting")
+            if self._is_ready:
+                self._program.on_ready(self._id)
 
     def on_disconnected(self, close_code: int = 0) -> None:
         self._socket, self._has_session = None, False

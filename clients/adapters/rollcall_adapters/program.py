@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from .figures import Figures
+from .together import Peers, RestShare
 
 FIGURES_SECONDS = 5
 AUTHENTICATION_FAILED = 4004
@@ -31,7 +32,7 @@ def require_unstarted(has_started: object) -> None:
 
 
 class Program:
-    def __init__(self) -> None:
+    def __init__(self, peers: Peers) -> None:
         self._environment = dict(os.environ)
         if "ROLLCALL_EXEC" not in self._environment:
             raise UsageError("Start this bot with `member-agent exec -- python bot.py`, which gives it its shards.")
@@ -49,6 +50,10 @@ class Program:
         self._socket: socket.socket | None = None
         self._turns: dict[int, asyncio.Queue[float]] = {}
         self._loop: asyncio.AbstractEventLoop | None = None
+        self.name = self._environment.get("ROLLCALL_PROCESS_NAME", "")
+        self._peers, self._is_leader, self._unready = peers, False, set(self.shard_ids)
+        self._rest = RestShare()
+        self._told_rest: tuple[int, bool] | None = None
 
     def only_shard(self, bot: object) -> int:
         if len(self.shard_ids) > 1:
@@ -72,6 +77,28 @@ class Program:
             self._loop = loop
             self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
             self._repeat(FIGURES_SECONDS, self.send_figures)
+            self._rest.watch()
+            self._repeat(1, self._send_rest)
+            self._peers._attach(self)
+
+    async def connect(self, *, limit: int) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+        """A further connection, which `exec` joins with one to the node."""
+        reader, writer = await asyncio.open_unix_connection(self.address(), limit=limit)
+        writer.write(b'{"type":"calls"}\n')
+        return reader, writer
+
+    def address(self) -> str:
+        return self._environment["ROLLCALL_CHANNEL"]
+
+    def shards(self) -> list[tuple[int, int]]:
+        return [] if self._unready else [(shard, self.shard_count) for shard in self.shard_ids]
+
+    def is_leader(self) -> bool:
+        return self._is_leader
+
+    def on_ready(self, shard_id: int) -> None:
+        self._unready.discard(shard_id)
+        self._peers._notice()
 
     def send(self, kind: str, **fields: Any) -> None:
         try:
@@ -98,6 +125,17 @@ class Program:
                 return
             log.warning("Shard %d missed its turn to identify, because the event loop was blocked", shard_id)
 
+    def _send_rest(self) -> None:
+        self._rest.end_second()
+        if (state := (self._rest.demand, self._rest.is_banned)) != self._told_rest:
+            self._told_rest = state
+            self.send("rest", demand=state[0], banned=state[1])
+
+    def _in_loop(self, work: Callable[..., None], *arguments: Any) -> None:
+        with contextlib.suppress(RuntimeError):  # The loop is closed.
+            if self._loop is not None:
+                self._loop.call_soon_threadsafe(work, *arguments)
+
     def _repeat(self, seconds: float, work: Callable[[], None]) -> None:
         asyncio.get_running_loop().call_later(seconds, self._repeat, seconds, work)
         work()
@@ -105,8 +143,12 @@ class Program:
     def _listen(self, lines: Iterable[bytes]) -> None:
         with contextlib.suppress(OSError):
             for message in map(json.loads, lines):
-                if message["type"] == "turn" and self._loop and (turns := self._turns.get(message["shard"])):
-                    with contextlib.suppress(RuntimeError):  # The loop is closed.
-                        self._loop.call_soon_threadsafe(turns.put_nowait, message["until"] / 1000)
+                if message["type"] == "turn" and (turns := self._turns.get(message["shard"])):
+                    self._in_loop(turns.put_nowait, message["until"] / 1000)
+                elif message["type"] == "leader":
+                    self._is_leader = message["is_leader"]
+                    self._in_loop(self._peers._notice)
+                elif message["type"] == "rest":
+                    self._in_loop(self._rest.set_share, message["share"])
                 elif message["type"] == "error":
                     log.warning("member-agent exec: %s", message["message"])

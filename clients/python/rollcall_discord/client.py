@@ -14,6 +14,7 @@ from .connection import launching
 from .draining import closers
 from .lease import Lease
 from .runner import Runner
+from .together import Peers
 
 
 class Client(discord.AutoShardedClient):
@@ -28,6 +29,7 @@ class Client(discord.AutoShardedClient):
     """The first of `leases`, or the last one that was lost. It is not set before the first shard."""
     shard_count: int
     _rollcall: Runner | None = None
+    _rollcall_peers: Peers | None = None
 
     def beat_details(self) -> dict[str, Any]:
         """What Rollcall's view shows about this bot. You may add `extra`: any JSON of up to 16 KiB."""
@@ -86,6 +88,14 @@ class Client(discord.AutoShardedClient):
 
 class Bot(Client, commands.AutoShardedBot):
     """The same for bots with commands: a `commands.AutoShardedBot`."""
+
+
+def peers(bot: Client) -> Peers:
+    """Calls, the leader and the totals of a bot."""
+    if not isinstance(bot, Client):
+        raise TypeError("peers() takes a rollcall_discord.Bot or a rollcall_discord.Client.")
+    bot._rollcall_peers = bot._rollcall_peers or Peers()
+    return bot._rollcall_peers
 
 
 def runner_of(bot: Client) -> Runner:

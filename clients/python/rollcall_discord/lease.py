@@ -46,6 +46,8 @@ class Lease:
         self.gateway_state: GatewayState | None = None
         """What beats say about the connection to Discord. Set it with `report`."""
         self.close_code: int | None = None
+        self.rest_share: float | None = None
+        """The requests a second that the last answer to a beat gave this process, if it asked for a share."""
         self._changed = asyncio.Event()
 
     def report(self, state: GatewayState, close_code: int | None = None) -> None:

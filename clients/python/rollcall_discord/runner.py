@@ -10,10 +10,12 @@ from typing import TYPE_CHECKING, Any
 import discord
 
 from . import restarting
+from .cooperation import Cooperation
 from .guilds import GUILDS_A_SECOND, Pace
 from .shard_run import ShardRun
 from .shard_table import ShardTable
 from .sidecar import Sidecar, log
+from .together import Peers
 
 if TYPE_CHECKING:
     from .client import Client
@@ -26,12 +28,13 @@ REPORT_SECONDS = 4.0
 class Runner:
     """Has `place_count` places, each of which runs one shard after the other."""
 
-    def __init__(self, bot: Client, sidecar: Sidecar, place_count: int) -> None:
+    def __init__(self, bot: Client, sidecar: Sidecar, place_count: int, peers: Peers) -> None:
         self._bot, self._sidecar, self._place_count = bot, sidecar, place_count
         self.table = ShardTable(bot)
         self._fetch_pace = Pace(GUILDS_A_SECOND, burst=2)
         self._places: list[asyncio.Task[None]] = []
         self._runs: set[ShardRun] = set()
+        self.cooperation = Cooperation(peers, sidecar, self._runs)
         self._cluster = os.environ.get("ARGUS_FLEET_ID") or os.environ.get("ARGUS_CLUSTER_ID") or ""
         self._has_crashed = False
         self._process = secrets.token_hex(8)
@@ -109,7 +112,8 @@ class Runner:
         try:
             while True:
                 lease = await self._sidecar.connect(can_stand_by=True, **options)
-                self._runs.add(run := ShardRun(self.table, self._sidecar, lease, self._fetch_pace, self.end))
+                run = ShardRun(self.table, self._sidecar, lease, self._fetch_pace, self.end, self.cooperation)
+                self._runs.add(run)
                 if not self._granted.done():
                     self._granted.set_result(None)
                 await asyncio.wait({run.beats, run.asked_to_leave}, return_when=asyncio.FIRST_COMPLETED)

@@ -12,7 +12,7 @@ from collections.abc import Callable
 import discord
 
 from . import restarting, settings
-from .client import Client
+from .client import Client, peers
 from .runner import Runner
 from .sidecar import Sidecar
 
@@ -65,8 +65,9 @@ async def start(create_bot: Client | Callable[[], Client], token: str | None = N
             raise RuntimeError("This bot has been started before. Create a new one.")
         if bot._ready is discord.utils.MISSING:  # The caller may be inside `async with bot`.
             await bot._async_setup_hook()
-        bot._rollcall = Runner(bot, sidecar, place_count)
-        await bot._rollcall.run(token, early_setup=bot is create_bot if early_setup is None else early_setup)
+        bot._rollcall = Runner(bot, sidecar, place_count, peers(bot))
+        with bot._rollcall.cooperation.running(token):
+            await bot._rollcall.run(token, early_setup=bot is create_bot if early_setup is None else early_setup)
         if bot._rollcall.restarts:
             restarting.restart_at_exit()
 

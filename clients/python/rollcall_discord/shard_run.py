@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import math
 from collections.abc import Callable
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from .connection import Connection, Role
 from .draining import finish_handlers, leave_voice
@@ -19,14 +19,20 @@ from .shard_table import ShardTable
 from .sidecar import Sidecar
 from .watchdog import Watchdog
 
+if TYPE_CHECKING:
+    from .cooperation import Cooperation
+
+BANNED = 3429
+"""Stands for a ban of this host from Discord's REST API (docs/rest.md)."""
+
 
 class ShardRun:
     """Connects and beats from its creation. To end it, call `leave` and then `release`."""
 
     def __init__(self, table: ShardTable, sidecar: Sidecar, lease: Lease, fetch_pace: Pace,
-                 on_failure: Callable[[Exception], None]) -> None:
+                 on_failure: Callable[[Exception], None], cooperation: Cooperation) -> None:
         self._table, self._bot, self._sidecar, self._on_failure = table, table.bot, sidecar, on_failure
-        self.lease = lease
+        self.lease, self._cooperation, self._was_ready = lease, cooperation, False
         self._inbox = Inbox(table, lease)
         self._last_details: dict[str, Any] = {}
         self._leaving: asyncio.Task[None] | None = None
@@ -41,6 +47,17 @@ class ShardRun:
         self.beats = asyncio.create_task(self._keep())
         """Ends when the lease is lost."""
         self.asked_to_leave: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+
+    def is_serving(self) -> bool:
+        """Whether the shard takes calls: from its first readiness on, while no other bot can have it."""
+        self._was_ready = self._was_ready or self._resize.connection.is_ready
+        return self._was_ready and self._leaving is None and not self.lease.stands_by and not self.lease.is_over()
+
+    def report_ban(self, is_banned: bool) -> None:
+        if is_banned and self.lease.gateway_state == "connected":
+            self.lease.report("disconnected", BANNED)
+        elif not is_banned and self.lease.close_code == BANNED:
+            self.lease.report(self._resize.connection.state, self._resize.connection.close_code)
 
     async def leave(self) -> None:
         """Closes the connections to Discord. The beats go on, because handlers may take some seconds."""
@@ -112,6 +129,7 @@ class ShardRun:
     def _on_renewed(self, order: str) -> None:
         self._inbox.drain()
         self._resize.follow(order)
+        self._cooperation.on_share(self.lease.rest_share)
         if self.lease.leave and not self.asked_to_leave.done():
             self.asked_to_leave.set_result(None)
 
@@ -123,9 +141,10 @@ class ShardRun:
         if details.get("latency") == self._bot.latency:
             details["latency"] = connection.ws.latency if connection.ws else math.nan
         self._last_details = details
-        return details | self._resize.progress()
+        return details | self._resize.progress() | self._cooperation.beat_fields()
 
     async def _leave(self) -> None:
+        await self._cooperation.peers._settle()
         main = self._resize.connection
         # In these states another connection handles some of the session's events, which the next bot could not know.
         is_split = self._resize.state in (State.STANDING_BY, State.RETIRING)

@@ -73,6 +73,7 @@ class Answer:
     is_host_drained: bool = False
     """Whether the sidecar on this host is drained. The bot must not take a shard from another one then."""
     dropped: str = ""
+    rest_share: float | None = None
 
     def is_unavailable(self) -> bool:
         """Whether another sidecar might do better. A proxy answers 502 or 504 for one that is down."""
@@ -243,7 +244,8 @@ class Sidecar:
         Rollcall's view shows the number of guilds, the latency in seconds, and `extra`: any JSON of up to 16 KiB.
         If Rollcall does not take one of them, that is logged, and the lease is extended without it.
         `loop_delay` is how many seconds the event loop is late on average. With 0.5, Rollcall recommends more shards.
-        `switching` is `max_shards`, `ready_for` and `switched_at`, for live resizes (docs/bots.md).
+        `switching` is `max_shards`, `ready_for` and `switched_at`, for live resizes (docs/bots.md). It also takes
+        `rest_limit` and `rest_demand` (docs/rest.md).
         """
         seconds_left = lease.seconds_left() + lease.hold_seconds
         if seconds_left <= 0:
@@ -279,7 +281,7 @@ class Sidecar:
 
     def _renew(self, lease: Lease, answer: Answer) -> None:
         lease.extend(answer.run_until)
-        lease.order, lease.leave = answer.order, answer.leave
+        lease.order, lease.leave, lease.rest_share = answer.order, answer.leave, answer.rest_share
         if self.lifelines and not lease.is_lost():
             lifelines.attach(lease, answer.lifeline)
 
@@ -368,6 +370,7 @@ class Sidecar:
                     hold_seconds=float(response.headers.get("Rollcall-Hold-Seconds", 0)),
                     lifeline=response.headers.get("Rollcall-Lifeline", ""), leave=response.headers.get("Rollcall-Leave", ""),
                     dropped=response.headers.get("Rollcall-Dropped", ""),
+                    rest_share=float(response.headers.get("Rollcall-Rest-Share", 0)) or None,
                     is_host_drained="Rollcall-Drained" in response.headers and settings.is_loopback(url))
         except asyncio.TimeoutError:
             answer = Answer(None, "no answer in time")
