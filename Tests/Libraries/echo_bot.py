@@ -1,7 +1,7 @@
 """An ordinary bot of any library, led to the fake Discord: `echo_bot.py LIBRARY plain|sharded`.
 
 It answers each message with its text, and changes its presence every 5 s. After SIGUSR2, its event loop is blocked while
-the file BLOCK exists. SIGHUP makes it close itself.
+the file BLOCK exists. SIGHUP makes it close itself. With TOGETHER, it has the parts of together_parts.py.
 """
 
 import asyncio
@@ -13,6 +13,7 @@ import sys
 import time
 
 import rollcall_adapters
+import together_parts
 import yarl
 
 FAKE, TOKEN = os.environ["FAKE_DISCORD"], os.environ["DISCORD_TOKEN"]
@@ -42,11 +43,17 @@ def on_started(guilds, change_presence, close):
         print(f"Process {os.getpid()} is ready, with {guilds} guilds")
 
 
+def attach(bot, count_guilds):
+    rollcall_adapters.attach(bot)
+    if "TOGETHER" in os.environ:
+        together_parts.add(rollcall_adapters.peers(bot), count_guilds)
+
+
 if library == "hikari":
     import hikari
 
     bot = hikari.GatewayBot(TOKEN, rest_url=API, banner=None)
-    rollcall_adapters.attach(bot)
+    attach(bot, lambda: len(bot.cache.get_guilds_view()))
 
     @bot.listen()
     async def on_guild(_: hikari.GuildAvailableEvent):
@@ -65,7 +72,7 @@ elif library == "interactions.py":
     interactions.api.http.route.Route.BASE = API
     Bot = interactions.AutoShardedClient if is_sharded else interactions.Client
     bot = Bot(intents=interactions.Intents.GUILDS | interactions.Intents.GUILD_MESSAGES)
-    rollcall_adapters.attach(bot)
+    attach(bot, lambda: len(bot.guilds))
 
     @interactions.listen()
     async def on_startup():
@@ -84,7 +91,7 @@ else:
     discord.gateway.DiscordWebSocket.DEFAULT_GATEWAY = yarl.URL(FAKE).with_scheme("ws") / "gateway-socket"
     Bot = commands.AutoShardedBot if is_sharded else commands.Bot
     bot = Bot(commands.when_mentioned, intents=discord.Intents.default())
-    rollcall_adapters.attach(bot)
+    attach(bot, lambda: len(bot.guilds))
 
     @bot.event
     async def on_ready():

@@ -1,0 +1,74 @@
+"""Several hosts with bots that work together."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections import Counter
+from pathlib import Path
+from typing import Any
+from unittest.mock import patch
+
+import requests
+import shards
+from fakes import BotProcess
+from library_pool import ADAPTERS, HERE, TOKEN, interpreter
+from planes import ROOT, agent_binary
+from stage import Stage
+from waiting import eventually
+
+PACKAGE = "rollcall_discord"
+
+
+class Crew(Stage):
+    def __init__(self, directory: Path, library: str, hosts: int, count: int, guilds: int = 12, **settings: Any) -> None:
+        self.library, self.notes = library, directory / "notes"
+        directory.mkdir()
+        self.notes.touch()
+        fake = {"shards": count, "guilds": guilds, "max_concurrency": count, "token": TOKEN, "route_limit": 100}
+        with patch("fakes.HERE", HERE):  # Starts the fake_discord.py of this folder.
+            super().__init__(directory, hosts, shard_count=count, fake=fake, **settings)
+
+    def start(self, host: int, processes: int = 1, program: str = "", **environment: str) -> None:
+        environment = {
+            "ROLLCALL_URL": self.mesh.nodes[host].url, "SECRET_KEY": shards.SECRET, "DISCORD_TOKEN": TOKEN,
+            "PYTHONPATH": f"{ADAPTERS}:{ROOT}/clients/python", "TOGETHER": str(self.notes)} | environment
+        for _ in range(processes if self.library == PACKAGE else 1):
+            bot = BotProcess(f"bot-{len(self.bots)}", self.directory, self.fake.url, environment,
+                             program=HERE / "together_parts.py")
+            if self.library != PACKAGE:
+                file = program or ("echo_bot.js" if self.library == "discord.js" else "echo_bot.py")
+                bot.command = [str(agent_binary()), "exec", f"--processes={processes}", "--instance", bot.name, "--",
+                               interpreter(self.library), str(HERE / file), self.library, "plain"]
+            self.bots.append(bot.start())
+
+    def ask(self, name: str, args: Any = None, host: int = -1, **fields: Any) -> dict[str, Any]:
+        return requests.post(f"{self.mesh.nodes[host].url}/call", json={"name": name, "args": args} | fields,
+                             headers=shards.HEADERS, timeout=30).json()
+
+    def value(self, name: str, args: Any = None, shard: int = 0) -> Any:
+        return self.ask(name, args, shard=shard)["results"][0]["value"]
+
+    def wait_all(self, count: int, within: float = 60) -> list[dict[str, Any]]:
+        """Until so many processes answer, and exactly one of them leads."""
+        def values() -> list[dict[str, Any]]:
+            answer = self.ask("who")
+            assert answer["complete"], answer
+            found = [each["value"] for each in answer["results"]]
+            assert [each["leads"] for each in found] == [True] + [False] * (count - 1), found
+            return found
+        return eventually(f"{count} processes answer", values, within=within, every=0.2)
+
+    def job_log(self) -> list[tuple[float, int, str]]:
+        return [(float(at), int(pid), what) for at, pid, what in map(str.split, self.notes.read_text().splitlines())]
+
+    def said(self, word: str) -> list[Any]:
+        lines = [line.partition(f"{word} ")[2] for bot in self.bots for line in bot.log.read_text().split("\n")]
+        return [json.loads(line) if line[0] == "{" else line for line in lines if line]
+
+    def rates(self, seconds: float) -> tuple[float, float]:
+        """The replies a second, and the share of all requests that got 429."""
+        since = time.monotonic()
+        time.sleep(seconds)
+        counts = Counter(event["event"] for event in self.fake.events(since) if event["at"] < since + seconds)
+        return counts["reply"] / seconds, counts["limited"] / max(counts["reply"] + counts["limited"], 1)

@@ -1,0 +1,24 @@
+// What `client.shard` accepts from other processes. It needs no discord.js.
+
+const assert = require("node:assert");
+const { Orders } = require("../../clients/discord.js/orders.js");
+
+let now = 1_000_000;
+Date.now = () => now;
+const [sender, receiver] = [new Orders(() => "token"), new Orders(() => "token")];
+
+const signed = sender.sign({ script: "1" });
+assert.throws(() => receiver.open({ ...signed, text: signed.text.replace('"1"', '"2"') }), /not signed/);
+assert.throws(() => receiver.open(new Orders(() => "shard secret").sign({ script: "1" })), /not signed/);
+for (const junk of [null, 1, {}, { text: signed.text }]) assert.throws(() => receiver.open(junk), /not signed/);
+assert.equal(receiver.open(signed).script, "1");
+assert.throws(() => receiver.open(signed), /carried out before/);
+
+now += 1;
+assert.throws(() => new Orders(() => "token").open(signed), /too old/, "a later process");
+now += 61_000;
+receiver.open(sender.sign({}));
+assert.throws(() => receiver.open(signed), /too old/);
+now -= 61_000;
+assert.throws(() => receiver.open(signed), /too old/, "after the clock was set back");
+console.log("ok");
