@@ -6,6 +6,7 @@ import signal
 import socket
 import subprocess
 import uuid
+from pathlib import Path
 
 import pytest
 
@@ -85,6 +86,23 @@ def test_killed_programs_keep_their_places_beside_free_ones(host):
         os.kill(process, signal.SIGKILL)
         places.wait_said("runs as", count)
     assert set(places.programs()) == names
+
+
+def test_a_program_inherits_no_connection_of_its_neighbour(host):
+    host.node_with(2)
+    places = host.run(CHANNEL + """
+calls = socket.socket(socket.AF_UNIX)
+calls.connect(os.environ["ROLLCALL_CHANNEL"])
+calls.sendall(b'{"type":"calls"}\\n')
+assert b"welcome" in calls.recv(100)
+connect()
+time.sleep(600)""", "--processes", "2")
+    places.wait_said("runs as", 2)
+    os.kill(min(places.programs().values()), signal.SIGKILL)
+    places.wait_said("runs as", 3)
+    connections = {f"socket:[{line.split()[9]}]" for line in Path("/proc/net/tcp").read_text().splitlines()[1:]}
+    for process in places.programs().values():
+        assert not connections & {os.readlink(each) for each in Path(f"/proc/{process}/fd").iterdir()}
 
 
 def test_two_commands_do_not_share_a_name(host):

@@ -23,6 +23,7 @@ package final class ChildProcesses {
     package init() {
         // What a killed guard leaves behind becomes a child of this process.
         cprocess_adopt_orphans()
+        _ = ProcessStart.inherited
         inherited = ProcessTree.descendants(of: getpid())
     }
 

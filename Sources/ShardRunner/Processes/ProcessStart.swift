@@ -29,6 +29,16 @@ package enum ProcessStart {
         return file.flatMap { file in file.lastIndex(of: "/").map { String(file[..<$0]) } }
     }
 
+    /// What this process was given by its parent, and passes on. Read it before the first connection is made.
+    static let inherited = Set(openDescriptors.filter { fcntl($0, F_GETFD) == 0 })
+
+    private static var openDescriptors: [Int32] {
+        let names = ["/proc/self/fd", "/dev/fd"].lazy.compactMap {
+            try? FileManager.default.contentsOfDirectory(atPath: $0)
+        }
+        return (names.first ?? []).compactMap { Int32($0) }
+    }
+
     /// Starts a program in a process group of its own. It gets all signals as if a shell had started it.
     /// - Parameters:
     ///   - file: looked up in PATH if it has no slash.
@@ -65,6 +75,12 @@ package enum ProcessStart {
         } else if isatty(0) == 1 {
             // Outside the terminal's own process group, the program would be stopped when it reads.
             posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
+        }
+        // NIO's sockets would stay open in the child, and keep connections alive that this process has closed. Other threads may
+        // open some more meanwhile.
+        let kept = inherited.union([passing, socket.map { _ in GuardSocket.number }].compactMap(\.self))
+        for descriptor in 3..<(openDescriptors.max() ?? 3) + 64 where !kept.contains(descriptor) {
+            posix_spawn_file_actions_addclose(&actions, descriptor)
         }
         var process = pid_t()
         let code = withCStrings(arguments) { arguments in
