@@ -503,6 +503,9 @@ paths:
               example: {"complete": true, "guilds": 3600, "shards": 3, "running_shards": 3}
         "403": {$ref: "#/components/responses/WrongSecret"}
         "422": {$ref: "#/components/responses/Invalid"}
+        "503":
+          description: The node has not heard the pool's coordinator yet.
+          content: {application/json: {schema: {$ref: "#/components/schemas/CallRefusal"}}}
   /disconnect:
     get:
       tags: [shards]
@@ -1764,6 +1767,7 @@ components:
     Call:
       type: object
       required: [name]
+      additionalProperties: false
       properties:
         name: {type: string, description: Of the handler.}
         args: {description: Any JSON of up to 1 MiB.}
@@ -1799,7 +1803,7 @@ components:
       additionalProperties: false
       properties:
         complete: {const: false}
-        error: {type: string, enum: [invalid, no_such_shard, too_large, busy]}
+        error: {type: string, enum: [invalid, no_such_shard, too_large, busy, unreachable]}
         message: {type: string}
     Totals:
       type: object

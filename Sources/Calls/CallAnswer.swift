@@ -20,12 +20,15 @@ package struct CallAnswer: Hashable, Sendable {
 
     func line(id: UInt64) -> [UInt8] { Array(#"{"type":"answer","id":\#(id),"#.utf8) + members + "}\n".utf8 }
 
+    private init(status: Int, members: [UInt8]) { (self.status, self.members) = (status, members) }
+
     init(refusing fault: Fault) {
         status =
             switch fault.code {
             case .tooLarge: 413
             case .noSuchShard: 404
             case .busy: 429
+            case .unreachable: 503
             default: 400
             }
         members = Array(#""complete":false,\#(Self.members(fault))"#.utf8)
@@ -53,17 +56,21 @@ package struct CallAnswer: Hashable, Sendable {
 
     /// The totals of a pool. The coordinator counts the guilds, so that every node says the same.
     init(totalsOf pool: ShardPool?) {
-        let shards = pool?.size?.shards ?? 0
-        let running = (pool?.holders ?? []).filter { $0.isRunning && $0.shard < shards }
+        guard let pool, let shards = pool.size?.shards else {
+            self.init(refusing: Fault(.unreachable, "The node has not heard the pool's coordinator yet."))
+            return
+        }
+        let running = pool.holders.filter { $0.isRunning && $0.shard < shards }
         let guilds =
-            pool?.health.guilds?.guilds
+            pool.health.guilds?.guilds
             ?? running.reduce(0) { $0 + min($1.report.guilds ?? 0, UInt64(UInt32.max)) }
         let isComplete =
-            pool?.health.guilds?.isComplete == true && pool?.source != .stale && running.count == shards
-        status = 200
-        members = Array(
-            #""complete":\#(isComplete),"guilds":\#(guilds),"shards":\#(shards),"running_shards":\#(running.count)"#
-                .utf8)
+            pool.health.guilds?.isComplete == true && pool.source != .stale && running.count == shards
+        self.init(
+            status: 200,
+            members: Array(
+                #""complete":\#(isComplete),"guilds":\#(guilds),"shards":\#(shards),"running_shards":\#(running.count)"#
+                    .utf8))
     }
 
     private static func members(_ fault: Fault) -> String {

@@ -52,6 +52,22 @@ extension ProcessCard {
 }
 
 extension Call {
+    /// Reads the body of a request. People type these, and a mistyped target would call all processes.
+    static func read(body: [UInt8], of application: ApplicationID) -> Result<Call, Fault> {
+        guard let fields = JSONObject(body) else {
+            return .failure(Fault(.invalid, "The body must be a JSON object."))
+        }
+        guard fields.keys.isSubset(of: ["name", "args", "shard", "guild", "timeout"]) else {
+            return .failure(
+                Fault(.invalid, "A call has only the fields name, args, shard, guild and timeout."))
+        }
+        guard fields.keys.intersection(["shard", "guild"]).allSatisfy(fields.has) else {
+            return .failure(
+                Fault(.invalid, "The shard or guild is null. Leave it out to call all processes."))
+        }
+        return read(fields, of: application)
+    }
+
     static func read(_ fields: JSONObject, of application: ApplicationID) -> Result<Call, Fault> {
         func invalid(_ message: String) -> Result<Call, Fault> { .failure(Fault(.invalid, message)) }
         guard let name = fields.text("name"), (1...CallLimits.nameBytesMax).contains(name.utf8.count) else {

@@ -77,11 +77,7 @@ package struct Switchboard: Sendable {
             if case .dialled(let node) = connection { peers.onMessage(from: node) }
             if let message = PeerMessage(bytes) { take(message, from: connection) }
         case .request(let id, let application, let body):
-            let call = body.map { body in
-                JSONObject(body).map { Call.read($0, of: application) }
-                    ?? .failure(Fault(.invalid, "The body must be a JSON object."))
-            }
-            admit(call, of: application, for: .request(id))
+            admit(body.map { Call.read(body: $0, of: application) }, of: application, for: .request(id))
         case .connected(let node):
             for case .call(let id, let call) in peers.onOpen(node) where calls.isOpen(id) {
                 send(.call(id, call), to: node)

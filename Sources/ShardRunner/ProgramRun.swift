@@ -69,12 +69,11 @@ struct ProgramRun: Sendable {
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
     }
 
-    /// The program on shard 0 leads from that shard's first connection until it is stopped. No other program has a shard 0 before
+    /// The program on shard 0 leads until it is stopped. No other program has a shard 0 before
     /// this one has ended (INV-3).
     private mutating func lead(_ held: [HeldShard], _ outbox: inout RunnerOutbox) {
         guard let wasLeader = isLeader else { return }
-        let leads =
-            !isEnding && held.contains { $0.grant.shard == 0 && (wasLeader || $0.health == .connected) }
+        let leads = !isEnding && held.contains { $0.grant.shard == 0 }
         isLeader = leads
         if leads != wasLeader { outbox.actions.append(.tell(.leader(leads))) }
     }

@@ -228,6 +228,7 @@ struct SwitchboardTests {
         }
         exchange.pool.health.guilds = GuildTotal(guilds: 30, isComplete: true)
         #expect(totals() == #"{"complete":true,"guilds":30,"shards":3,"running_shards":3}"# + "\n")
+        #expect(CallAnswer(totalsOf: nil).status == 503)
         exchange.list(1, at: nil)
         #expect(totals() == #"{"complete":false,"guilds":30,"shards":3,"running_shards":2}"# + "\n")
     }

@@ -22,6 +22,7 @@ def read(): return json.loads(lines.readline())
 def connect(**figures):
     send("hello")
     assert read() == {"type": "welcome"}
+    assert shard != 0 or read() == {"type": "leader", "is_leader": True}
     send("identify", shard=shard)
     turn = read()
     assert (turn["type"], turn["shard"]) == ("turn", shard) and turn["until"] / 1000 < time.time() + 0.6

@@ -59,6 +59,9 @@ def test_calls_reach_every_host_and_name_what_is_missing(mesh):
     assert (done.returncode, json.loads(done.stdout)["results"][0]["value"]) == (0, {"a": "é"})
     for words, said in [(("echo", "text"), "one JSON value"), (("who", "--shard", "3"), "no such shard")]:
         assert said in call(second.node, *words).stderr
+    for mistake in ({"guild_id": "1"}, {"guild": None}):
+        answer = requests.post(f"{first.node.url}/call", json={"name": "who"} | mistake, headers=shards.HEADERS, timeout=10)
+        assert answer.status_code == 400
     assert "refuses the secret" in call(second.node, "who", secret="wrong").stderr
 
     runs = [len(line.runs) for line in (first, second, third)]

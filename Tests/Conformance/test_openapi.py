@@ -378,6 +378,8 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
         404: lambda b: ask(b.node, "POST /call", body={"name": "who", "shard": 50}),
         429: flooded,
         502: lambda b: ask(b.node, "POST /call")},
+    "GET /totals": {
+        503: lambda b: ask(b.undecided, "GET /totals")},
     "GET /calls": {
         101: lambda b: ask(b.node, "GET /calls", headers={"Connection": "Upgrade", "Upgrade": "rollcall-calls"}),
         426: lambda b: ask(b.node, "GET /calls")},

@@ -17,6 +17,7 @@ if (process.env.TOGETHER) {
   others.handle("fail", () => Promise.reject(new RangeError("on purpose")));
   others.handle("relay", ({ name, ...options }) => others.call(name, null, options).catch(({ code, missing }) => [code, missing]));
   others.handle("totals", () => others.totals().then(({ guilds, shards, complete }) => [guilds, shards, complete]));
+  client.once(Events.ClientReady, () => console.log("Leads:", others.isLeader ? "True" : "False"));
   others.on("leaderGained", () => note("gained")).on("leaderLost", () => note("lost"));
   others.every(1000, async () => {
     note("begin");

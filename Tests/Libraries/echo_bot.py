@@ -41,6 +41,7 @@ def on_started(guilds, change_presence, close):
         loop.add_signal_handler(signal.SIGUSR2, block)
         loop.add_signal_handler(signal.SIGHUP, lambda: tasks.append(loop.create_task(close())))
         print(f"Process {os.getpid()} is ready, with {guilds} guilds")
+        print("Leads:", rollcall_adapters.peers(bot).is_leader)
 
 
 def attach(bot, count_guilds):

@@ -53,6 +53,10 @@ def test_processes_on_three_hosts_work_together_and_notice_a_ban(new_crew, libra
     assert crew.value("relay", {"name": "who", "guild": str(5 << 22)}) == everyone[2]
     assert crew.value("relay", {"name": "fail", "shard": 1}) == ["failed", []]
     assert crew.value("relay", {"name": "other"}) == ["no_handler", []]
+    for mistake in ({"guild": None}, {"shard": None}):
+        assert crew.value("relay", {"name": "who"} | mistake) == ["invalid", []]
+    if library not in (PACKAGE, "hikari"):  # Those bots print nothing at their library's ready event.
+        assert sorted(crew.said("Leads:")) == ["False", "False", "True"]
     assert "on purpose" in crew.ask("fail", shard=2)["results"][0]["message"]
     eventually("the totals are complete", lambda: crew.value("totals", shard=2) == [12, 3, True], within=20)
     eventually("the job has run twice", lambda: [what for _, _, what in crew.job_log()].count("end") >= 2)

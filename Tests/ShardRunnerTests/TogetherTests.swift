@@ -11,7 +11,6 @@ struct TogetherTests {
         stage.run { $0.program != nil }
         stage.hand(.messages([.hello]))
         stage.run(seconds: 1)
-        #expect(stage.news.isEmpty)
         stage.hand(.messages([.state(shard: nil, .connected)]))
         return stage
     }

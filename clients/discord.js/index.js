@@ -37,9 +37,10 @@ function attach(client, options = {}) {
     throw new TypeError(`The key must be a text of at least ${KEY_LENGTH_MIN} characters.`);
   }
   const program = new Program();
-  const line = new Line(program, () => client.isReady());
-  let reporter;
-  attached = { client, peers: new Peers(program, line) };
+  let [reporter, wasReady] = [undefined, false];
+  const isReady = () => (wasReady ||= client.isReady());
+  const line = new Line(program, isReady);
+  attached = { client, peers: new Peers(program, line, isReady) };
   install(client, program, attached.peers, options);
 
   client.options.shards = [...program.shardIds];

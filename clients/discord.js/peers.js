@@ -18,26 +18,37 @@ function requireComplete({ complete, error, message, results, missing }) {
 /** Emits `leaderGained` and `leaderLost`. */
 class Peers extends EventEmitter {
   #line;
+  #isReady;
+  #hasShardZero = false;
   #isLeader = false;
   #term = new AbortController();
 
   /**
    * @param {import("./program.js").Program} program
    * @param {import("./line.js").Line} line
+   * @param {() => boolean} isReady whether the library is ready, or once was
    */
-  constructor(program, line) {
+  constructor(program, line, isReady) {
     super();
     this.#line = line;
-    program.on("leader", ({ is_leader: isLeader }) => {
-      this.#isLeader = isLeader;
-      if (isLeader) this.#term = new AbortController();
-      else this.#term.abort();
-      this.emit(isLeader ? "leaderGained" : "leaderLost");
+    this.#isReady = isReady;
+    program.on("leader", (message) => {
+      this.#hasShardZero = message.is_leader;
+      this.#notice();
     });
+    program.on("state", () => this.#notice());
   }
 
   get isLeader() {
-    return this.#isLeader;
+    return this.#hasShardZero && this.#isReady();
+  }
+
+  #notice() {
+    if (this.isLeader === this.#isLeader) return;
+    this.#isLeader = this.isLeader;
+    if (this.#isLeader) this.#term = new AbortController();
+    else this.#term.abort();
+    this.emit(this.#isLeader ? "leaderGained" : "leaderLost");
   }
 
   /**
@@ -56,11 +67,16 @@ class Peers extends EventEmitter {
    * @param {{ shard?: number, guild?: string, timeout?: number }} [options] `timeout` is in milliseconds
    * @returns {Promise<any>} the value of that shard or guild, or else one value for each process
    */
-  async call(name, args, { shard, guild, timeout = 10_000 } = {}) {
+  async call(name, args, options = {}) {
+    const { shard, guild, timeout = 10_000, ...unknown } = options;
+    // A mistyped target would call all processes.
+    if (typeof options !== "object" || Object.keys(unknown).length > 0 || ["shard", "guild"].some((key) => key in options && options[key] == null)) {
+      throw new CallError("invalid", "The options of a call are shard, guild and timeout. Leave the first two out to call all processes.");
+    }
     const answer = await this.#line.ask({ type: "call", name, shard, guild: guild?.toString(), timeout: timeout / 1000 }, args);
     requireComplete(answer);
     const values = answer.results.map(({ value }) => value);
-    return (shard ?? guild ?? null) === null ? values : values[0];
+    return (shard ?? guild) === undefined ? values : values[0];
   }
 
   /** @returns {Promise<{ guilds: number, shards: number, runningShards: number, complete: boolean }>} */

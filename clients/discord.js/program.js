@@ -4,7 +4,7 @@ const { EventEmitter } = require("node:events");
 const { connect } = require("node:net");
 const { createInterface } = require("node:readline");
 
-/** Emits the messages `leader` and `rest`. */
+/** Emits the messages `leader` and `rest`. The reporter has it emit `state` after each change. */
 class Program extends EventEmitter {
   #env = { ...process.env };
   #socket;

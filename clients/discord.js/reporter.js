@@ -69,6 +69,7 @@ class Reporter {
       this.#sent.set(message.shard, message.state);
       this.#program.send(message);
     }
+    if (news.length > 0) this.#program.emit("state");
   }
 
   /**

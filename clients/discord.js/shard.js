@@ -46,7 +46,7 @@ function install(client, program, peers, options) {
 
   const carryOut = {
     eval({ script }) {
-      if (options.eval !== true) throw new Error(EVAL_IS_OFF);
+      if (options.eval !== true) throw new Error(`In the process of shard ${shardIds[0]}, ${EVAL_IS_OFF}`);
       return client._eval(script);
     },
     fetch: ({ path }) => path.split(".").reduce((value, name) => value[name], client),
@@ -67,7 +67,8 @@ function install(client, program, peers, options) {
     const shard = typeof target === "number" ? target : undefined;
     try {
       if (shard !== undefined && !(Number.isInteger(shard) && shard >= 0)) throw new CallError("no_such_shard");
-      const answer = await peers.call(HANDLER, orders.sign({ ...order, shard }), { shard, timeout: Math.min(timeout, TIMEOUT_MS) });
+      const where = shard === undefined ? {} : { shard };
+      const answer = await peers.call(HANDLER, orders.sign({ ...order, shard }), { ...where, timeout: Math.min(timeout, TIMEOUT_MS) });
       return shard === undefined ? answer.map(({ value }) => value ?? null) : answer.value;
     } catch (error) {
       throw translated(error, shard);

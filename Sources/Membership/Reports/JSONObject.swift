@@ -2,6 +2,8 @@
 package struct JSONObject {
     private let bytes: [UInt8]
     private var members: [String: (range: Range<Int>, value: JSONScalar)] = [:]
+    /// Including those of null.
+    package private(set) var keys: Set<String> = []
 
     /// Further members, and those with longer keys, are skipped.
     private static let membersMax = 32
@@ -10,23 +12,24 @@ package struct JSONObject {
     /// - Returns: nil unless the bytes are one object.
     package init?(_ bytes: [UInt8]) {
         self.bytes = bytes
-        var members = members
+        var (members, keys) = (members, keys)
         let isObject = bytes.withUnsafeBytes { bytes in
             var scanner = JSONScanner(bytes)
             do throws(BodyError) {
                 try scanner.readBody { scanner, key throws(JSONError) in
                     _ = scanner.peek()
                     let (start, value) = (scanner.offset, try scanner.scalar())
-                    guard key.range.count <= Self.keyBytesMax, members.count < Self.membersMax,
+                    guard key.range.count <= Self.keyBytesMax, keys.count < Self.membersMax,
                         let name = scanner.string(key)
                     else { return }
+                    keys.insert(name)
                     members[name] = value == .null ? nil : (start..<scanner.offset, value)
                 }
             } catch { return false }
             return true
         }
         guard isObject else { return nil }
-        self.members = members
+        (self.members, self.keys) = (members, keys)
     }
 
     package func has(_ key: String) -> Bool { members[key] != nil }

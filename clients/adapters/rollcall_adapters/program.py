@@ -94,7 +94,7 @@ class Program:
         return [] if self._unready else [(shard, self.shard_count) for shard in self.shard_ids]
 
     def is_leader(self) -> bool:
-        return self._is_leader
+        return self._is_leader and not self._unready
 
     def on_ready(self, shard_id: int) -> None:
         self._unready.discard(shard_id)

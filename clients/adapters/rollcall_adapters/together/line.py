@@ -165,5 +165,7 @@ class Line:
             log.exception("The handler %r has failed", call["name"])
             code = "too_large" if isinstance(error, CallError) and error.code == "too_large" else "failed"
             outcome = encoded({"error": code, "name": type(error).__name__, "message": str(error)[:2000]})[1:]
+        except asyncio.CancelledError:  # Nobody waits for this task.
+            outcome = b'"error":"failed","name":"CancelledError","message":"The handler was cancelled."}'
         if not writer.is_closing():
             writer.write(b'{"type":"result","id":%d,%s\n' % (call["id"], outcome))

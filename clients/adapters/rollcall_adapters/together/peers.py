@@ -18,6 +18,7 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 WATCH_SECONDS = 0.1
 """A lease ends without an event. The next holder begins at least 2 s later."""
 JOB_END_SECONDS = 2.0
+ANY: Any = ...
 
 log = logging.getLogger("rollcall")
 
@@ -101,15 +102,16 @@ class Peers:
             return function
         return register
 
-    async def call(self, name: str, arguments: Any = None, *, shard: int | None = None, guild: int | str | None = None,
+    async def call(self, name: str, arguments: Any = None, *, shard: int = ANY, guild: int | str = ANY,
                    timeout: float = 10) -> Any:
         """Returns the value of the process with that shard or guild. Without either, a list with the value of each process.
 
         Raises `CallError` unless every target gave a value within `timeout` seconds.
         """
-        fields = {"type": "call", "name": name, "shard": shard, "guild": None if guild is None else str(guild),
-                  "timeout": timeout}
-        answer = await self._ask(fields, arguments, timeout)
+        target = {key: value for key, value in (("shard", shard), ("guild", guild)) if value is not ANY}
+        if None in (*target.values(), timeout):  # As the guild of a direct message is.
+            raise CallError("invalid", "The shard, guild or timeout is None. Leave the first two out to call all processes.")
+        answer = await self._ask({"type": "call", "name": name, "timeout": timeout} | target, arguments, timeout)
         results = [Result(each["shards"], each["process"], each["node"], each.get("value"), each.get("error"),
                           ": ".join(each[key] for key in ("name", "message") if each.get(key)))
                    for each in answer["results"]]
@@ -119,7 +121,7 @@ class Peers:
         if not answer["complete"]:
             raise CallError("missing", f"No process takes calls on the shards {answer['missing']}.", results,
                             answer["missing"])
-        return [result.value for result in results] if shard is None and guild is None else results[0].value
+        return results[0].value if target else [result.value for result in results]
 
     async def totals(self) -> Totals:
         answer = await self._ask({"type": "totals"}, None, 10)
