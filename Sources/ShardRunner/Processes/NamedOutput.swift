@@ -1,5 +1,6 @@
 import Dispatch
 import GossipRuntime
+import Synchronization
 import SystemPackage
 
 #if canImport(Glibc)
@@ -12,58 +13,80 @@ import SystemPackage
 
 /// Passes on the output of programs, line by line, behind their names. It has a thread of its own, so a reader that hangs
 /// holds up the programs, as it would without `exec`, but no beat.
+///
+/// It uses `poll`, because on Linux a `DispatchSource` that is cancelled while its pipe hangs up can crash the process.
 package enum NamedOutput {
-    /// Only the queue touches it.
-    private final class Line: @unchecked Sendable {
-        var bytes: [UInt8] = []
+    private struct Stream: Sendable {
+        let input: Int32
+        let prefix: [UInt8]
+        let target: Int32
+        var line: [UInt8] = []
     }
 
     /// A longer line is cut.
     private static let lineBytesMax = 65_536
-    private static let queue = DispatchQueue(label: "output")
+    /// The streams that the thread has yet to take, and the socket that wakes it; nil until it runs.
+    private static let inbox = Mutex<(streams: [Stream], bell: Int32?)>(([], nil))
     private static let open = DispatchGroup()
 
     /// - Parameter target: 1 or 2.
     /// - Returns: the descriptor for the program. The caller closes it.
     static func pipe(named name: String, to target: Int32) throws(Errno) -> Int32 {
+        let bell = try inbox.withLock { inbox throws(Errno) in
+            if let bell = inbox.bell { return bell }
+            let (own, other) = try GuardSocket.makePair()
+            for end in [own, other] { GuardSocket.waitNoMore(end) }
+            DispatchQueue(label: "output").async { run(wokenBy: other) }
+            inbox.bell = own
+            return own
+        }
         let ends: (readEnd: FileDescriptor, writeEnd: FileDescriptor)
         do { ends = try FileDescriptor.pipe() } catch { throw error as? Errno ?? .ioError }
-        let (input, prefix, line) = (ends.readEnd.rawValue, Array("[\(name)] ".utf8), Line())
-        for end in [input, ends.writeEnd.rawValue] { GuardSocket.keepToItself(end) }
-        GuardSocket.waitNoMore(input)
-        let source = DispatchSource.makeReadSource(fileDescriptor: input, queue: queue)
+        let stream = Stream(input: ends.readEnd.rawValue, prefix: Array("[\(name)] ".utf8), target: target)
+        for end in [stream.input, ends.writeEnd.rawValue] { GuardSocket.keepToItself(end) }
+        GuardSocket.waitNoMore(stream.input)
         open.enter()
-        source.setEventHandler {
-            if !relay(from: input, line, behind: prefix, to: target) { source.cancel() }
-        }
-        source.setCancelHandler {
-            close(input)
-            open.leave()
-        }
-        source.resume()
+        inbox.withLock { $0.streams.append(stream) }
+        GuardSocket.send(0, to: bell)
         return ends.writeEnd.rawValue
     }
 
     /// Gives the last lines a second before the process ends.
     package static func finish() { _ = open.wait(timeout: .now() + .seconds(1)) }
 
+    private static func run(wokenBy bell: Int32) {
+        var streams: [Stream] = []
+        while true {
+            var events = (streams.map(\.input) + [bell]).map {
+                pollfd(fd: $0, events: Int16(POLLIN), revents: 0)
+            }
+            guard poll(&events, nfds_t(events.count), -1) > 0 else { continue }
+            for index in streams.indices.reversed()
+            where events[index].revents != 0 && !relay(&streams[index]) {
+                close(streams.remove(at: index).input)
+                open.leave()
+            }
+            guard events.last?.revents != 0 else { continue }
+            _ = GuardSocket.receive(from: bell)
+            streams += inbox.withLock { exchange(&$0.streams, with: []) }
+        }
+    }
+
     /// - Returns: false at the end of the input.
-    private static func relay(from input: Int32, _ line: Line, behind prefix: [UInt8], to target: Int32)
-        -> Bool
-    {
+    private static func relay(_ stream: inout Stream) -> Bool {
         var bytes = [UInt8](repeating: 0, count: 16_384)
-        let count = read(input, &bytes, bytes.count)
+        let count = read(stream.input, &bytes, bytes.count)
         if count < 0 { return errno == EAGAIN || errno == EINTR }
         var text: [UInt8] = []
         let parts = bytes[..<count].split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (index, part) in parts.enumerated() {
-            line.bytes += part
-            guard index < parts.count - 1 || line.bytes.count >= (count == 0 ? 1 : lineBytesMax) else {
+            stream.line += part
+            guard index < parts.count - 1 || stream.line.count >= (count == 0 ? 1 : lineBytesMax) else {
                 continue
             }
-            text += prefix + exchange(&line.bytes, with: []) + [UInt8(ascii: "\n")]
+            text += stream.prefix + exchange(&stream.line, with: []) + [UInt8(ascii: "\n")]
         }
-        _ = try? FileDescriptor(rawValue: target).writeAll(text)
+        _ = try? FileDescriptor(rawValue: stream.target).writeAll(text)
         return count > 0
     }
 }
