@@ -317,10 +317,10 @@ def overtaken(bench: Bench) -> requests.Response:
     return ended
 
 
-def serving(node: AgentPlane) -> Line:
+def serving(node: AgentPlane, shard: int = 0) -> Line:
     line = Line(node, CREDENTIALS["shardSecret"]["Authorization"])
-    line.send(type="serve", shards=[[0, 50]])
-    assert line.call("who", shard=0)["complete"]
+    line.send(type="serve", shards=[[shard, 50]])
+    assert line.call("who", shard=shard)["complete"]
     return line
 
 
@@ -330,12 +330,14 @@ def called(bench: Bench) -> requests.Response:
 
 
 def flooded(bench: Bench) -> requests.Response:
+    """A node takes 1,024 open calls: 128 from each process, and 512 to each."""
     node = bench.start("flooded", max_shards=50)
-    with closing(serving(node)) as line:
-        for _ in range(63):
-            line.send(type="call", id=1, name="never", args="x" * ((1 << 20) - 2), shard=0, timeout=100)
-            eventually("it has arrived", lambda count=_ + 2: len(line.runs) == count, every=0.005)
-        return ask(node, "POST /call", body={"name": "who", "args": "x" * ((1 << 20) - 2)})
+    lines = [serving(node, shard) for shard in range(8)]
+    for shard, line in enumerate(lines):
+        for _ in range(128):
+            line.send(type="call", id=1, name="never", shard=shard, timeout=100)
+    eventually("all have arrived", lambda: [line.runs.count("never") for line in lines] == [128] * 8)
+    return ask(node, "POST /call")
 
 
 def silent(bench: Bench) -> requests.Response:
