@@ -51,12 +51,12 @@ class Cooperation:
             self._rest.set_share(share)
 
     async def connect(self, *, limit: int) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
-        url = yarl.URL(self.address())
+        url, secret = yarl.URL(self.address()), self._sidecar._headers["Authorization"]
         reader, writer = await asyncio.open_connection(url.host, url.port, ssl=url.scheme == "https" or None, limit=limit)
         with contextlib.ExitStack() as unless_upgraded:
             unless_upgraded.callback(writer.close)
             writer.write(f"GET /calls HTTP/1.1\r\nHost: {url.raw_authority}\r\nConnection: Upgrade\r\n"
-                         f"Upgrade: rollcall-calls\r\nAuthorization: {self._sidecar._headers['Authorization']}\r\n\r\n".encode())
+                         f"Upgrade: rollcall-calls\r\nAuthorization: {secret}\r\n\r\n".encode())
             status = (await reader.readuntil(b"\r\n\r\n"))[9:12].decode(errors="replace")
             if status != "101":
                 remedy = "It refuses the secret." if status == "403" else "Calls need a node of 0.5.0 or later."
