@@ -116,9 +116,9 @@ def test_a_job_never_runs_twice_at_once(new_crew, library):
 @long
 @pytest.mark.parametrize("library", ALL)
 def test_four_processes_keep_to_the_global_limit(new_crew, library):
-    crew = new_crew(library, 2, 4, guilds=48)
-    for host in range(2):
-        crew.start(host, 2, ROLLCALL_REST_LIMIT="50")
+    crew = new_crew(library, 3, 4, guilds=48)
+    for host, processes in enumerate((2, 1, 1)):
+        crew.start(host, processes, ROLLCALL_REST_LIMIT="50")
     crew.wait_all(4)
     is_over = threading.Event()
 
