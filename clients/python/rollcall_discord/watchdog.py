@@ -16,6 +16,11 @@ PROBE_SECONDS = 1.0
 MISSED_PROBES = 4
 """So a hang is reported within 5 s. The last beat is then at most 10 s old, and a shard is silent after 12 s.
 A short lease has 3 s left by then."""
+START_HANDLERS = {f"discord.py: on_{name}" for name in
+                  ("connect", "shard_connect", "guild_available", "shard_ready", "ready")}
+"""These run again for each new shard. If a slow one cost the shard, it would do so for ever."""
+START_SECONDS = 600
+"""For so long, one of them that blocks is reported as a start, with which the coordinator has more patience."""
 
 
 class QuietSidecar(Sidecar):
@@ -63,13 +68,22 @@ class Watchdog:
         with contextlib.suppress(RuntimeError):  # The loop has just been closed.
             self._loop.call_soon_threadsafe(callback)
 
+    def _is_starting(self, since: float) -> bool:
+        task = asyncio.current_task(self._loop)
+        return task is not None and task.get_name() in START_HANDLERS and now() - since < START_SECONDS
+
     async def _report_hang(self, since: float) -> None:
-        # These beats extend only a copy of the lease. A node that ignores "hung" would renew it forever.
+        # Beats for a hang extend only a copy of the lease. A node that ignores "hung" would renew it forever.
         copy = dataclasses.replace(self._lease)
-        copy.report("hung")
         async with self._sidecar as sidecar:
             while True:
-                await sidecar.beat(copy, **self._details(), hung_seconds=int(now() - since))
+                if self._is_starting(since):
+                    copy.report("starting")
+                    if await sidecar.beat(copy, **self._details()):
+                        self._lease.extend(copy.ends_at)
+                else:
+                    copy.report("hung")
+                    await sidecar.beat(copy, **self._details(), hung_seconds=int(now() - since))
                 if copy.is_lost() or self._lease.is_lost():
                     break
                 if self._loop_responds():
