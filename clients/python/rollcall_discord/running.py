@@ -28,7 +28,7 @@ def run(create_bot: Client | Callable[[], Client], token: str | None = None, sid
     With `early_setup`, the bot logs in and runs `setup_hook` before it asks for a shard, so a spare takes over at once.
     That is the default for an instance. With a class or function the default is False, so `setup_hook` can use `lease`.
 
-    It also returns for `member-agent restart`. The process then starts again when the program has ended.
+    It also returns for `member-agent restart`. The process then starts again when the program has ended, or after 20 s.
 
     If no logging is set up, this sets up that of discord.py. An error that ends the bot is raised here.
     """
@@ -45,11 +45,15 @@ def run(create_bot: Client | Callable[[], Client], token: str | None = None, sid
 
     with contextlib.suppress(asyncio.CancelledError):
         asyncio.run(start_until_signal())
+    if restarting.is_due():
+        restarting.watch_signals()  # Closing the event loop has reset them.
 
 
 async def start(create_bot: Client | Callable[[], Client], token: str | None = None, sidecar: Sidecar | None = None, *,
                 shards_per_process: int | None = None, early_setup: bool | None = None) -> None:
     """The same as `run`, in an event loop of your own. Cancel it to stop the bot. Then it gives its shards back."""
+    if restarting.is_due():  # A launcher starts the bot again, and that would be the old code.
+        restarting.end_program()
     token = token or settings.unquote(os.environ.get("DISCORD_TOKEN", ""))
     if not token:
         raise RuntimeError("DISCORD_TOKEN is not set. Set it to the token of your bot at Discord.")
