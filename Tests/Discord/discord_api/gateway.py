@@ -120,7 +120,8 @@ class Gateway:
         if (mistake := self.mistake(data, shard, shards)) is not None:  # Assumed: these cost no identify.
             return await self.refuse(connection, *mistake, **fields)
         now = time.monotonic()
-        is_early = now - self.identified_at.get(bucket, -protocol.WINDOW_SECONDS) < protocol.WINDOW_SECONDS
+        window = self.settings.identify_window_ms / 1000
+        is_early = now - self.identified_at.get(bucket, -window) < window
         self.identified_at[bucket] = now
         self.state.day_left()
         self.settings.remaining -= 1  # Assumed: also for one that comes too early.

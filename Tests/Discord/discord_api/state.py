@@ -13,7 +13,7 @@ from typing import Any
 from aiohttp import web
 
 from .limits import Window
-from .protocol import DISPATCH, PRIVILEGED_INTENTS
+from .protocol import DISPATCH, PRIVILEGED_INTENTS, WINDOW_SECONDS
 
 
 @dataclass
@@ -26,6 +26,8 @@ class Settings:
     required_shards: int = 1
     """An identify with fewer shards is refused with 4011, as if a shard had too many guilds."""
     max_concurrency: int = 1
+    identify_window_ms: int = round(WINDOW_SECONDS * 1000)
+    """Each bucket takes one identify in this time."""
     total: int = 1000
     remaining: int = 1000
     """The identifies that are left today. The next day begins with `total`."""
@@ -38,6 +40,8 @@ class Settings:
     """Messages reach each session up to so much later than Discord sends them, always in order."""
     members: int = 1
     """In each guild, including the bot."""
+    members_window_ms: int = 30_000
+    """A guild's full list of members is sent once in this time."""
     shard_multiple: int = 1
     """The number that Discord assigns to a large bot. A number of shards that is no multiple of it gets 4010."""
     approved_intents: int = PRIVILEGED_INTENTS
@@ -144,7 +148,7 @@ class State:
         """By their tokens."""
         self.message_with_button: dict[str, Any] = {}
         """The last one that a bot sent."""
-        self.member_requests: dict[int, Window] = defaultdict(lambda: Window(30))
+        self.member_requests: dict[int, Window] = defaultdict(lambda: Window(settings.members_window_ms / 1000))
 
     def log(self, event: str, connection: Connection | None = None, **more: Any) -> None:
         line: dict[str, Any] = {"at": round(time.monotonic(), 6), "event": event}
