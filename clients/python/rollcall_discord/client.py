@@ -14,6 +14,7 @@ from .connection import launching
 from .draining import closers
 from .lease import Lease
 from .runner import Runner
+from .task_loops import wait_in_round
 from .together import Peers
 
 
@@ -56,10 +57,15 @@ class Client(discord.AutoShardedClient):
         if task := asyncio.current_task():
             closers.add(task)
         try:
-            await self._rollcall.leave()
+            await self._rollcall.stop()
             await super().close()
         finally:
             self._rollcall.end()
+
+    async def wait_until_ready(self) -> None:
+        """Also waits while the process has no shard. A task loop skips the rounds that it misses here."""
+        if not self.is_ready():
+            await wait_in_round(super().wait_until_ready, lambda: any(not lease.stands_by for lease in self.leases))
 
     async def before_identify_hook(self, shard_id: int | None, *, initial: bool = False) -> None:
         """Runs before each identify. The shard waits for its turn afterwards, so an override cannot skip that."""

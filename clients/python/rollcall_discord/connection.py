@@ -43,7 +43,7 @@ class Role(enum.Enum):
 
 
 class Listener(Protocol):
-    def on_opened(self) -> None: ...
+    def on_opened(self, connection: Connection) -> None: ...
     def on_event(self, connection: Connection, event: Event) -> None: ...
     def on_state(self, connection: Connection) -> None: ...
     def on_fatal(self, connection: Connection, error: Exception) -> None: ...
@@ -76,6 +76,10 @@ class Connection:
     def covers(self, guild_id: int | None) -> bool:
         """Shard 0 gets the events without a guild."""
         return ((guild_id or 0) >> 22) % self.shard_count == self.id
+
+    def present_session(self) -> Session | None:
+        """With the number of the last event so far."""
+        return self._gateways[0].session() if self._gateways and self._gateways[0].ws is not None else self.session
 
     def start(self, logged_in: asyncio.Event) -> None:
         self._logged_in = logged_in
@@ -119,7 +123,7 @@ class Connection:
         self._gateways.append(gateway := Gateway(self._bot, self._on_event))
         await gateway.open(url, self.id, self.shard_count, session, self._wait_for_turn)
         self.ws = gateway.ws
-        self._listener.on_opened()
+        self._listener.on_opened(self)
 
     async def _run(self) -> None:
         launching.set(self)

@@ -13,8 +13,8 @@ import discord
 
 from .events import Event
 from .lease import now
+from .shard_table import ShardTable
 from .sidecar import log
-from .startup import request_members
 
 GUILDS_A_SECOND = 8
 """A guild takes three requests, so this is half of Discord's limit of 50 a second."""
@@ -66,14 +66,17 @@ class Pace:
 class GuildFetcher:
     """Holds each event until its guild is cached, and then appends it to `released`."""
 
-    def __init__(self, bot: discord.Client, shard_count: int, process_pace: Pace, on_released: Callable[[], None],
+    def __init__(self, table: ShardTable, shard_count: int, process_pace: Pace, on_released: Callable[[], None],
                  on_fetched: Callable[[discord.Guild], None], identify: Callable[[], None]) -> None:
-        self._bot, self._on_released, self._on_fetched, self._identify = bot, on_released, on_fetched, identify
-        self._cache: Any = bot._connection
+        self._bot, self._on_released, self._on_fetched, self._identify = table.bot, on_released, on_fetched, identify
+        self._members = table.members
+        self._cache: Any = table.bot._connection
         self._state = State.FETCHING
         self._paces = (process_pace, Pace(GUILDS_A_SECOND / shard_count, BURST_GUILDS))
         self._backlogs: dict[int, Backlog] = {}
         self._without_threads: set[int] = set()
+        self._foreign: set[int] = set()
+        """Guilds without the bot. Users who have installed the app send interactions from there."""
         self._tasks: set[asyncio.Task[Any]] = set()
         self._scheduler: asyncio.Task[None] | None = None
         self._paused_until = 0.0
@@ -93,6 +96,8 @@ class GuildFetcher:
             return False
         if guild_id not in self._backlogs and self._is_cached(guild_id, event):
             return False
+        if event.name == "INTERACTION_CREATE" and guild_id in self._foreign:
+            return False
         backlog = self._backlogs.setdefault(guild_id, Backlog(now()))
         if event.name == "INTERACTION_CREATE":
             age = max(0, event.arrived_at - event.happened_at) / 1000
@@ -111,6 +116,7 @@ class GuildFetcher:
     def on_loaded(self) -> None:
         self._state = State.COMPLETE
         self._without_threads.clear()
+        self._foreign.clear()
         for guild_id in list(self._backlogs):
             self._release(guild_id)
             self._drop(guild_id)  # Without its guild, a message would pass for a direct one.
@@ -144,7 +150,9 @@ class GuildFetcher:
             del self._backlogs[guild_id]
 
     def _drop(self, guild_id: int) -> None:
+        """Stops waiting for a guild. Its interactions can do without it."""
         if backlog := self._backlogs.pop(guild_id, None):
+            self.released.extend(event for _, event in backlog.interactions)
             self.waiting_count -= len(backlog.events) + len(backlog.interactions)
             if backlog.fetch is not None:
                 backlog.fetch.cancel()
@@ -174,7 +182,9 @@ class GuildFetcher:
             await (self._fetch_threads(guild_id) if self._has_guild(guild_id) else self._fetch_guild(guild_id))
         except Exception as error:
             if isinstance(error, discord.HTTPException) and error.code in (UNKNOWN_GUILD, MISSING_ACCESS):
-                self._drop(guild_id)  # The bot has been removed from it.
+                self._foreign.add(guild_id)
+                self._drop(guild_id)
+                self._on_released()
             else:
                 self._paused_until = now() + RETRY_SECONDS
                 self._give_up(repr(error))
@@ -188,7 +198,7 @@ class GuildFetcher:
                 {"member_count": data.get("approximate_member_count"), **data, "channels": channels, "members": [me]})
             self._without_threads.add(guild_id)
             if self._cache._chunk_guilds and not guild.chunked:
-                self._spawn(request_members(guild))
+                self._spawn(self._members.request(guild))
             self._on_fetched(guild)
 
     async def _fetch_threads(self, guild_id: int) -> None:

@@ -10,6 +10,8 @@ from collections import deque
 from collections.abc import Callable
 from functools import partial
 
+import discord
+
 from .connection import Connection, Role
 from .events import TIMED, Event
 from .guilds import GuildFetcher
@@ -41,6 +43,12 @@ class Inbox:
     def held_count(self) -> int:
         """Without the events of a standby, most of which another bot handles."""
         return len(self._queue) + (self.fetcher.waiting_count + len(self.fetcher.released) if self.fetcher else 0)
+
+    def incomplete_guilds(self, connection: Connection) -> set[int]:
+        return startup.incomplete_guilds() if (startup := self._startups.get(connection)) else set()
+
+    def unannounced_guilds(self, connection: Connection) -> list[discord.Guild]:
+        return list(startup.unannounced.values()) if (startup := self._startups.get(connection)) else []
 
     def receive(self, connection: Connection, event: Event) -> None:
         if self._lease.is_lost():
@@ -115,7 +123,9 @@ class Inbox:
                 connection.is_ready = True
                 self.announce(connection, "connect")
                 self.announce(connection, "shard_ready", connection.id)
-        elif event.name == "GUILD_MEMBERS_CHUNK":  # Only the connection that asked gets it.
+        elif event.name in ("GUILD_MEMBERS_CHUNK", "RATE_LIMITED"):  # Only the connection that asked gets these.
+            if event.name == "RATE_LIMITED":
+                self._table.members.on_rate_limited(connection, event.data)
             self._table.deliver(event, is_muted=connection.role is Role.STANDBY)
         elif startup is None or not startup.load(event):
             count_guilds(connection, event)

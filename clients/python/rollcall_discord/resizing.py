@@ -8,7 +8,7 @@ from collections.abc import Callable, Coroutine
 from typing import Any
 
 from .connection import Connection, Role
-from .draining import finish_handlers, leave_voice
+from .draining import finish_handlers
 from .events import LATE_SECONDS
 from .inbox import Inbox
 from .lease import Lease, now
@@ -79,6 +79,14 @@ class LiveResize:
         return {"max_shards": 0 if self._lease.stands_by else self._lease.shard_count,
                 "ready_for": newest.shard_count if is_ready else 0, "switched_at": self._switched_at}
 
+    def loading(self) -> dict[str, int]:
+        """The field of a beat that says how many guilds are incomplete, from READY until the shard is ready."""
+        connections = self._connections() if self.state is State.PREPARING else [self.connection]
+        starting = [each for each in connections if not each.is_ready]
+        guilds = {guild_id for each in starting for guild_id in self._inbox.incomplete_guilds(each)}
+        is_loading = guilds or any(each.state == "connected" for each in starting)
+        return {"loading_guilds": max(1, len(guilds))} if is_loading else {}
+
     def follow(self, order: str) -> None:
         """Does what the answer to a beat says: `prepare 16`, `now`, `at 1800000000000`, or nothing."""
         word, _, number = order.partition(" ")
@@ -144,14 +152,19 @@ class LiveResize:
         former.role, former.window.end = Role.RETIRING, change_at
         self._activate(prepared, change_at)
         self._enter(State.RETIRING, former, self._retire(former))
+        for guild in self._inbox.unannounced_guilds(former):
+            if self._table.is_shared(former, guild.id):
+                self._inbox.announce(prepared, "guild_available", guild)
         if not former.is_ready and prepared.is_ready:  # The bot still waits for `on_ready`.
             self._inbox.announce(prepared, "shard_ready", prepared.id)
         log.info("Shard %d goes from %d to %d shards", self._lease.shard_id, former.shard_count, prepared.shard_count)
 
     async def _retire(self, former: Connection) -> None:
-        await asyncio.sleep(CHANGE_SECONDS + LATE_SECONDS)
+        await asyncio.sleep(CHANGE_SECONDS)
+        # Now, because another process may soon join a channel in the same guild, and leaving would end that.
+        await asyncio.gather(self._table.voices.leave(former), asyncio.sleep(LATE_SECONDS))
         await finish_handlers(self._inbox.held_count)
-        await leave_voice(self._table.bot, former)
+        await self._table.voices.leave(former)
         await self._close_second()
 
     async def _close_second(self, failure: Exception | None = None) -> None:

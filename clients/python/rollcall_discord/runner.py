@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import os
 import secrets
 from typing import TYPE_CHECKING, Any
@@ -10,7 +11,9 @@ from typing import TYPE_CHECKING, Any
 import discord
 
 from . import restarting
+from .closing import hooked_close
 from .cooperation import Cooperation
+from .draining import is_handling, wait_while
 from .guilds import GUILDS_A_SECOND, Pace
 from .shard_run import ShardRun
 from .shard_table import ShardTable
@@ -36,7 +39,7 @@ class Runner:
         self._runs: set[ShardRun] = set()
         self.cooperation = Cooperation(peers, sidecar, self._runs)
         self._cluster = os.environ.get("ARGUS_FLEET_ID") or os.environ.get("ARGUS_CLUSTER_ID") or ""
-        self._has_crashed = False
+        self._has_crashed = self._is_stopping = False
         self._process = secrets.token_hex(8)
         self.restarts = False
         """Whether it ends because an operator restarts it."""
@@ -47,23 +50,16 @@ class Runner:
 
     async def run(self, token: str, *, early_setup: bool) -> None:
         """Returns when the bot is closed."""
-        # In its own task, so that a subclass's `start` keeps its resources until the handlers are done.
-        life = asyncio.create_task(self._live(token, early_setup))
-        try:
-            await asyncio.shield(life)
-        except Exception:
-            self._has_crashed = True
-            raise
-        finally:
+        async with hooked_close(self._bot, self._leave):
+            # In its own task, so that a subclass's `start` keeps its resources until the handlers are done.
+            life = asyncio.create_task(self._live(token, early_setup))
             try:
-                await self.leave()
-                life.cancel()
-                await asyncio.wait({life})
-                # Before the release: the bot may save state that the next one loads.
-                await (self._bot._closing_task or self._bot.close())
+                await asyncio.shield(life)
+            except Exception:
+                self._has_crashed = True
+                raise
             finally:
-                life.cancel()
-                await asyncio.gather(*(run.release() for run in self._runs))
+                await self._shut_down(life)
 
     async def serve(self) -> None:
         """Connects shards until the bot is closed. The bot has logged in."""
@@ -72,11 +68,12 @@ class Runner:
         if error := await asyncio.shield(self._ended):
             raise error
 
-    async def leave(self) -> None:
-        """Stops asking for shards, and closes all connections."""
+    async def stop(self) -> None:
+        """Stops asking for shards, and gets those that it has ready for `bot.close()`."""
+        self._is_stopping = True
         for place in self._places:
             place.cancel()
-        await asyncio.gather(*(run.leave() for run in self._runs))
+        await asyncio.gather(*(run.stop(self._is_urgent) for run in self._runs))
 
     def end(self, error: Exception | None = None) -> None:
         if not self._ended.done():
@@ -89,6 +86,27 @@ class Runner:
             await self._wait_for_shard(REPORT_SECONDS)
         for run in self._runs:
             run.lease.report("disconnected", AUTHENTICATION_FAILED if is_refused else None)
+
+    async def _shut_down(self, life: asyncio.Task[None]) -> None:
+        try:
+            await self.stop()
+            life.cancel()
+            await asyncio.wait({life})
+            # Before the release: the bot may save state that the next one loads.
+            await (self._bot._closing_task or self._bot.close())
+        finally:
+            life.cancel()
+            try:
+                await self._leave()  # The bot's own `close` may have failed before it came to that.
+            finally:
+                await asyncio.gather(*(run.release() for run in self._runs))
+        await wait_while(is_handling, max((run.handlers_end_at for run in self._runs), default=-math.inf))
+
+    async def _leave(self) -> None:
+        await asyncio.gather(*(run.leave() for run in self._runs))
+
+    def _is_urgent(self) -> bool:
+        return any(run.is_urgent() for run in self._runs)
 
     async def _live(self, token: str, early_setup: bool) -> None:
         if not early_setup:
@@ -104,7 +122,7 @@ class Runner:
         await asyncio.wait(outcomes, timeout=seconds, return_when=asyncio.FIRST_COMPLETED)
 
     def _ask_for_shards(self) -> None:
-        if not self._places and not self._ended.done():
+        if not self._places and not self._ended.done() and not self._is_stopping:
             self._places = [asyncio.create_task(self._fill(place)) for place in range(self._place_count)]
 
     async def _fill(self, place: int) -> None:
@@ -121,13 +139,16 @@ class Runner:
                     run.beats.result()
                 if lease.leave == "restart":
                     raise restarting.RestartOrdered
+                await run.stop(self._is_urgent)
                 await run.leave()
+                await run.announce_loss()
                 await run.release()
                 self._runs.remove(run)
         except restarting.RestartOrdered:
             if not self._ended.done():
                 log.info("An operator restarts this bot")
                 self.restarts = True
+                restarting.watch_signals()
                 self.end()
         except Exception as error:
             self.end(error)

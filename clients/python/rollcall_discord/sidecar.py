@@ -245,7 +245,7 @@ class Sidecar:
         If Rollcall does not take one of them, that is logged, and the lease is extended without it.
         `loop_delay` is how many seconds the event loop is late on average. With 0.5, Rollcall recommends more shards.
         `switching` is `max_shards`, `ready_for` and `switched_at`, for live resizes (docs/bots.md). It also takes
-        `rest_limit` and `rest_demand` (docs/rest.md).
+        `loading_guilds` (docs/bots.md), and `rest_limit` and `rest_demand` (docs/rest.md).
         """
         seconds_left = lease.seconds_left() + lease.hold_seconds
         if seconds_left <= 0:

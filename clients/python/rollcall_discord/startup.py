@@ -11,7 +11,7 @@ from typing import Any
 
 import discord
 
-from .connection import NETWORK_ERRORS, Connection, Role
+from .connection import Connection, Role
 from .events import Event
 from .shard_table import ShardTable
 from .sidecar import log
@@ -25,7 +25,10 @@ class Startup:
         self._table, self._connection, self._announce, self._on_loaded = table, connection, announce, on_loaded
         self._state: Any = table.bot._connection
         self._missing = {int(guild["id"]) for guild in ready.data["guilds"]}
-        self._without_members: list[discord.Guild] = []
+        self._without_members: dict[int, discord.Guild] = {}
+        self._answers: dict[int, asyncio.Future[Any]] = {}
+        self.unannounced: dict[int, discord.Guild] = {}
+        """The guilds whose `guild_available` waits for their members."""
         self._progress = asyncio.Event()
         connection.is_ready, connection.guild_count = False, len(self._missing)
         table.cancel_member_requests(connection)
@@ -49,13 +52,26 @@ class Startup:
         self._announce_received(event)
         known = self._state._get_guild(guild_id)
         is_served = self._connection.role is not Role.ACTIVE and self._table.is_shared(self._connection, guild_id)
-        if not event.data.get("unavailable") and not (is_served and known and not known.unavailable):
-            guild = self._state._add_guild_from_data(event.data)
-            if self._state._guild_needs_chunking(guild):
-                self._without_members.append(guild)
-            else:
-                self._announce("guild_available", guild)
+        if event.data.get("unavailable"):
+            return True
+        is_new = not (is_served and known and not known.unavailable)
+        guild = self._state._add_guild_from_data(event.data) if is_new else known
+        # Also a guild that is served: its other connection may end before it has asked for the members.
+        if self._state._guild_needs_chunking(guild):
+            self._without_members[guild_id] = guild
+            if is_new:
+                self.unannounced[guild_id] = guild
+        elif is_new:
+            self._announce("guild_available", guild)
         return True
+
+    def incomplete_guilds(self) -> set[int]:
+        """Those that have not arrived, or whose members have not."""
+        return self._missing | {guild.id for guild in self._without_members.values() if self._lacks_members(guild)}
+
+    def _lacks_members(self, guild: discord.Guild) -> bool:
+        answer = self._answers.get(guild.id)
+        return not (answer and answer.done()) and self._state._get_guild(guild.id) is not None and not guild.chunked
 
     def _announce_received(self, event: Event) -> None:
         if event.raw is not None:
@@ -67,13 +83,18 @@ class Startup:
         if self._state._messages:
             self._state._update_message_references()
         self._on_loaded()
-        requests = [(guild, await request_members(guild)) for guild in self._without_members]
-        for guild, members in requests:
-            if members is None or not (await asyncio.wait({members}, timeout=self._state._chunk_timeout(guild)))[0]:
+        guilds = list(self._without_members.values())
+        for guild in guilds:
+            if self._lacks_members(guild):
+                self._answers[guild.id] = await self._table.members.request(guild, self._connection)
+        for guild in guilds:
+            if guild.id in self._answers and not await self._table.members.wait(guild, self._answers.pop(guild.id)):
                 log.warning("Shard %d did not get the members of guild %d in time", self._connection.id, guild.id)
-            self._announce("guild_available", guild)
-        self._without_members.clear()
+            del self._without_members[guild.id]
+            if self.unannounced.pop(guild.id, None):
+                self._announce("guild_available", guild)
         self._connection.is_ready = True
+        self._connection.lease._changed.set()  # A restart or a resize waits for this beat.
         self._announce("shard_ready", self._connection.id)
 
     async def _wait_for_guilds(self) -> None:
@@ -85,12 +106,3 @@ class Startup:
             timer.cancel()
             if len(self._missing) == count and not self._connection.lease.is_over():
                 self._missing.clear()
-
-
-async def request_members(guild: discord.Guild) -> asyncio.Future[list[discord.Member]] | None:
-    """Returns None if the guild's connection is down."""
-    try:
-        return await guild._state.chunk_guild(guild, wait=False)
-    except (KeyError, *NETWORK_ERRORS):
-        guild._state._chunk_requests.pop(guild.id, None)
-        return None
