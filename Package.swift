@@ -144,7 +144,7 @@ let package = Package(
         .target(
             name: "Simulation",
             dependencies: [
-                "GossipCore", "Membership", "Operations", "Sharding",
+                "GossipCore", "Membership", "Operations", "Sharding", "ShardRunner",
                 .product(name: "HeapModule", package: "swift-collections"),
             ],
             path: "simulations/Simulation",

@@ -317,7 +317,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "promisesLongOnShortLeases",
         SHARDS + "Coordinator/PoolCoordinator+Beats.swift",
-        "lease.isShort ? terms.shortened : terms",
+        "isShort ? terms.shortened : terms",
         "terms",
         "--shards --story inheritedShortLease",
         "INV-3",
@@ -765,5 +765,38 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "hasMajority && critical.count < 9",
         "--shards --story regions --seed 29",
         "INV-17",
+    ),
+    # docs/switching.md
+    Mutant(
+        "beginsBesideTheHolder",
+        SHARDS + "Standbys/PoolCoordinator+Standbys.swift",
+        "leases.isFree(shard) && isAlone ?",
+        "leases.isFree(shard) || isAlone ?",
+        "--shards --story standbys --seed 0",
+        "INV-19",
+    ),
+    Mutant(
+        "switchesWhileLoading",
+        SHARDS + "Standbys/Standbys.swift",
+        " && report.loadingGuilds == 0",
+        "",
+        "--shards --story standbys --seed 2",
+        "INV-19",
+    ),
+    Mutant(
+        "forgetsTheTimeOfASwitch",
+        SHARDS + "Leases/LeaseTable.swift",
+        "leases[shard]?.beginsAt = slot.beginsAt",
+        "leases[shard]?.beginsAt = 0",
+        "--shards --story standbys --seed 5",
+        "INV-19",
+    ),
+    Mutant(
+        "replacesUnheardStandbys",
+        SHARDS + "Standbys/Standbys.swift",
+        "guard now >= opensAt else",
+        "guard now >= min(opensAt, now) else",
+        "--shards --story standbys --seed 4",
+        "INV-19",
     ),
 ]

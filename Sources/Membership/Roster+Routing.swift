@@ -94,7 +94,7 @@ extension Roster {
         case .shard(let id, let request, let fresh):
             switch request {
             case .connect, .beat: findings.isAskedForShards = true
-            case .disconnect, .identify, .resize, .release: break
+            case .disconnect, .identify, .resize, .release, .succeed, .switchOver: break
             }
             let hold = Instant.Span.milliseconds(Int(clamping: settings.shardTerms.holdMilliseconds))
             let compact = poolBoard.extras.keep(from: request, until: now + hold)
@@ -548,6 +548,7 @@ extension Roster {
         conditions.isBusy = node.isBusy
         conditions.decisionTime = node.decisionTime
         conditions.mayGrow = settings.growHours?.contains(conditions.time) ?? true
+        conditions.allowsStandbys = meshLevel.level >= Feature.standbys.level
         conditions.mayExtendRegisters =
             meshLevel.level >= Feature.extensibleFormats.level && shards.oldVoters.isEmpty
         return conditions

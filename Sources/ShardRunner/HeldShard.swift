@@ -1,15 +1,25 @@
 import GossipCore
+import Sharding
 
 /// A shard that `exec` was granted. It is kept by beats until it is lost, and given back once no program runs on it.
 struct HeldShard: Sendable {
+    /// The part of a beat whose change cannot wait for the next one.
+    private struct News: Equatable {
+        var health: ProgramHealth.State?
+        var isStandby: Bool
+        var isReady: Bool
+    }
+
     private enum Phase: Equatable {
         case beatIsDue
         /// The next beat follows at `next`, or sooner if the program's state is no longer `sent`.
-        case resting(sent: ProgramHealth.State?, at: Instant, next: Instant)
-        case beating(RequestID, sent: ProgramHealth.State?, at: Instant)
+        case resting(sent: News, at: Instant, next: Instant)
+        case beating(RequestID, sent: News, at: Instant)
         /// A last beat carries the close code.
         case reporting(RequestID)
         case disconnectIsDue
+        case switchIsDue(Instant)
+        case switching(RequestID)
         case disconnecting(RequestID)
         case givenBack
     }
@@ -19,6 +29,8 @@ struct HeldShard: Sendable {
     /// Limits the beats of a program whose state flaps.
     private static let beatGapMin = Instant.Span.milliseconds(250)
     private static let beatTimeout = Instant.Span.seconds(4)
+    /// How long a new coordinator is waited for, to tell it the time of a switch. A standby holds its events for as long.
+    private static let switchPatience = Instant.Span.seconds(60)
 
     /// Its `end` moves with each accepted beat.
     private(set) var grant: ShardGrant
@@ -31,16 +43,36 @@ struct HeldShard: Sendable {
     var health: ProgramHealth.State?
     /// Whether the program waits for a larger share of Discord's global limit, which only a beat can bring.
     var wantsMoreRest = false
+    /// Whether the program holds its events by itself when the lease ends, and can switch.
+    var hasGate = false
+    var loadingGuilds: UInt32 = 0
+    /// Whether the program's other shards wait for this one to be asked to switch.
+    var isAwaited = false
+    /// Whether it came when the program could not use it.
+    private(set) var isSurplus = false
+    /// The time of its first event, once it is no standby any more; zero for new events only.
+    private(set) var beginsAt: UInt64 = 0
+    /// Whether the last answer said that its standbys are ready.
+    private(set) var isAskedToSwitch = false
+    private var switched: (from: UInt64, at: Instant)?
+    private let place: Int
     private let isShort: Bool
     private var phase = Phase.beatIsDue
 
-    init(_ grant: ShardGrant, isShort: Bool) {
-        self.grant = grant
-        self.isShort = isShort
+    init(_ grant: ShardGrant, place: Int, isShort: Bool, isSurplus: Bool) {
+        (self.grant, self.place, self.isShort) = (grant, place, isShort)
+        (self.isSurplus, isLost) = (isSurplus, isSurplus)
     }
 
     /// How long the program has to end after SIGTERM.
     var patience: Instant.Span { min(.seconds(5), grant.span / 4) }
+
+    /// Until when the program may run.
+    var end: Instant { grant.end + (hasGate || grant.isStandby ? grant.hold : .zero) }
+
+    private var news: News {
+        News(health: health, isStandby: grant.isStandby, isReady: hasGate && loadingGuilds == 0)
+    }
 
     /// Whether the program reports, and is not connected.
     var isOffline: Bool { health.map { $0 != .connected } ?? false }
@@ -51,11 +83,16 @@ struct HeldShard: Sendable {
 
     /// Call it before anything else is decided at this time.
     mutating func expire(at now: Instant) {
-        if grant.end - now <= patience + .milliseconds(500) { isLost = true }
+        if end - now <= patience + .milliseconds(500) { isLost = true }
     }
 
     /// The program has asked to be started again.
     mutating func giveUp() { isLost = true }
+
+    /// The program handles no events from this time on. That is final.
+    mutating func switchOver(from time: UInt64, at now: Instant) {
+        (switched, phase, isLost) = ((time, now), .switchIsDue(now), true)
+    }
 
     /// Sends what is due.
     /// - Parameter isUnwanted: whether the program has ended, and needs no shard any more.
@@ -72,7 +109,9 @@ struct HeldShard: Sendable {
                 ? .reporting(outbox.ask(.beat(session: grant.session, health, within: .seconds(2))))
                 : .disconnecting(outbox.ask(.disconnect(session: grant.session)))
         case .disconnectIsDue: phase = .disconnecting(outbox.ask(.disconnect(session: grant.session)))
-        case .reporting, .disconnecting, .givenBack: break
+        case .switchIsDue(let due) where due <= now:
+            phase = .switching(outbox.ask(.switchOver(session: grant.session, from: switched?.from ?? 0)))
+        case .switchIsDue, .switching, .reporting, .disconnecting, .givenBack: break
         }
     }
 
@@ -81,10 +120,17 @@ struct HeldShard: Sendable {
     {
         switch phase {
         case .beating(id, let sent, let sentAt) where !isLost:
-            let isHurried = isShort || sent.map { $0 != .connected } ?? false
             let isAccepted = takeBeat(answer, &outbox)
-            let pause = isAccepted && !isHurried ? Self.beatPeriod : Self.retryPeriod
-            phase = .resting(sent: sent, at: sentAt, next: sentAt + min(pause, (grant.end - now) / 3))
+            let isHurried =
+                isShort || grant.hold > .zero || grant.isStandby || isAskedToSwitch
+                || sent.health.map { $0 != .connected } ?? false
+            var pause = isAccepted && !isHurried ? Self.beatPeriod : Self.retryPeriod
+            // Its events wait from the switch until it hears of that.
+            if grant.isStandby, sent.isReady { pause = Self.beatGapMin }
+            phase = .resting(sent: sent, at: sentAt, next: sentAt + min(pause, (end - now) / 3))
+        case .switching(id):
+            let isOver = answer == .done || now - (switched?.at ?? .zero) > Self.switchPatience
+            phase = isOver ? .givenBack : .switchIsDue(now + Self.beatGapMin)
         case .reporting(id): phase = .disconnectIsDue
         case .disconnecting(id): phase = .givenBack
         default: break
@@ -94,21 +140,31 @@ struct HeldShard: Sendable {
     private mutating func beatIfDue(at now: Instant, _ outbox: inout RunnerOutbox) {
         if case .beating = phase { return }
         if case .resting(let sent, let sentAt, let next) = phase,
-            now < (health == sent ? next : sentAt + Self.beatGapMin),
-            !wantsMoreRest || now < sentAt + Self.retryPeriod
+            now < (news == sent ? next : sentAt + Self.beatGapMin),
+            !wantsMoreRest && !isAwaited || now < sentAt + Self.retryPeriod
         {
             return
         }
+        var gate = GateReport()
+        (gate.hasGate, gate.loadingGuilds) = (hasGate, loadingGuilds)
+        gate.standby = grant.isStandby ? .init(shards: grant.shards, place: place) : nil
         let beat = NodeRequest.beat(
-            session: grant.session, health, within: min(Self.beatTimeout, grant.end - now))
-        phase = .beating(outbox.ask(beat), sent: health, at: now)
+            session: grant.session, health, within: min(Self.beatTimeout, end - now), gate)
+        phase = .beating(outbox.ask(beat), sent: news, at: now)
     }
 
     /// - Returns: whether the beat was accepted.
     private mutating func takeBeat(_ answer: NodeAnswer, _ outbox: inout RunnerOutbox) -> Bool {
+        isAskedToSwitch = false
         switch answer {
-        case .renewed(let until, let isAskedToLeave, _):
+        case .renewed(let until, let isAskedToLeave, _, let order):
             grant.end = until
+            switch order {
+            case .at(let time) where grant.isStandby: (grant.isStandby, beginsAt) = (false, time)
+            case .now where grant.isStandby: grant.isStandby = false
+            case .now: isAskedToSwitch = true
+            default: break
+            }
             outbox.endTrouble()
             if isAskedToLeave {
                 outbox.log(.notice, "An operator has asked for shard \(grant.shard) back.")
@@ -116,7 +172,9 @@ struct HeldShard: Sendable {
             }
             return true
         case .refused(let refusal):
-            if refusal.status == 404, isOffline {
+            if refusal.status == 404, grant.isStandby {
+                outbox.log(.notice, "The standby for shard \(grant.shard) is no longer wanted.")
+            } else if refusal.status == 404, isOffline {
                 outbox.log(.warning, "Shard \(grant.shard) was taken away while it was not connected.")
             } else {
                 outbox.note(refusal)
@@ -130,7 +188,7 @@ struct HeldShard: Sendable {
 
 extension [HeldShard] {
     /// Until when a program may run on all of them.
-    var end: Instant { map(\.grant.end).min() ?? .zero }
+    var end: Instant { map(\.end).min() ?? .zero }
 
     /// Whether the program has to end. It knows only one list of shards, so one lost shard is enough.
     var isLost: Bool { contains { $0.isLost } }

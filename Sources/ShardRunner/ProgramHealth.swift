@@ -83,7 +83,7 @@ package struct ProgramHealth {
 
     mutating func take(_ message: ChannelMessage) {
         hasNotified = true
-        if message == .hello { (closedAt, isBanned) = (nil, false) }
+        if case .hello = message { (closedAt, isBanned) = (nil, false) }
         if case .rest(_, let isBanned) = message { self.isBanned = isBanned }
         for (shard, var source) in notified {
             switch message {
@@ -91,7 +91,8 @@ package struct ProgramHealth {
             case .state(shard, .disconnected(let code)), .state(nil, .disconnected(let code)):
                 source.disconnect(code: code)
             case .state(shard, let state), .state(nil, let state): source.state = state
-            case .state, .alive, .identify, .figures, .rest, .restart, .calls, .unknown: break
+            case .state, .alive, .identify, .figures, .rest, .restart, .calls, .loading, .switched, .unknown:
+                break
             }
             if message == .alive || source.aliveAt != nil { source.aliveAt = uptime }
             notified[shard] = source

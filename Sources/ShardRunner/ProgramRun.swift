@@ -12,6 +12,7 @@ struct ProgramRun: Sendable {
     /// For the next run, on more shards.
     var next: IdentifyPermit?
     var turns: ProgramTurns
+    private var gate: ProgramGate
     /// Whether it was stopped because of its shards.
     private(set) var isStopped = false
     /// Requests a second; nil until the program has said how many it wants.
@@ -32,7 +33,12 @@ struct ProgramRun: Sendable {
         _ outbox: inout RunnerOutbox
     ) {
         turns = ProgramTurns(awaiting: permit, at: now)
-        for index in shards { all.held[index].hasProgram = true }
+        gate = ProgramGate(all[shards], at: now)
+        for index in shards {
+            (all.held[index].hasProgram, all.held[index].hasGate, all.held[index].loadingGuilds) = (
+                true, false, 0
+            )
+        }
         self.shards = shards
         startedAt = now
         patience = all[shards].first?.patience ?? .zero
@@ -40,8 +46,13 @@ struct ProgramRun: Sendable {
         outbox.actions.append(.start(all[shards].map(\.grant), patience: patience, until: end))
     }
 
-    mutating func take(_ message: ChannelMessage, _ all: inout ProgramShards, _ outbox: inout RunnerOutbox) {
+    var hasSwitched: Bool { gate.lastMoment != nil }
+
+    mutating func take(
+        _ message: ChannelMessage, _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox
+    ) {
         health?.take(message)
+        gate.take(message, shards, of: &all, at: now, &outbox)
         switch message {
         case .hello: (isLeader, restShare) = (false, nil)
         case .identify(let shard) where all[shards].contains { $0.grant.shard == shard }: turns.want(shard)
@@ -58,22 +69,32 @@ struct ProgramRun: Sendable {
     }
 
     /// - Parameter mustEnd: whether somebody wants `exec` to end.
-    mutating func advance(_ all: ProgramShards, mustEnd: Bool, at now: Instant, _ outbox: inout RunnerOutbox)
-    {
+    mutating func advance(
+        _ all: inout ProgramShards, mustEnd: Bool, at now: Instant, _ outbox: inout RunnerOutbox
+    ) {
+        if !isStopped, let trouble = gate.trouble(hasNotified: health?.hasNotified == true, at: now) {
+            outbox.log(.error, trouble)
+            for index in shards { all.held[index].giveUp() }
+        }
+        isStopped = isStopped || hasSwitched
         if !isStopped { stopIfDue(all, at: now, &outbox) }
         guard !isEnding else { return }
         isEnding = isStopped || mustEnd
+        let mustSwitch = !isEnding && gate.beginSwitch(shards, of: &all, at: now)
+        if !isEnding { gate.advance(all[shards], &outbox) }
         lead(all[shards], &outbox)
+        if mustSwitch { outbox.actions.append(.tell(.switchOver)) }
         if !isEnding { turns.poll(all[shards], at: now, &outbox) }
-        let new = isEnding ? min(all[shards].end, now + patience) : all[shards].end
+        let new = isEnding ? min(all[shards].end, (gate.lastMoment ?? now) + patience) : all[shards].end
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
     }
 
-    /// The program on shard 0 leads until it is stopped. No other program has a shard 0 before
-    /// this one has ended (INV-3).
+    /// The program on shard 0 leads until it is stopped or told to switch. No other program has a shard 0 before this one has
+    /// ended or switched (INV-3).
     private mutating func lead(_ held: [HeldShard], _ outbox: inout RunnerOutbox) {
         guard let wasLeader = isLeader else { return }
-        let leads = !isEnding && held.contains { $0.grant.shard == 0 }
+        let leads =
+            !isEnding && !gate.isSwitching && held.contains { $0.grant.shard == 0 && !$0.grant.isStandby }
         isLeader = leads
         if leads != wasLeader { outbox.actions.append(.tell(.leader(leads))) }
     }
@@ -114,7 +135,7 @@ struct ProgramRun: Sendable {
                 .warning, "Stopping the program: it has lost a shard, or no beat was accepted for too long")
         }
         if next.map({ all[$0.shards].isLost }) == true { next = nil }
-        if next == nil, let more = all.settled(at: now), more.count > shards.count {
+        if next == nil, !gate.isSwitching, let more = all.settled(at: now), more.count > shards.count {
             next = IdentifyPermit(
                 for: more, of: all, startsAfter: Int(patience.seconds.rounded(.up)), at: now)
         }

@@ -20,6 +20,8 @@ struct ProgramShards: Sendable {
     private static let furtherShardPeriod = Instant.Span.seconds(4)
     /// How often a spare asks. A dead bot's shard may be dark for this much longer.
     private static let sparePeriod = Instant.Span.milliseconds(400)
+    /// The shards of one process go to its standby within a second.
+    private static let standbyPatience = Instant.Span.seconds(2)
     /// Before the first request of a reserve.
     private static let reserveDelay = Instant.Span.seconds(1)
 
@@ -50,6 +52,12 @@ struct ProgramShards: Sendable {
 
     subscript(indexes: [Int]) -> [HeldShard] { indexes.map { held[$0] } }
 
+    /// Whether one of the shards is still another program's.
+    var standsBy: Bool { held.contains { $0.grant.isStandby && !$0.isLost } }
+
+    /// A program begins as a standby on all of its shards, or on none.
+    private var canStandBy: Bool { held.allSatisfy { $0.isSurplus || $0.grant.isStandby && !$0.hasProgram } }
+
     /// Whether all shards are given back, and no request can bring another one.
     var areGivenBack: Bool {
         held.allSatisfy(\.isGivenBack) && !places.contains { if case .asking = $0 { true } else { false } }
@@ -61,9 +69,9 @@ struct ProgramShards: Sendable {
     /// because the resize goes on only when all new shards are held.
     func settled(at now: Instant) -> [Int]? {
         let kept = held.indices.filter { !held[$0].isLost }
-        guard let first = kept.first, kept.count == places.count || now - lastAt >= patience else {
-            return nil
-        }
+        guard let first = kept.first,
+            kept.count == places.count || now - lastAt >= (standsBy ? Self.standbyPatience : patience)
+        else { return nil }
         return kept.filter { held[$0].grant.shards == held[first].grant.shards }
     }
 
@@ -74,14 +82,16 @@ struct ProgramShards: Sendable {
         mayAsk: Bool, _ offer: HostShare.Offer, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
         for index in held.indices { held[index].advance(isUnwanted: isClosed, at: now, &outbox) }
-        guard mayAsk, !isClosed, offer.isOpen || !held.isEmpty else { return }
+        guard mayAsk, !isClosed, canStandBy || !standsBy, offer.isOpen || !held.isEmpty else { return }
         if held.isEmpty { follow(offer, at: now) }
         for place in places.indices {
             switch places[place] {
             case .waiting(let until, let isSpare) where now >= until || isSpare && !held.isEmpty:
                 places[place] = .asking(
                     outbox.ask(
-                        .connect(place: place, hasFailed: (hasFailed || offer.isReserve) && held.isEmpty)))
+                        .connect(
+                            place: place, hasFailed: (hasFailed || offer.isReserve) && held.isEmpty,
+                            canStandBy: canStandBy)))
             case .holding(let index) where held[index].isGivenBack:
                 places[place] = .waiting(until: now + Self.furtherShardPeriod, isSpare: false)
             default: break
@@ -112,8 +122,9 @@ struct ProgramShards: Sendable {
         switch answer {
         case .granted(let grant):
             places[place] = .holding(held.count)
-            held.append(HeldShard(grant, isShort: isShort))
-            lastAt = now
+            let isSurplus = grant.isStandby ? !canStandBy : standsBy
+            held.append(HeldShard(grant, place: place, isShort: isShort, isSurplus: isSurplus))
+            if !isSurplus { lastAt = now }
             if !isClosed { outbox.endTrouble() }
         case .refused(let refusal):
             let isFull = refusal.status == 401

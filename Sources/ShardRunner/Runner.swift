@@ -95,7 +95,15 @@ package struct Runner: Sendable {
     /// The shards on which the program is connected.
     package var connected: [Int] {
         guard case .running(let run) = phase else { return [] }
-        return shards[run.shards].filter { $0.health == .connected }.map(\.grant.shard)
+        return shards[run.shards].filter { $0.health == .connected }.map(\.grant.shard).filter {
+            !idle.contains($0)
+        }
+    }
+
+    /// The shards that the program has loaded, and whose events another one handles.
+    package var idle: [Int] {
+        guard case .running(let run) = phase else { return [] }
+        return shards[run.shards].filter { $0.grant.isStandby || run.hasSwitched }.map(\.grant.shard)
     }
 
     /// How many requests a second the program wants to send to Discord; nil unless it says so.
@@ -145,15 +153,16 @@ package struct Runner: Sendable {
                 shards: held.map(\.grant.shard), watchdog: settings.watchdog,
                 hasCheck: settings.hasHealthCheck,
                 expectsNotifications: canNotify && didNotify, at: now)
-            outbox.log(.info, "Started the program on \(held.names)")
+            outbox.log(
+                .info, "Started the program \(shards.standsBy ? "as a standby for" : "on") \(held.names)")
             outbox.actions.append(.status("Runs \(held.names)"))
         case .notification(let text): run.health?.onNotification(text)
         case .messages(let messages):
-            for message in messages { run.take(message, &shards, &outbox) }
+            for message in messages { run.take(message, &shards, at: now, &outbox) }
         case .channelEnded: run.health?.onChannelEnd()
         case .checked(let result): run.health?.onCheck(result)
         case .answer(let id, let answer):
-            if case .renewed(_, _, let share?) = answer { run.take(restShare: share, &outbox) }
+            if case .renewed(_, _, let share?, _) = answer { run.take(restShare: share, &outbox) }
             run.next?.take(answer, to: id, at: now)
             run.turns.take(answer, to: id, at: now, &outbox)
         case .signal(let number):
@@ -169,9 +178,11 @@ package struct Runner: Sendable {
         switch phase {
         case .gathering:
             guard let settled = shards.settled(at: now) else {
-                return shards.held.isLost || mustEnd ? giveBack(.lost) : nil
+                return shards.held.filter { !$0.isSurplus }.isLost || mustEnd ? giveBack(.lost) : nil
             }
-            if mayStartEarly { return .running(ProgramRun(on: settled, of: &shards, at: now, &outbox)) }
+            if mayStartEarly || shards.standsBy {
+                return .running(ProgramRun(on: settled, of: &shards, at: now, &outbox))
+            }
             outbox.log(
                 .info, "Got \(shards[settled].names). The program starts when it may identify with Discord.")
             return .awaitingTurn(IdentifyPermit(for: settled, of: shards, at: now))
@@ -186,7 +197,7 @@ package struct Runner: Sendable {
             case .waiting: phase = .awaitingTurn(permit)
             }
         case .running(var run):
-            run.advance(shards, mustEnd: mustEnd, at: now, &outbox)
+            run.advance(&shards, mustEnd: mustEnd, at: now, &outbox)
             phase = .running(run)
         case .givingBack(let outcome) where shards.areGivenBack:
             outbox.actions.append(.cutLifelines)
@@ -204,6 +215,13 @@ package struct Runner: Sendable {
         outbox.actions.append(.status("Waiting for a shard"))
         didNotify = run.health?.hasNotified ?? didNotify
         let held = shards[run.shards]
+        // No shard was harmed. Whoever has asked for the standby reports its failure.
+        if run.hasSwitched || held.allSatisfy(\.grant.isStandby) {
+            if !run.isStopped, !mustEnd {
+                outbox.log(.error, "The standby ended with \(code) before it took over.")
+            }
+            return giveBack(.lost)
+        }
         hasCrashed =
             held.isLost ? held.contains { $0.isLost && $0.isHung } : !run.isStopped && isFailure(code)
         if held.contains(where: { $0.isLost && $0.isOffline }) { return giveBack(.lostOffline) }

@@ -1,4 +1,5 @@
 package import GossipCore
+package import Sharding
 
 // What passes between a `Runner` and its driver.
 
@@ -11,6 +12,10 @@ package struct ShardGrant: Hashable, Sendable {
     package var end: Instant
     /// How long the program may run it after each accepted beat.
     package var span: Instant.Span
+    /// How long after `end` a beat can still renew a short lease. A program with a gate holds its events meanwhile.
+    package var hold = Instant.Span.zero
+    /// Whether another program still has the shard, so that this one may only load it.
+    package var isStandby = false
 
     package init(session: String, shard: Int, shards: Int, end: Instant, span: Instant.Span) {
         self.session = session
@@ -19,6 +24,22 @@ package struct ShardGrant: Hashable, Sendable {
         self.end = end
         self.span = span
     }
+}
+
+/// What a beat says of the program's gate (docs/standbys.md).
+package struct GateReport: Hashable, Sendable {
+    package struct Standby: Hashable, Sendable {
+        package var shards: Int
+        /// As in the request that got it.
+        package var place: Int
+    }
+
+    package var hasGate = false
+    package var loadingGuilds: UInt32 = 0
+    /// nil unless the program stands by on this shard.
+    package var standby: Standby?
+
+    package init() {}
 }
 
 /// Why a request to the node failed.
@@ -46,21 +67,24 @@ package struct ShardRefusal: Error, Hashable {
 
 /// A request of docs/bots.md. The driver answers each one exactly once, if only with a timeout.
 package enum NodeRequest: Hashable, Sendable {
-    /// `place` says which one of its shards the program asks for, from 0.
-    case connect(place: Int, hasFailed: Bool)
-    case beat(session: String, ProgramHealth.State?, within: Instant.Span)
+    /// `place` says which one of its shards the program asks for, from 0. A program that runs cannot become a standby.
+    case connect(place: Int, hasFailed: Bool, canStandBy: Bool = true)
+    case beat(session: String, ProgramHealth.State?, within: Instant.Span, GateReport = GateReport())
     /// `seconds` is how long the program needs to identify for all of these sessions.
     case identify(sessions: [String], seconds: Int)
     /// For one identify that the program is about to send. `isFirst` exchanges the turn of the whole program for it.
     case turn(session: String, isFirst: Bool)
     case disconnect(session: String)
+    /// The program leaves the events from this time on to its standbys. It ends the session.
+    case switchOver(session: String, from: UInt64)
 }
 
 package enum NodeAnswer: Hashable, Sendable {
     case granted(ShardGrant)
     /// `until` counts from the sending of the beat, because the answer may be read much later than it was given.
-    case renewed(until: Instant, isAskedToLeave: Bool, restShare: Double? = nil)
-    /// To `identify`, `turn` and `disconnect`.
+    case renewed(
+        until: Instant, isAskedToLeave: Bool, restShare: Double? = nil, order: Switching.Order? = nil)
+    /// To `identify`, `turn`, `disconnect` and `switchOver`.
     case done
     case refused(ShardRefusal)
 }

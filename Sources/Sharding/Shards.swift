@@ -156,7 +156,7 @@ extension Shards {
     ) {
         switch request {
         case .connect where isDraining || isYielding, .beat where isYielding, .identify where isYielding,
-            .resize where isYielding, .release where isYielding:
+            .resize where isYielding, .release where isYielding, .succeed where isYielding:
             outbox.answers.append((id, .unavailable(retryAfter: 5)))
         case .connect(let application, let instance, let cluster, let abilities, let waiter):
             let question = ShardQuestion.connect(
@@ -176,6 +176,10 @@ extension Shards {
             ask(id, application, .resize(UInt64(max(shards, 1)), mode), at: now)
         case .release(let application, let shard, let since, let reason):
             ask(id, application, .release(shard, since: since, reason), at: now)
+        case .succeed(let application, let shard, let since, let order):
+            ask(id, application, .succeed(shard, since: since, order), at: now)
+        case .switchOver(let application, let session, let time):
+            ask(id, application, .switchOver(session, from: time), at: now)
         }
     }
 
@@ -261,7 +265,7 @@ extension Shards {
         into outbox: inout ShardOutbox
     ) -> Bool {
         // A former voter cannot free the slot any more, and its successor would wait for the end of the lease.
-        if case .end = question, !voters.contains(own) { return false }
+        if question.endedSession != nil, !voters.contains(own) { return false }
         return withPool(application, into: &outbox) { $0?.ask(question, asker, at: now, into: &$1) ?? false }
     }
 

@@ -8,7 +8,7 @@ struct ChannelTests {
     @Test(
         "A line becomes a message only if it has what its type needs",
         arguments: [
-            (#"{"type":"hello","library":"x"}"#, .hello),
+            (#"{"type":"hello","library":"x"}"#, .hello()),
             (#"{"type":"identify","shard":2}"#, .identify(shard: 2)),
             (#"{"type":"state","state":"connected"}"#, .state(shard: nil, .connected)),
             (
@@ -48,7 +48,7 @@ struct ChannelTests {
         var stage = Stage(shardsMax: 2)
         stage.free = [0, 1]
         stage.run { $0.program != nil }
-        stage.hand(.messages([.hello] + [1, 0, 1, 3].map { .identify(shard: $0) }))
+        stage.hand(.messages([.hello()] + [1, 0, 1, 3].map { .identify(shard: $0) }))
         stage.run(seconds: 5)
         #expect(stage.turns.map(\.shard) == [0, 1] && turnRequests(stage) == [true, false])
     }
@@ -58,7 +58,7 @@ struct ChannelTests {
         var stage = Stage()
         stage.run { $0.program != nil }
         stage.firstTurnAt = stage.now + .seconds(65)
-        stage.hand(.messages([.hello, .identify(shard: 0)]))
+        stage.hand(.messages([.hello(), .identify(shard: 0)]))
         stage.run(seconds: 70)
         #expect(stage.turns.count == 1 && stage.turns[0].at >= stage.firstTurnAt)
     }
@@ -67,7 +67,7 @@ struct ChannelTests {
     func pause() {
         var stage = Stage()
         stage.run { $0.program != nil }
-        stage.hand(.messages([.hello, .identify(shard: 0)]))
+        stage.hand(.messages([.hello(), .identify(shard: 0)]))
         stage.pause(seconds: 8)
         stage.run(seconds: 0.05)
         #expect(stage.turns.isEmpty)
@@ -84,7 +84,7 @@ struct ChannelTests {
         stage.run(seconds: 0.5)
         stage.runner.mayStartEarly = hasAdapter
         stage.run(seconds: 0.5)
-        stage.hand(.messages([.hello, .identify(shard: 0)]))
+        stage.hand(.messages([.hello(), .identify(shard: 0)]))
         stage.run(seconds: 18)
         #expect((stage.program != nil) == hasAdapter && turnRequests(stage).isEmpty)
         stage.run(seconds: 5)
@@ -96,7 +96,7 @@ struct ChannelTests {
         var stage = Stage(hasNeighbours: true)
         stage.runner.mayStartEarly = true
         stage.run(seconds: 0.2)
-        stage.hand(.messages([.hello, .identify(shard: 0)]))
+        stage.hand(.messages([.hello(), .identify(shard: 0)]))
         stage.run(seconds: 0.2)
         #expect(stage.turns.count == 1 && stage.count(\.isIdentify) == 0)
     }
@@ -105,7 +105,7 @@ struct ChannelTests {
     func closedChannel() {
         var stage = Stage()
         stage.run { $0.program != nil }
-        stage.hand(.messages([.hello, .alive, .state(shard: 0, .connected)]))
+        stage.hand(.messages([.hello(), .alive, .state(shard: 0, .connected)]))
         stage.hand(.channelEnded)
         stage.run(seconds: 0.9)
         #expect(stage.runner.connected == [0])

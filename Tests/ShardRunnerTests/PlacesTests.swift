@@ -75,7 +75,7 @@ private struct Hosts {
 
     private mutating func answer(_ request: NodeRequest, _ bot: [Int]) -> NodeAnswer {
         switch request {
-        case .connect(let place, let isLastResort):
+        case .connect(let place, let isLastResort, _):
             let yields =
                 isLastResort
                 && betterSpares.contains { $0.key != bot + [place] && now - $0.value < .seconds(5) }
@@ -88,10 +88,10 @@ private struct Hosts {
                 ShardGrant(
                     session: "\(shard)", shard: shard, shards: shards, end: now + .seconds(60),
                     span: .seconds(60)))
-        case .beat(let session, _, _):
+        case .beat(let session, _, _, _):
             return .renewed(until: now + .seconds(60), isAskedToLeave: Int(session) == leaving)
         case .identify, .turn: return .done
-        case .disconnect(let session):
+        case .disconnect(let session), .switchOver(let session, _):
             holders[Int(session) ?? 0] = nil
             return .done
         }

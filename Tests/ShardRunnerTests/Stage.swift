@@ -21,6 +21,7 @@ struct Stage {
     var promises: [String: (shard: Int, until: Instant)] = [:]
     var isNodeSilent = false
     var asksToLeave = false
+    var grantsStandbys = false
     var latency = Instant.Span.milliseconds(50)
     /// When the program ends by itself, and with which code.
     var life: (span: Instant.Span, code: Int32)?
@@ -126,16 +127,17 @@ struct Stage {
             }
             let (session, shard) = ("session-\(requests.count)", free.removeFirst())
             promises[session] = (shard, now + Self.promise)
-            return .granted(
-                ShardGrant(
-                    session: session, shard: shard, shards: 4, end: now + Self.promise, span: Self.promise))
-        case .beat(let session, _, _):
+            var grant = ShardGrant(
+                session: session, shard: shard, shards: 4, end: now + Self.promise, span: Self.promise)
+            grant.isStandby = grantsStandbys
+            return .granted(grant)
+        case .beat(let session, _, _, _):
             guard promises[session] != nil else { return .refused(ShardRefusal(status: 404, text: "")) }
             promises[session]?.until = now + Self.promise
             return .renewed(until: now + Self.promise, isAskedToLeave: asksToLeave, restShare: restShare)
         case .identify, .turn:
             return now < firstTurnAt ? .refused(ShardRefusal(status: 503, text: "")) : .done
-        case .disconnect(let session):
+        case .disconnect(let session), .switchOver(let session, _):
             #expect(program?.grants.contains { $0.session == session } != true)
             release(session)
             return .done

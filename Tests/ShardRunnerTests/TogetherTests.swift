@@ -9,7 +9,7 @@ struct TogetherTests {
         var stage = Stage()
         stage.free = [shard]
         stage.run { $0.program != nil }
-        stage.hand(.messages([.hello]))
+        stage.hand(.messages([.hello()]))
         stage.run(seconds: 1)
         stage.hand(.messages([.state(shard: nil, .connected)]))
         return stage
@@ -67,7 +67,7 @@ struct TogetherTests {
         ] {
             stage.hand(.messages([.rest(demand: 0, isBanned: isBanned)]))
             stage.run(seconds: 1)
-            guard case .beat(_, let state, _)? = stage.requests.last?.request else {
+            guard case .beat(_, let state, _, _)? = stage.requests.last?.request else {
                 Issue.record("it did not beat")
                 return
             }

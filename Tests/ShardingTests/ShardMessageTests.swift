@@ -19,7 +19,12 @@ struct ShardMessageTests {
         standby.switching = Switching(shards: 0)
         standby.switching?.readyFor = 16
         standby.switching?.since = 1_800_000_000_000
+        var gated = report
+        (gated.hasGate, gated.loadingGuilds, gated.standby) = (true, .max, StandbyReport(shards: 16_384))
+        gated.standby?.cluster = .max
         let questions: [ShardQuestion] = [
+            .beat(session, gated), .switchOver(session, from: 1_800_000_000_000),
+            .succeed(3, since: WallTime(milliseconds: 7), StandbyOrder(serial: .max, node: node)),
             .beat(session, standby), .connect(session, instance: 0, cluster: 0, can: .standBy),
             .resize(16, .live),
             .connect(session, instance: .max, cluster: 0),
@@ -66,6 +71,28 @@ struct ShardMessageTests {
             #expect(bytes.count <= Limits.messageBytesMax)
             #expect(ShardMessage.owns(bytes))
         }
+    }
+
+    @Test("The time of a switch makes a full register of slots no larger")
+    func switchInSlots() {
+        var block = SlotBlock(term: 9)
+        block.slots = block.slots.map { _ in ShardSlot(session: session, instance: 1, cluster: 2) }
+        let size = block.encoded.count
+        block.slots[4] = ShardSlot(session: session, instance: 1, isShort: true, beginsAt: 1_800_000_000_000)
+        #expect(block.encoded.count == size && SlotBlock(encoded: block.encoded) == block)
+    }
+
+    @Test(
+        "A pool's standbys and its room travel in its row, with or without a total of guilds",
+        arguments: [nil, 5 as UInt64])
+    func standbysInRow(guilds: UInt64?) {
+        var health = PoolHealth()
+        health.sparePlaces = [PoolHealth.SparePlace(node: node, count: 4, room: 3)]
+        health.guilds = guilds.map { GuildTotal(guilds: $0, isComplete: true) }
+        (health.standbys.count, health.standbys.room, health.standbys.loadingGuilds) = (2, 3, 900)
+        health.standbys.failure = .init(shard: 7, node: node, serial: 8)
+        let (row, clock) = (ShardRow.pool(PoolSummary(term: 1, health: health)), WallTime(milliseconds: 5))
+        #expect(ShardRow(encoded: row.encoded(at: clock), at: clock) == row)
     }
 
     @Test(

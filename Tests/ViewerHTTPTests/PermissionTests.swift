@@ -38,7 +38,8 @@ struct PermissionTests {
         (
             ["host"],
             [
-                "/v1/rotate-key", "/v1/admit", "/v1/shards/{application}/restart", "/v1/evacuate",
+                "/v1/rotate-key", "/v1/admit", "/v1/shards/{application}/restart",
+                "/v1/shards/{application}/rebalance", "/v1/evacuate",
                 "/v1/undrain",
                 "/v1/action/cancel",
             ]

@@ -33,6 +33,8 @@ enum ChannelTarget {
             #"{"type":"hello"}"#, #"{"type":"identify","shard":3}"#, #"{"type":"alive"}"#,
             #"{"type":"state","shard":3,"state":"disconnected","close_code":4004}"#,
             #"{"type":"rest","demand":3,"banned":true}"#, #"{"type":"calls"}"#,
+            #"{"type":"hello","gate":true}"#, #"{"type":"loading","guilds":7}"#,
+            #"{"type":"switched","from":1800000000000}"#,
             #"{"type":"state","state":"connected"}"#, #"{"type":"later","list":[{"a":null},"\u00e9",1e3]}"#,
             #"{"type":"figures","shards":[{"id":3,"guilds":2,"latency":0.04}],"cached_users":9,"interactions":1,"commands":1,"command_errors":0,"ratelimits":0,"durations":[0.2],"has_argus":false}"#,
         ]

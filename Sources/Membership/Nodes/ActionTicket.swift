@@ -4,7 +4,9 @@ package import Sharding
 /// A node's place in the line of operators' actions (docs/actions.md, One at a time). It is part of that node's notice.
 package struct ActionTicket: Hashable, Sendable {
     /// The raw values are on the wire.
-    package enum Kind: UInt8, CaseIterable, Sendable { case restart, evacuation, drain, leave, resize }
+    package enum Kind: UInt8, CaseIterable, Sendable {
+        case restart, evacuation, drain, leave, resize, rebalance
+    }
 
     /// Higher than those that the node knew when it took it.
     package var number: UInt32

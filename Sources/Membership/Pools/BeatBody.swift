@@ -6,7 +6,7 @@ package import Sharding
 /// value that is omitted or null is unknown from then on.
 ///
 /// `"gateway_state"?, "close_code"?, "hung_seconds"?` give the `GatewayState`, and `"rest_limit"?, "rest_demand"?` the
-/// `RestDemand`.
+/// `RestDemand`. `"has_gate"?, "loading_guilds"?, "standby_for"?` are for standbys.
 ///
 /// As lax as the original, whose framework is pydantic 1: "7" is 7 and "0.12" is 0.12.
 ///
@@ -33,6 +33,7 @@ package struct BeatBody: Hashable, Sendable {
             var (latency, loopDelay) = (JSONScalar.null, JSONScalar.null)
             var extra = 0..<0
             var rest = (limit: JSONScalar.null, demand: JSONScalar.null)
+            var readiness = (gate: JSONScalar.null, loading: JSONScalar.null, standby: JSONScalar.null)
             var gateway = (state: JSONScalar.null, code: JSONScalar.null, seconds: JSONScalar.null)
             var (shards, readyFor, since) = (JSONScalar.null, JSONScalar.null, JSONScalar.null)
             do throws(BodyError) {
@@ -55,6 +56,9 @@ package struct BeatBody: Hashable, Sendable {
                     if scanner.text(key, is: "hung_seconds") { gateway.seconds = value }
                     if scanner.text(key, is: "rest_limit") { rest.limit = value }
                     if scanner.text(key, is: "rest_demand") { rest.demand = value }
+                    if scanner.text(key, is: "has_gate") { readiness.gate = value }
+                    if scanner.text(key, is: "loading_guilds") { readiness.loading = value }
+                    if scanner.text(key, is: "standby_for") { readiness.standby = value }
                 }
             } catch .notAnObject {
                 throw BeatProblems([.notAnObject])
@@ -67,8 +71,21 @@ package struct BeatBody: Hashable, Sendable {
                 scanner, session, guilds, latency, loopDelay, extra,
                 hasNone ? [] : [(.shards, shards), (.readyFor, readyFor), (.since, since)])
             body.report.gateway = scanner.gateway(gateway.state, gateway.code, gateway.seconds, &body.dropped)
-            let demand = try? scanner.guilds(rest.demand)
-            if demand == nil, rest.demand != .null { body.dropped.append("rest_demand") }
+            func number(_ value: JSONScalar, _ key: String) -> UInt64? {
+                let number = try? scanner.guilds(value)
+                if number == nil, value != .null { body.dropped.append(key) }
+                return number
+            }
+            let (gate, loading) = (
+                number(readiness.gate, "has_gate"), number(readiness.loading, "loading_guilds")
+            )
+            let (standby, demand) = (
+                number(readiness.standby, "standby_for"), number(rest.demand, "rest_demand")
+            )
+            (body.report.hasGate, body.report.loadingGuilds) = (gate == 1, UInt32(clamping: loading ?? 0))
+            body.report.standby = standby.map {
+                StandbyReport(shards: min(Int(clamping: $0), PoolSize.shardsMax))
+            }
             if rest.limit != .null {
                 body.report.rest = (try? scanner.guilds(rest.limit)).flatMap {
                     RestDemand(limit: $0, demand: demand ?? 0)

@@ -23,11 +23,12 @@ package enum Feature: String, CaseIterable, Sendable {
     case actionsInTurn = "actions in turn"
     case regions
     case calls
+    case standbys
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
-        case .sharedProblems, .actionsInTurn, .regions, .calls: FeatureLevel(3)
+        case .sharedProblems, .actionsInTurn, .regions, .calls, .standbys: FeatureLevel(3)
         }
     }
 }

@@ -9,6 +9,8 @@ extension Rollout {
         case restart(application: String, shard: Int?)
         /// All shards of this node's bots.
         case evacuate
+        /// Processes move from the nodes with the most shards to those with the fewest.
+        case rebalance(application: String)
         case drain
         /// When it is done, the caller stops the node.
         case leave
@@ -19,6 +21,7 @@ extension Rollout {
             switch self {
             case .restart: .restart
             case .evacuate: .evacuation
+            case .rebalance: .rebalance
             case .drain: .drain
             case .leave: .leave
             case .resize: .resize
@@ -27,13 +30,13 @@ extension Rollout {
 
         package var application: String? {
             switch self {
-            case .restart(let name, _), .resize(let name, _, _): name
+            case .restart(let name, _), .resize(let name, _, _), .rebalance(let name): name
             case .evacuate, .drain, .leave: nil
             }
         }
 
         /// Whether it takes shards from their bots.
-        package var movesShards: Bool { kind == .restart || kind == .evacuation }
+        package var movesShards: Bool { kind == .restart || kind == .evacuation || kind == .rebalance }
     }
 
     package struct Options: Hashable, Sendable {
@@ -43,6 +46,8 @@ extension Rollout {
         package var soak = Instant.Span.seconds(Rollout.soakSeconds)
         /// Whether it goes on although a step may do harm, and without waiting for other actions.
         package var isForced = false
+        /// False for a version that cannot run beside the former one.
+        package var allowsStandbys = true
 
         package init() {}
     }
@@ -88,22 +93,57 @@ extension Rollout {
             : []
         switch goal {
         case .restart(_, let shard):
-            return pools.map { pool in
+            return pools.flatMap { pool in
                 let chosen =
                     pool.sessions.first { $0.shard == shard }.map(pool.shards(ofProcessOf:)) ?? pool.sessions
-                return "S\(pool.name(of: chosen).dropFirst()) would restart"
+                let reason = whyNoStandbys(for: chosen, in: pool, goal, options, check)
+                return ["S\(pool.name(of: chosen).dropFirst()) would restart", manner(reason, verb: "would")]
             }
+        case .rebalance:
+            let moves = pools.flatMap { pool in
+                check.plan(pool, emptied: nil).balancing.map {
+                    "S\(pool.name(of: $0.process).dropFirst()) would move to \(check.name(of: $0.to))"
+                }
+            }
+            return moves.isEmpty ? [balanced] : moves
         case .evacuate:
-            let moves = pools.compactMap { pool in
+            let moves = pools.flatMap { pool -> [String] in
                 let own = pool.sessions.filter { $0.home == check.own }
-                return own.isEmpty ? nil : "S\(pool.name(of: own).dropFirst()) would move to spares"
+                let reason = whyNoStandbys(for: own, in: pool, goal, options, check)
+                return own.isEmpty
+                    ? []
+                    : [
+                        "S\(pool.name(of: own).dropFirst()) would move to spares",
+                        manner(reason, verb: "would"),
+                    ]
             }
             return vote + moves + ["This node would give out no more shards"]
         case .drain: return vote + ["This node would give out no more shards"]
         case .leave: return vote + ["This node would leave the mesh"]
-        case .resize(_, let shards, _):
-            return pools.flatMap { resizing($0, from: $0.size?.shards ?? 0, to: shards) }
+        case .resize(_, let shards, let mode):
+            return pools.flatMap { pool in
+                let reason = mode == .live ? check.whyNotLive(pool, to: shards) : nil
+                return (reason.map { [manner($0, verb: "would")] } ?? [])
+                    + resizing(pool, from: pool.size?.shards ?? 0, to: shards)
+            }
         }
+    }
+
+    static let balanced = "No move to a free place would spread the shards more evenly"
+
+    static func whyNoStandbys(
+        for holders: [ShardPool.Holder], in pool: ShardPool, _ goal: Goal, _ options: Options,
+        _ check: StepCheck
+    ) -> String? {
+        guard options.allowsStandbys else { return "standbys are turned off" }
+        return check.whyNoStandbys(for: holders, in: pool, emptied: goal == .evacuate ? check.own : nil)
+    }
+
+    /// Says how shards change hands.
+    /// - Parameter reason: why that is without standbys.
+    static func manner(_ reason: String?, verb: String = "will") -> String {
+        reason.map { "Each bot \(verb) stop before the next one starts, because \($0)" }
+            ?? "Standbys \(verb) take over without a gap"
     }
 
     static func resizing(_ pool: ShardPool, from former: Int, to shards: Int, verb: String = "would go")
@@ -113,7 +153,7 @@ extension Rollout {
         guard former != shards else { return ["\(pool.name) has \(count) already"] }
         let missing = pool.missingBots(for: shards)
         return ["\(pool.name) \(verb) from \(former) to \(count)"]
-            + (shards > former && missing > 0
+            + (shards > former && missing > 0 && !pool.health.standbys.isRoomElastic
                 ? ["Start \(Phrase.count(missing, "more bot", "more bots").plain)"] : [])
     }
 
@@ -142,6 +182,7 @@ extension Rollout {
                 of: shards, mode, size, former: pool.resize?.formerShards, pool.discord, guilds: guilds)
             if let reason = refusal?.reason { throw Refusal(reason) }
         }
+        if goal.kind == .rebalance, pool.resize != nil { throw Refusal("a resize is under way") }
         guard case .restart(_, let shard) = goal else { return [pool] }
         if let shard, shard >= size.shards {
             throw Refusal(isNotFound: true, "the pool has shards 0 to \(size.shards - 1)")
@@ -162,6 +203,11 @@ extension Rollout {
         let vote = check.isVoteNeeded && !check.hasSuccessor ? voteIsNeeded : check.bridge
         switch goal {
         case .evacuate: return vote
+        case .rebalance:
+            guard let pool = pools.first, !pool.sessions.isEmpty else { return nil }
+            let plan = check.plan(pool, emptied: nil)
+            return plan.inability(of: pool.sessions)
+                ?? check.identifies(plan.balancing.reduce(0) { $0 + $1.process.count }, in: pool)?.reason
         case .drain: return check.drain ?? vote
         case .leave: return check.leave ?? vote
         case .resize(_, let shards, let mode):
@@ -192,12 +238,16 @@ extension Rollout {
         if case .resize(_, let shards, let mode) = goal, let pool = pools.first,
             shards > pool.size?.shards ?? 0
         {
-            let unable = pool.sessions.filter { mode == .live && $0.report.switching == nil }
+            let isLive = mode == .live && check.whyNotLive(pool, to: shards) == nil
+            if mode == .live, !isLive, let reason = check.resize(pool, to: shards, .stepwise) {
+                return reason
+            }
+            let unable = pool.sessions.filter { isLive && $0.report.switching == nil && !$0.report.hasGate }
             if !unable.isEmpty {
                 return "the bots of \(pool.name(of: unable)) cannot change while they run. Leave out --live"
             }
             let missing = pool.missingBots(for: shards)
-            if missing > 0 {
+            if missing > 0, !pool.health.standbys.isRoomElastic {
                 return "it would wait for \(Phrase.count(missing, "more bot", "more bots").plain)"
             }
         }

@@ -56,6 +56,13 @@ package struct Rollout: Sendable {
     /// The sessions that a restart has to end, and their processes.
     private var outdated: (sessions: [Int: WallTime], processes: Set<UInt32>) = ([:], [])
     private var needsSpare = false
+    /// Whether standbys take over, by the name of the pool. It is decided and said before the pool's first step.
+    private var usesStandbys: [String: Bool] = [:]
+    /// Tells its standbys from those of former actions.
+    private let serial: UInt32
+    private var standbyHome: String?
+    private var hasMoved = false
+    private var resizeMode: ResizeMode?
     private var isSoaking = false
     /// Whether a failure has to take back that this node stands aside, or is drained.
     private var undoesDrain = false
@@ -65,6 +72,8 @@ package struct Rollout: Sendable {
 
     /// Longer than the coordinator remembers a spare.
     private static let settlingSpan = Instant.Span.seconds(7)
+    /// The place of a bot that has just been succeeded is free again within this time.
+    private static let roomSpan = Instant.Span.seconds(15)
     private static let restartedSpare = "a restarted spare"
     package static let unchanged = "Nothing was changed: "
     private static let repetition = Instant.Span.seconds(2)
@@ -73,6 +82,7 @@ package struct Rollout: Sendable {
     {
         let picture = assessment.picture
         (self.goal, self.options, phaseSince) = (goal, options, now)
+        serial = max(UInt32(truncatingIfNeeded: picture.generatedAt.milliseconds), 1)
         line = ActionLine(goal.kind, of: goal.application.map { ApplicationID(name: $0) }, picture)
         let pools = try Self.pools(for: goal, picture)
         // During another action, the pools do not show what this one will find.
@@ -117,10 +127,12 @@ package struct Rollout: Sendable {
             lack = Lack(awaited: "the coordinator")
         } else if goal == .evacuate, pools.contains(where: { $0.resize != nil }) {
             lack = Lack(awaited: "the end of a resize")
-        } else if goal.kind == .restart, let former,
+        } else if goal.movesShards, let former,
             pools.contains(where: { $0.resize != nil || $0.size?.shards != former.size?.shards })
         {
-            fail("A resize has begun, and moves shards without a restart. Repeat the command when it is over")
+            fail(
+                "A resize has begun, and moves shards without a \(goal.kind). Repeat the command when it is over"
+            )
         } else {
             step(pools, StepCheck(assessment), isMoot: isMoot, at: now)
         }
@@ -148,11 +160,38 @@ package struct Rollout: Sendable {
             } else {
                 choose(pools, check, at: now)
             }
-        case .moving: take(moves.trouble(in: pools) ?? moves.follow(in: pools, at: now), at: now)
-        case .resizing:
-            guard case .resize(_, let shards, let mode) = goal, let former else { return }
-            ask(.resize(former.application, shards: shards, mode), awaited: "the coordinator", at: now)
+        case .moving:
+            let loading = moves.loading
+            let progress = moves.trouble(in: pools) ?? moves.follow(in: pools, at: now)
+            if moves.loading != loading { phaseSince = now }
+            standbyHome = moves.standbyNode.map(check.name(of:))
+            take(progress, at: now)
+        case .resizing: if let pool = pools.first { resize(pool, check, at: now) }
         }
+    }
+
+    private mutating func resize(_ pool: ShardPool, _ check: StepCheck, at now: Instant) {
+        guard case .resize(_, let shards, let mode) = goal else { return }
+        if resizeMode == nil, mode == .live, let reason = check.whyNotLive(pool, to: shards) {
+            if awaitsRoom(reason, at: now) { return }
+            if !options.isForced, let obstacle = check.resize(pool, to: shards, .stepwise) {
+                return refuse("\(reason), and \(obstacle)")
+            }
+            steps.append(Self.manner(reason))
+            resizeMode = .stepwise
+        }
+        resizeMode = resizeMode ?? mode
+        ask(
+            .resize(pool.application, shards: shards, resizeMode ?? mode), awaited: "the coordinator", at: now
+        )
+    }
+
+    private mutating func awaitsRoom(_ reason: String?, at now: Instant) -> Bool {
+        guard reason == StandbyPlan.noRoom, now - phaseSince < min(Self.roomSpan, options.timeout / 2) else {
+            return false
+        }
+        lack = Lack(awaited: "room for a standby")
+        return true
     }
 
     /// Its turn has come, and the mesh may have changed since it was asked for.
@@ -163,6 +202,9 @@ package struct Rollout: Sendable {
         switch goal {
         case .drain, .leave: enter(.voting(isAsked: false, mayStop: nil), at: now)
         case .evacuate: enter(.choosing, at: now)
+        case .rebalance:
+            former = pools.first
+            enter(.choosing, at: now)
         case .resize:
             former = pools.first
             enter(.resizing, at: now)
@@ -187,6 +229,7 @@ package struct Rollout: Sendable {
     }
 
     private mutating func choose(_ pools: [ShardPool], _ check: StepCheck, at now: Instant) {
+        if goal.kind == .rebalance, let pool = pools.first { return balance(pool, check, at: now) }
         let targets = pools.flatMap { pool in
             pool.sessions.filter { isTarget($0, own: check.own) }.map { (pool, $0) }
         }
@@ -196,7 +239,8 @@ package struct Rollout: Sendable {
             guard goal == .evacuate else { return end(.done, "Restarted \(shardCount)") }
             return enter(.voting(isAsked: false, mayStop: nil), at: now)
         }
-        let missing = check.release(of: holder, in: pool, emptied: goal == .evacuate ? check.own : nil)
+        let emptied = goal == .evacuate ? check.own : nil
+        let missing = check.release(of: holder, in: pool, emptied: emptied)
         if !options.isForced,
             let missing = missing
                 ?? (needsSpare && pool.spares == 0 ? Lack(awaited: Self.restartedSpare) : nil)
@@ -206,12 +250,43 @@ package struct Rollout: Sendable {
         guard goal != .evacuate || hasDrained else {
             return enter(.voting(isAsked: false, mayStop: nil), at: now)
         }
-        let isFirst =
-            goal != .evacuate && steps.isEmpty && targets.count > pool.shards(ofProcessOf: holder).count
+        if usesStandbys[pool.name] == nil, missing == nil {
+            let reason = Self.whyNoStandbys(
+                for: pool.sessions.filter { isTarget($0, own: check.own) }, in: pool, goal, options, check)
+            if awaitsRoom(reason, at: now) { return }
+            usesStandbys[pool.name] = reason == nil
+            steps.append(Self.manner(reason))
+        }
+        let process = pool.shards(ofProcessOf: holder)
+        var order: StandbyOrder?
+        if usesStandbys[pool.name] == true, holder.report.hasGate, process.contains(where: \.isRunning) {
+            guard let node = check.plan(pool, emptied: emptied).node(for: process) else {
+                return lack = Lack(awaited: "room for a standby", reason: "--no-standby needs none")
+            }
+            order = StandbyOrder(serial: serial, node: node)
+        }
+        let isFirst = goal != .evacuate && !hasMoved && targets.count > process.count
         let soak = options.soak * (isFirst ? Self.firstSoakFactor : 1)
         moves.begin(
-            holder, in: pool, goal == .evacuate ? .move : .restart,
+            holder, in: pool, goal == .evacuate ? .move : .restart, standbys: order,
             soak: goal == .evacuate && missing != nil ? nil : soak)
+        enter(.moving, at: now)
+    }
+
+    private mutating func balance(_ pool: ShardPool, _ check: StepCheck, at now: Instant) {
+        let planned = check.plan(pool, emptied: nil).balancing
+        total = done + planned.reduce(0) { $0 + $1.process.count }
+        guard let (process, node) = planned.first else {
+            // The places of a host that has just started are not all offered at once.
+            guard now - phaseSince >= Self.settlingSpan else { return lack = Lack(awaited: "the spares") }
+            return end(.done, hasMoved ? "Moved \(shardCount)" : Self.balanced)
+        }
+        if !options.isForced, let missing = check.release(of: process[0], in: pool, emptied: nil) {
+            return lack = missing
+        }
+        moves.begin(
+            process[0], in: pool, .move, standbys: StandbyOrder(serial: serial, node: node),
+            soak: options.soak)
         enter(.moving, at: now)
     }
 
@@ -222,7 +297,7 @@ package struct Rollout: Sendable {
         case .soaking(let awaited): (lack, isSoaking) = (Lack(awaited: awaited), true)
         case .failed(let reason): fail(reason)
         case .done(let sentences):
-            steps += sentences
+            (steps, hasMoved) = (steps + sentences, true)
             done = min(done + sentences.count, total)
             enter(.choosing, at: now)
         }
@@ -319,6 +394,7 @@ package struct Rollout: Sendable {
             sentences.append("The bot of \(shard) was already asked to stop, and still does")
         }
         if let home = moves.lastHome { sentences.append("Read the log of the shard's last bot, at \(home)") }
+        if let standbyHome { sentences.append("Read the log of the standby, at \(standbyHome)") }
         if lack.awaited == Self.restartedSpare {
             sentences.append("Read the spares' logs. Those at a drained node do not count")
         }

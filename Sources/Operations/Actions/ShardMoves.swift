@@ -28,6 +28,8 @@ struct ShardMoves: Sendable {
         var application: String
         var holder: ShardPool.Holder
         var reason: LeaveReason
+        /// nil if the bot stops before the next one starts.
+        var standbys: StandbyOrder?
         /// nil if no bot is expected to take the shard.
         var soak: Instant.Span?
         /// The sessions that ran before. Any may belong to the same process.
@@ -43,13 +45,18 @@ struct ShardMoves: Sendable {
     /// The node of the last bot on the shard that is awaited, or that has failed.
     private(set) var lastHome: String?
     private var move: Move?
+    private var isStandingBy = false
     /// The shard whose bot has been asked to leave, and has not done so yet.
     private(set) var leaving: String?
     /// The bots that have connected a shard since it moved.
     private var successors: [Key: ShardPool.Holder] = [:]
 
+    /// Changes whenever the next bots get on with loading their guilds.
+    private(set) var loading: [Int] = []
+
     mutating func begin(
-        _ holder: ShardPool.Holder, in pool: ShardPool, _ reason: LeaveReason, soak: Instant.Span?
+        _ holder: ShardPool.Holder, in pool: ShardPool, _ reason: LeaveReason, standbys: StandbyOrder?,
+        soak: Instant.Span?
     ) {
         // A process with a free place may have taken a shard before its own turn came.
         let process = holder.report.process
@@ -61,7 +68,7 @@ struct ShardMoves: Sendable {
             ($0.shard, $0.since)
         }
         move = Move(
-            application: pool.name, holder: holder, reason: reason, soak: soak,
+            application: pool.name, holder: holder, reason: reason, standbys: standbys, soak: soak,
             running: Dictionary(running) { first, _ in first },
             connected: Set(pool.sessions.filter { $0.shardState == .connected }.map(\.shard)),
             excused: excused.map(\.shard),
@@ -100,6 +107,11 @@ struct ShardMoves: Sendable {
         self.move?.stableSince = nil
         lastHome = sessions[target.shard]?.homeName ?? lastHome
         leaving = sessions[target.shard]?.since == target.since ? name : nil
+        isStandingBy = leaving != nil && move.standbys != nil
+        if isStandingBy, let order = move.standbys {
+            leaving = nil
+            return follow(order, for: target, in: pool)
+        }
         if leaving != nil {
             return .asking(
                 .release(pool.application, shard: target.shard, since: target.since, move.reason),
@@ -108,7 +120,9 @@ struct ShardMoves: Sendable {
         guard let soak = move.soak else { return finish(["S\(name.dropFirst()) has no bot"]) }
         let shards = move.running.keys.sorted()
         func isUp(_ holder: ShardPool.Holder) -> Bool {
-            holder.isRunning && (holder.shardState == .connected || !move.connected.contains(holder.shard))
+            holder.isRunning
+                && (holder.report.loadingGuilds == 0 || holder.since == move.running[holder.shard])
+                && (holder.shardState == .connected || !move.connected.contains(holder.shard))
         }
         let moved = shards.compactMap { sessions[$0] }.filter {
             isUp($0) && $0.since != move.running[$0.shard]
@@ -117,8 +131,13 @@ struct ShardMoves: Sendable {
         if let dark = ([target.shard] + shards).first(where: { sessions[$0].map(isUp) != true }) {
             lastHome = sessions[dark]?.homeName ?? lastHome
             let name = pool.name(of: [dark])
-            return failure(of: dark, sessions[dark], in: pool, move).map { .failed($0) }
-                ?? .waiting(sessions[dark] == nil ? "a bot to take \(name)" : "\(name) to connect")
+            if let reason = failure(of: dark, sessions[dark], in: pool, move) { return .failed(reason) }
+            guard let holder = sessions[dark] else { return .waiting("a bot to take \(name)") }
+            guard holder.isRunning, holder.report.loadingGuilds > 0 else {
+                return .waiting("\(name) to connect")
+            }
+            loading = [Int(holder.report.loadingGuilds)]
+            return .waiting("\(name) to load \(Phrase.count(loading[0], "guild", "guilds").plain)")
         }
         let since = move.stableSince ?? now
         self.move?.stableSince = since
@@ -135,6 +154,33 @@ struct ShardMoves: Sendable {
                 "S\(pool.name(of: [$0]).dropFirst()) is \($0.shardState.rawValue) at \($0.homeName ?? "another node")"
             })
     }
+
+    /// The bot still runs, and is not touched before its standbys are ready.
+    private mutating func follow(_ order: StandbyOrder, for holder: ShardPool.Holder, in pool: ShardPool)
+        -> Progress
+    {
+        let (summary, process) = (pool.health.standbys, pool.shards(ofProcessOf: holder))
+        let name = pool.name(of: process)
+        lastHome = nil
+        if let failure = summary.failure, failure.serial == order.serial {
+            return .failed(
+                "The standby for \(name) has ended before it was ready, and the former bot runs on")
+        }
+        loading = [summary.count, summary.ready, summary.loadingGuilds]
+        let awaited =
+            summary.count < process.count
+            ? "a standby for \(name)"
+            : summary.ready == summary.count
+                ? "the switch of \(name)"
+                : summary.loadingGuilds > 1
+                    ? "the standby for \(name) to load \(summary.loadingGuilds) guilds"
+                    : "the standby for \(name) to get ready"
+        return .asking(
+            .succeed(pool.application, shard: holder.shard, since: holder.since, order), awaited: awaited)
+    }
+
+    /// The node of the standby that is awaited, or that has failed.
+    var standbyNode: NodeID? { isStandingBy ? move?.standbys?.node : nil }
 
     /// Why a shard will not come back by itself.
     private func failure(of shard: Int, _ holder: ShardPool.Holder?, in pool: ShardPool, _ move: Move)

@@ -15,7 +15,7 @@ struct Lack: Hashable, Sendable {
 package struct StepCheck {
     let picture: FleetPicture
     private let voters: [Margin.Voter]
-    private let drained: Set<NodeID>
+    let drained: Set<NodeID>
     /// The two regions that cannot reach each other.
     private let brokenLink: String?
     var own: NodeID { picture.status.own.id }
@@ -86,7 +86,9 @@ package struct StepCheck {
     /// Why a resize may not begin. A stepwise one stops each bot, and counts on it to come back.
     func resize(_ pool: ShardPool, to shards: Int, _ mode: ResizeMode) -> String? {
         guard pool.resize == nil, shards != pool.size?.shards, !pool.holders.isEmpty else { return nil }
-        guard mode != .live else { return identifies(shards, in: pool)?.reason }
+        guard mode != .live else {
+            return identifies(shards, in: pool)?.reason
+        }
         guard let first = pool.holders.first(where: { $0.isRunning && drained.contains($0.home) }) else {
             return bots(for: shards, in: pool) ?? identifies(shards, in: pool)?.reason
         }
@@ -173,6 +175,10 @@ package struct StepCheck {
         return Lack(
             awaited: "nodes that can take over the vote",
             reason: "the majority needs the vote of this node, since \(Margin.reasons(unable).plain)")
+    }
+
+    func name(of node: NodeID) -> String {
+        picture.members.first { $0.record.id == node }?.record.name ?? "another node"
     }
 
     var voterNames: [String] { voters.map(\.name) }

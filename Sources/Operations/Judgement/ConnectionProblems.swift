@@ -154,6 +154,7 @@ extension ResizeStall {
         case .notConnected: "Shard \(shard) does not connect to Discord."
         case .noBot: "No bot takes shard \(shard)."
         case .notReady: "The bot of shard \(shard) does not get ready for the new number."
+        case .standbyFailed: "The standby for shard \(shard) has ended before it was ready. Read its log."
         case .noTurn: "Other bots take all turns to identify."
         }
     }

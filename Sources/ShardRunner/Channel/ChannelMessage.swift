@@ -1,10 +1,15 @@
 import FoundationEssentials
+package import GossipCore
 import Membership
 
 /// A line from a program to `exec` (docs/channel.md).
 package enum ChannelMessage: Hashable, Sendable {
-    /// The sender claims the shards of the program.
-    case hello
+    /// The sender claims the shards of the program. With a gate it follows `lease`, `begin` and `switchOver`.
+    case hello(hasGate: Bool = false)
+    /// How many guilds its library has yet to load; zero when that is ready.
+    case loading(guilds: UInt32)
+    /// It handles no events from this time on, in Discord's milliseconds.
+    case switched(from: UInt64)
     case identify(shard: Int)
     /// Without a shard it applies to all.
     case state(shard: Int?, ProgramHealth.State)
@@ -26,6 +31,9 @@ package enum ChannelMessage: Hashable, Sendable {
         var closeCode: Int?
         var demand: UInt32?
         var banned: Bool?
+        var gate: Bool?
+        var guilds: UInt32?
+        var from: UInt64?
     }
 
     /// - Returns: nil unless the line is a JSON object with the fields that its type needs.
@@ -38,7 +46,11 @@ package enum ChannelMessage: Hashable, Sendable {
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         guard let fields = try? decoder.decode(Fields.self, from: data) else { return nil }
         switch (fields.type, fields.shard, fields.state) {
-        case ("hello", _, _): self = .hello
+        case ("hello", _, _): self = .hello(hasGate: fields.gate == true)
+        case ("loading", _, _): self = .loading(guilds: fields.guilds ?? 0)
+        case ("switched", _, _):
+            guard let time = fields.from, (1...PayloadReader.numberMax).contains(time) else { return nil }
+            self = .switched(from: time)
         case ("alive", _, _): self = .alive
         case ("calls", _, _): self = .calls
         case ("restart", _, _): self = .restart
@@ -65,6 +77,12 @@ package enum ChannelNews: Hashable, Sendable {
     case leader(Bool)
     /// Requests a second.
     case restShare(Double)
+    /// It has to hold its events from then on, unless it hears a later time.
+    case lease(until: Instant)
+    /// The events of this shard are its own from this time on; zero for those that have not come yet.
+    case begin(shard: Int, from: UInt64)
+    /// Its standbys are ready.
+    case switchOver
 }
 
 /// What a program knows of itself. Counters count from its start, and a figure that it lacks is nil.

@@ -92,13 +92,20 @@ package final class ChannelSocket {
             tell(#""type":"turn","shard":\#(shard),"until":\#(end)"#, to: index)
         case .leader(let isLeader): tell(#""type":"leader","is_leader":\#(isLeader)"#, to: index)
         case .restShare(let share): tell(#""type":"rest","share":\#(share)"#, to: index)
+        case .lease(let end):
+            let left = max((end - Clocks.monotonic()).nanoseconds / 1_000_000, 0)
+            let until = Clocks.wall().milliseconds + UInt64(left)
+            tell(#""type":"lease","until":\#(until),"milliseconds":\#(left)"#, to: index)
+        case .begin(let shard, let time):
+            tell(#""type":"begin","shard":\#(shard),"from":\#(time)"#, to: index)
+        case .switchOver: tell(#""type":"switch""#, to: index)
         }
         flush(&connections[index])
     }
 
     private func take(_ item: ChannelReader.Item, from index: Int) -> ChannelMessage? {
         switch item {
-        case .message(.hello) where !connections[index].isOwner:
+        case .message(.hello(let hasGate)) where !connections[index].isOwner:
             guard !connections.contains(where: \.isOwner) else {
                 refuse(
                     index,
@@ -108,7 +115,7 @@ package final class ChannelSocket {
             }
             connections[index].isOwner = true
             tell(#""type":"welcome""#, to: index)
-            return .hello
+            return .hello(hasGate: hasGate)
         case .message(let message) where connections[index].isOwner: return message
         case .message(.calls): (connections[index].isClosed, connections[index].isForCalls) = (true, true)
         case .message: refuse(index, "The first message must be hello.")

@@ -56,11 +56,13 @@ struct Failover: Sendable {
     }
 
     /// How many spares wait at each node.
-    func spareCounts(at now: Instant) -> [NodeID: Int] {
+    func spareCounts(ableTo needed: BotAbilities = [], at now: Instant) -> [NodeID: Int] {
         let waiting = spares.lazy.filter { now - $0.value < Self.eagerSpareLife }
-            .map { ($0.key.identity, (at: $0.value, node: $0.key.place.node)) }
+            .map {
+                ($0.key.identity, (at: $0.value, node: $0.key.place.node, can: $0.key.abilities.rawValue))
+            }
         return Dictionary(waiting) { $0 < $1 ? $1 : $0 }.values.reduce(into: [:]) {
-            $0[$1.node, default: 0] += 1
+            if BotAbilities(rawValue: $1.can).contains(needed) { $0[$1.node, default: 0] += 1 }
         }
     }
 
@@ -80,6 +82,9 @@ struct Failover: Sendable {
     mutating func onSpare(_ bot: Spare, at now: Instant) {
         if spares.count < PoolSize.shardsMax { spares[bot] = now }
     }
+
+    /// The bot has become a standby.
+    mutating func forget(_ bot: Spare) { spares = spares.filter { $0.key.identity != bot.identity } }
 
     mutating func onGrant(of shard: Int, to bot: Spare) {
         if let at = spares.removeValue(forKey: bot), bot.place.instance == 0, bot.waiter == 0 {

@@ -7,9 +7,12 @@ extension PoolCoordinator {
     mutating func beat(
         _ session: SessionID, _ report: SessionReport, at node: NodeID, _ now: Instant
     ) -> CoordinatorAnswer? {
-        guard let lease = lease(of: session) else { return missing(session) }
+        guard let lease = lease(of: session) else {
+            guard let terms = report.standby else { return missing(session) }
+            return standBy(session, terms, report, at: node, now)
+        }
         switch lease.phase {
-        case .granting: return nil
+        case .granting: return report.standby.map(renewal)
         // After a resize there may be no such shard any more.
         case .over, .freeing: return session.shard < size?.shards ?? 0 ? .notFound : .noShards
         case .held: break
@@ -30,7 +33,7 @@ extension PoolCoordinator {
             lease.health.onBeat(report.gateway, at: now)
             let known = lease.report.switching
             lease.report = report
-            lease.report.rest = nil
+            (lease.report.rest, lease.report.standby) = (nil, nil)
             // An old beat that comes late does not undo what the bot said since.
             if let known, report.switching.map({ $0.since < known.since }) ?? false {
                 lease.report.switching = known
@@ -40,6 +43,7 @@ extension PoolCoordinator {
         supervisor.backoff.onBeat(report.gateway, of: session.shard)
         switch resize.step(on: session.shard, leases, at: now) {
         case .goOn(let order):
+            let order = order ?? standbyOrder(for: lease, report, at: now)
             return .renewed(
                 promise: promiseMilliseconds(of: lease), order ?? lease.leave.map { .leave($0.reason) },
                 restShare: report.rest.flatMap { restShare(on: session.shard, $0, at: now) })
@@ -92,8 +96,10 @@ extension PoolCoordinator {
         return nil
     }
 
-    func promiseMilliseconds(of lease: Lease) -> UInt64 {
-        UInt64(max((lease.isShort ? terms.shortened : terms).promise.nanoseconds, 0) / 1_000_000)
+    func promiseMilliseconds(of lease: Lease) -> UInt64 { promiseMilliseconds(isShort: lease.isShort) }
+
+    func promiseMilliseconds(isShort: Bool) -> UInt64 {
+        UInt64(max((isShort ? terms.shortened : terms).promise.nanoseconds, 0) / 1_000_000)
     }
 
     /// The bot says that nobody runs the session any more.
@@ -101,10 +107,16 @@ extension PoolCoordinator {
     mutating func end(
         _ session: SessionID, leaving handover: [UInt8] = [], at now: Instant
     ) -> CoordinatorAnswer? {
+        if standbys[session] != nil {
+            pacer.end(session, at: now)
+            standbys.drop(session.shard, hasFailed: true, &leases, at: now)
+            return .ended
+        }
         guard let lease = lease(of: session) else { return missing(session) }
         switch lease.phase {
         case .granting: return nil
         case .freeing: return .notFound
+        case .over where lease.switchedAt != nil: return .ended
         case .held, .over: break
         }
         pacer.end(session, at: now)
@@ -139,6 +151,9 @@ extension PoolCoordinator {
     mutating func giveBack(_ request: SessionID, at now: Instant) -> CoordinatorAnswer? {
         connects[request.request]?.isGivenUp = true
         leases.refuse(request)
+        if let standby = standbys.standby(of: request), standby.report == nil {
+            standbys.drop(standby.session.shard, hasFailed: false, &leases, at: now)
+        }
         guard let shard = leases.shard(of: request), let lease = leases[shard], !lease.hasBeaten else {
             return leases.isRead ? .ended : nil
         }

@@ -24,6 +24,7 @@ extension PoolCoordinator {
     /// This coordinator could not act for a while, so it heard neither beats nor the repetitions of requests that it is granting.
     mutating func excuseSilence(at now: Instant) {
         leases.excuseLapses(at: now)
+        standbys.excuseSilence(at: now)
         for request in connects.keys where leases.shard(of: request) != nil {
             connects[request]?.askedAt = now
         }
@@ -46,6 +47,7 @@ extension PoolCoordinator {
         if let shard = leases.shard(of: request), let lease = leases[shard] {
             return answer(lease, to: connect, size, at: now)
         }
+        if let standby = standbys.standby(of: request) { return welcome(standby.session, standby.terms) }
         guard now >= grantsFrom else { return .later(5_000) }
         // The bot would keep a long lease for as long as it runs.
         if connect.abilities.contains(.shortLease), conditions.isLevelSettling { return nil }
@@ -58,9 +60,11 @@ extension PoolCoordinator {
         switch choose(for: connect, size, at: now) {
         case .place(let place): (shard, generation) = place
         case .none:
+            if let answer = offerStandby(to: request, connect, at: now) { return answer }
             supervisor.failover.onSpare(connect.spare, at: now)
             return .noShards
         case .later:
+            if let answer = offerStandby(to: request, connect, at: now) { return answer }
             supervisor.failover.onSpare(connect.spare, at: now)
             return nil
         }
@@ -103,6 +107,7 @@ extension PoolCoordinator {
             leases.shard(ofInstance: connect.instance) == nil && leases.lowestFree(below: size.shards) == nil
         if !yields, needsShard || resize.isUnderWay, let lapsed = leases.reclaim(at: now) {
             changed.insert(lapsed)
+            promoteStandbys(at: now)
         }
         if resize.isUnderWay {
             // It still counts as a bot that waits, since a group may need all spares.

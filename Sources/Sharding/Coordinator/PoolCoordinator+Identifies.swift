@@ -5,6 +5,7 @@ extension PoolCoordinator {
     mutating func identify(
         _ session: SessionID, _ turn: IdentifyTurn, age: UInt64, for asker: Asker, at now: Instant
     ) -> CoordinatorAnswer? {
+        if standbys[session] != nil { return identifyStandby(session, turn, age: age, for: asker, at: now) }
         let sessions = [session] + turn.others
         guard Set(sessions).count == sessions.count else { return .notFound }
         for session in sessions {
@@ -39,16 +40,36 @@ extension PoolCoordinator {
                 && (lease?.health.gateway == .connected || lease?.report.switching?.isStandby == true),
             isRetry: supervisor.backoff.isRetrying(session.shard) || lease?.health.hasFailedTurn == true,
             round: (sessions.map(\.shard).min() ?? 0) / size.buckets)
-        let since = now + Instant.Span(nanoseconds: -Int64(clamping: min(age, 600_000)) * 1_000_000)
         let waiting = IdentifyPacer.Waiting(
             session: session, shards: sessions.count,
             buckets: Set(sessions.map { $0.shard % size.buckets }).sorted(), span: turn.span, asker: asker,
-            since: since, askedAt: now, rank: rank, others: turn.others)
+            since: Self.time(age, before: now), askedAt: now, rank: rank, others: turn.others)
         switch pacer.ask(waiting, at: now) {
         case .permit: return .permit
         case .wait(let span):
             for session in sessions { leases.update(session.shard) { $0.turnAt = now + span } }
             return wait(span, sessions, isSlowed: false, at: now)
+        case .superseded: return .later(1_000)
+        }
+    }
+
+    private static func time(_ milliseconds: UInt64, before now: Instant) -> Instant {
+        now + Instant.Span(nanoseconds: -Int64(clamping: min(milliseconds, 600_000)) * 1_000_000)
+    }
+
+    /// Dark shards go first. Standbys go in the order in which they asked, so that one process after the other gets ready.
+    private mutating func identifyStandby(
+        _ session: SessionID, _ turn: IdentifyTurn, age: UInt64, for asker: Asker, at now: Instant
+    ) -> CoordinatorAnswer {
+        guard let size, turn.others.isEmpty else { return .notFound }
+        let waiting = IdentifyPacer.Waiting(
+            session: session, buckets: [session.shard % size.buckets], span: turn.span, asker: asker,
+            since: Self.time(age, before: now), askedAt: now, rank: IdentifyPacer.Rank(isPreparing: true))
+        switch pacer.ask(waiting, at: now) {
+        case .permit: return .permit
+        case .wait(let span):
+            standbys.onWaitForTurn(at: now)
+            return .turn(UInt64(max(span.nanoseconds / 1_000_000, 1)))
         case .superseded: return .later(1_000)
         }
     }

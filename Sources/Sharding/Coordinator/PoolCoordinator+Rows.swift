@@ -27,7 +27,9 @@ extension PoolCoordinator {
                     size: size, term: term, discord: discord, resize: progress, idleSince: idleSince,
                     health: health, lastRelease: lastRelease))
         }
-        guard key < leases.reach, let lease = leases[key], lease.phase != .granting else {
+        guard key < leases.reach, let lease = leases[key],
+            lease.phase != .granting || lease.beginsAt > 0
+        else {
             return .free(shard: key)
         }
         var holding = ShardHolding(lease, at: moment)

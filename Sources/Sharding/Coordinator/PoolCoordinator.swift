@@ -43,6 +43,7 @@ struct PoolCoordinator: Sendable {
     var pacer: IdentifyPacer
     var connects: OrderedDictionary<SessionID, Connect> = [:]
     var handovers = Handovers()
+    var standbys = Standbys()
     /// Nothing is granted before this.
     let grantsFrom: Instant
     /// Until then a promise of a former coordinator may run that is longer than those of this node.
@@ -123,8 +124,10 @@ struct PoolCoordinator: Sendable {
     /// Moves further shards to the new count.
     private mutating func moveShards(at now: Instant) {
         guard leases.isRead, now >= grantsFrom else { return }
+        let summary = supervisor.health.standbys
         let moved = resize.endPass(
-            &leases, pacer, buckets: size?.buckets ?? 1, at: now)
+            &leases, pacer, buckets: size?.buckets ?? 1, standbys: summary.count + summary.room,
+            lacksRoom: !standbys.open.isEmpty && summary.room == 0 && summary.ready == summary.count, at: now)
         changed.formUnion(moved)
     }
 
@@ -133,8 +136,12 @@ struct PoolCoordinator: Sendable {
     /// Frees shards, answers waiting bots and gives permits, as far as time and decisions allow by now.
     mutating func advance(at now: Instant, into replies: inout [Reply]) {
         changed.formUnion(leases.expire(at: now))
-        if !hasReadAll { leases.excuseLapses(at: now) }
+        if !hasReadAll {
+            leases.excuseLapses(at: now)
+            standbys.excuseSilence(at: now)
+        }
         hasReadAll = hasReadAll || leases.isRead
+        promoteStandbys(at: now)
         if resize.isUnderWay {
             let waiting = connects.count { request, connect in
                 leases.shard(of: request) == nil && (!resize.isLive || connect.abilities.contains(.standBy))
@@ -158,6 +165,10 @@ struct PoolCoordinator: Sendable {
         for waiting in pacer.due(at: now) {
             replies.append((waiting.asker, .permit))
             let request = waiting.request.key
+            if standbys[waiting.session] != nil {
+                standbys.onPermit(for: waiting.session.shard, request: request)
+                continue
+            }
             for session in [waiting.session] + waiting.others
             where leases[session.shard]?.permitted != request {
                 leases.update(session.shard) { $0.permitted = request }
@@ -165,9 +176,11 @@ struct PoolCoordinator: Sendable {
             }
         }
         if supervisor.isDue(at: now) {
+            standbys.review(&leases, resize, at: now)
             changed.formUnion(
                 supervisor.review(
-                    &leases, resize, pacer, budget, discord, terms: terms, moveAfter: conditions.moveAfter,
+                    &leases, resize, pacer, budget, discord, standbySummary(at: now), terms: terms,
+                    moveAfter: conditions.moveAfter,
                     at: now))
             countGuilds(at: now)
         }
@@ -205,8 +218,12 @@ struct PoolCoordinator: Sendable {
         }
         record.size = wish.size(after: record.size, record.discord)
         budget.refill(&record, limit: identifyLimit(wish), pacer, at: conditions.time, now: now)
-        if let next = growth.next(record, limit: wish.growsTo, leases, at: now) {
-            _ = resize.request(next, leases.canAllSwitch ? .live : .stepwise)
+        if let next = growth.next(record, limit: wish.growsTo, leases, at: now), standbys.table.isEmpty {
+            let sizes = Dictionary(grouping: leases.held) { leases[$0]?.process }.values.map(\.count)
+            let hasRoom = supervisor.health.standbys.hasRoom(
+                toGrowBy: next - resize.counts.current, largestProcess: sizes.max() ?? 0)
+            _ = resize.request(
+                next, leases.canAllSwitch(hasRoom: hasRoom && conditions.allowsStandbys) ? .live : .stepwise)
         }
         record.reach = max(record.reach, UInt64(record.size?.shards ?? 0))
         resize.update(&record, leases, at: now)

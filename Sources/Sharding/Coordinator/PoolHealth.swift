@@ -32,6 +32,8 @@ package struct PoolHealth: Hashable, Sendable {
     package struct SparePlace: Hashable, Sendable {
         package var node: NodeID
         package var count: Int
+        /// How many of them can stand by.
+        package var room = 0
     }
 
     package var assumedBudget: IdentifyBudget?
@@ -47,9 +49,10 @@ package struct PoolHealth: Hashable, Sendable {
     package var sparePlaces: [SparePlace] = []
     /// A coordinator below feature level 3 has none.
     package var guilds: GuildTotal?
+    package var standbys = StandbySummary()
 
     static let loopsMax = 8
-    /// With 8 loops, the longest row stays below 700 bytes.
+    /// With 8 loops, the longest row stays below 800 bytes.
     static let sparePlacesMax = 16
 }
 
@@ -58,7 +61,8 @@ extension PoolHealth {
 }
 
 /// The fields in their order. Each optional one begins with a byte 0 or 1, and the loops with their count. The places of
-/// spares and the guilds are left out if nothing follows.
+/// spares, the guilds, and the standbys with the room at each place are left out if nothing follows. The byte after the guilds
+/// is 2 if there is no total.
 extension PoolHealth {
     func write(to writer: inout PayloadWriter) {
         writer.optional(assumedBudget) { writer, budget in
@@ -77,15 +81,19 @@ extension PoolHealth {
             writer.node(loop.node)
         }
         writer.varint(UInt64(spares))
-        guard !sparePlaces.isEmpty || guilds != nil else { return }
+        let hasStandbys = standbys != StandbySummary()
+        guard !sparePlaces.isEmpty || guilds != nil || hasStandbys else { return }
         writer.byte(UInt8(sparePlaces.count))
         for place in sparePlaces {
             writer.node(place.node)
             writer.varint(UInt64(place.count))
         }
-        guard let guilds else { return }
-        writer.varint(guilds.guilds)
-        writer.byte(guilds.isComplete ? 1 : 0)
+        guard guilds != nil || hasStandbys else { return }
+        writer.varint(guilds?.guilds ?? 0)
+        writer.byte(guilds.map { $0.isComplete ? 1 : 0 } ?? 2)
+        guard hasStandbys else { return }
+        standbys.write(to: &writer)
+        for place in sparePlaces { writer.varint(UInt64(place.room)) }
     }
 
     init(from reader: inout PayloadReader) {
@@ -109,8 +117,10 @@ extension PoolHealth {
             guard let node = reader.node(), let count = reader.varint() else { return }
             sparePlaces.append(SparePlace(node: node, count: Int(count)))
         }
-        if let total = reader.varint(), let isComplete = reader.flag() {
-            guilds = GuildTotal(guilds: total, isComplete: isComplete)
+        if let total = reader.varint(), let state = reader.byte(), state < 2 {
+            guilds = GuildTotal(guilds: total, isComplete: state == 1)
         }
+        standbys = StandbySummary(from: &reader)
+        for place in sparePlaces.indices { sparePlaces[place].room = Int(reader.varint() ?? 0) }
     }
 }

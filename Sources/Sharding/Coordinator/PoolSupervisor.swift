@@ -41,7 +41,7 @@ struct PoolSupervisor: Sendable {
     /// - Returns: the keys of the rows that changed.
     mutating func review(
         _ leases: inout LeaseTable, _ resize: Resize, _ pacer: IdentifyPacer, _ budget: DailyBudget,
-        _ discord: DiscordSchedule,
+        _ discord: DiscordSchedule, _ standbys: StandbySummary,
         terms: ShardTerms, moveAfter: Instant.Span, at now: Instant
     ) -> [Int] {
         // Time in which this node could not act does not count against a bot.
@@ -64,17 +64,21 @@ struct PoolSupervisor: Sendable {
         let ended = failover.review(
             &leases, backoff, patience: moveAfter > .zero && !pacer.isSpent ? moveAfter : nil, at: now)
         resizeWatch.review(
-            resize, leases, identifies: pacer.available, patience: terms.promise + terms.grace + .seconds(50),
+            resize, leases, standbys, identifies: pacer.available,
+            patience: terms.promise + terms.grace + .seconds(50),
             at: now)
         let (former, spares) = (health, failover.spareCounts(at: now))
+        let room = standbys.room == 0 ? [:] : failover.spareCounts(ableTo: .succeed, at: now)
+        // Those with the most room are the ones that an action looks for.
+        let places = spares.sorted { (room[$1.key] ?? 0, $0.key) < (room[$0.key] ?? 0, $1.key) }
         health = PoolHealth(
             assumedBudget: budget.shown(pacer), fatalCode: failover.fatalCode,
             isMassFailure: failover.isMassFailure,
             refusedToken: discord.refused.min(), stall: resizeWatch.stall,
             loops: Array(backoff.loops.prefix(PoolHealth.loopsMax)), spares: spares.values.reduce(0, +),
-            sparePlaces: spares.sorted { $0.key < $1.key }.prefix(PoolHealth.sparePlacesMax).map {
-                PoolHealth.SparePlace(node: $0.key, count: $0.value)
-            })
+            sparePlaces: places.prefix(PoolHealth.sparePlacesMax).map {
+                PoolHealth.SparePlace(node: $0.key, count: $0.value, room: room[$0.key] ?? 0)
+            }, standbys: standbys)
         return health == former ? ended : ended + [ShardRow.poolKey]
     }
 }

@@ -63,7 +63,7 @@ package struct ShardHolding: Hashable, Sendable {
             return WallTime(milliseconds: UInt64(max(0, Int64(clamping: moment.wall.milliseconds) + offset)))
         }
         session = lease.session.shown
-        isOver = lease.phase == .over || lease.phase == .freeing
+        isOver = lease.phase == .over && lease.switchedAt == nil || lease.phase == .freeing
         node = lease.node
         cluster = lease.cluster
         heardAt = lease.heardAt.map(wall) ?? WallTime(milliseconds: 0)
@@ -85,7 +85,7 @@ package struct ShardHolding: Hashable, Sendable {
 ///          idle since likewise: varint ms | clock varint ms | health
 /// 2 held   session 16 | flags 1 (1 over, 2 node) | node 16 | cluster 8 | heard, end, free: varint ms | report
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
-///          if known: process 4
+///          if known: process 4 | readiness
 /// 3 free   shard varint
 /// ```
 /// The sender's clock lets the receiver translate the other times to its own clock.
@@ -118,11 +118,13 @@ extension ShardRow {
             holding.report.write(to: &writer)
             writer.varint(clock.milliseconds)
             writer.varint(holding.turnAt.milliseconds)
-            guard holding.report.gateway != nil || holding.report.process != 0 else { break }
+            let hasProcess = holding.report.process != 0 || holding.report.hasReadiness
+            guard holding.report.gateway != nil || hasProcess else { break }
             GatewayState.write(holding.report.gateway, to: &writer)
             writer.byte(holding.isFromSnapshot ? 1 : 0)
             writer.varint(holding.darkSince.milliseconds)
-            if holding.report.process != 0 { writer.word32(holding.report.process) }
+            if hasProcess { writer.word32(holding.report.process) }
+            if holding.report.hasReadiness { holding.report.writeReadiness(to: &writer) }
         case .free(let shard):
             writer.byte(3)
             writer.varint(UInt64(shard))
@@ -161,6 +163,7 @@ extension ShardRow {
             holding.isFromSnapshot = reader.flag() == true
             holding.darkSince = WallTime(milliseconds: reader.varint() ?? 0)
             holding.report.process = reader.word32() ?? 0
+            holding.report.readReadiness(from: &reader)
             for time in [\ShardHolding.heardAt, \.darkSince, \.endsAt, \.freeAt, \.turnAt] {
                 holding[keyPath: time] = translated(holding[keyPath: time], sentAt: sentAt)
             }

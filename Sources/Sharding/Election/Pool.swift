@@ -111,6 +111,10 @@ struct Pool: Sendable {
             answer = coordinator?.resize(to: Int(clamping: shards), mode)
         case .release(let shard, let since, let reason):
             answer = coordinator?.release(shard, since: since, reason, at: now)
+        case .succeed(let shard, let since, let order):
+            answer = coordinator?.succeed(shard, since: since, order, at: now)
+        case .switchOver(let session, let time):
+            answer = coordinator?.switchOver(session, from: time, at: now)
         }
         if let answer { outbox.replies.append((asker, answer)) }
         if case .beat = question { return true }

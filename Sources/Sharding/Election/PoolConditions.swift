@@ -14,6 +14,8 @@ package struct PoolConditions: Sendable {
     package var mayExtendRegisters = true
     /// Whether that may become true within seconds, as in a new mesh.
     package var isLevelSettling = false
+    /// Whether the mesh has `Feature.standbys`.
+    package var allowsStandbys = true
     /// `Node.isBusy`.
     package var isBusy = false
 

@@ -15,7 +15,7 @@ struct Lease: Sendable {
     private(set) var session: SessionID
     /// Hashes of the bot's instance and of its cluster, zero without one (`ShardSlot`).
     let instance: UInt64
-    let cluster: UInt64
+    var cluster: UInt64
     var phase: Phase
     /// Whether a bot may know of it: an answer was sent, in this term or an earlier one.
     var isTold: Bool
@@ -42,12 +42,18 @@ struct Lease: Sendable {
     var isShort = false
     /// Set when an operator wants the bot to give the shard back. After `until`, its beats are refused.
     var leave: (reason: LeaveReason, until: Instant)?
+    /// Its bot has left the events from this time on to its standbys. Times of events are Discord's milliseconds.
+    var switchedAt: UInt64?
+    /// That time of the bot before it, until this one has begun; zero without one.
+    var beginsAt: UInt64 = 0
 
     /// A bot hears the wish with its next beat, and its handlers may take 10 s. Bots that do not know it are stopped afterwards.
     static let leaveSpan = Instant.Span.seconds(20)
 
     /// When the shard is freed although no spare asks for it.
     var expiry: Instant { isShort && phase == .held ? deadline + ShortLease.lapse : deadline }
+
+    func hasLapsed(at now: Instant) -> Bool { isShort && phase == .held && deadline <= now }
 
     var bot: BotPlace? { node.map { BotPlace(node: $0, instance: instance) } }
 
@@ -77,6 +83,8 @@ struct Lease: Sendable {
     var slot: ShardSlot {
         phase == .freeing
             ? ShardSlot(session: nil, instance: instance)
-            : ShardSlot(session: session, instance: instance, cluster: cluster, isShort: isShort)
+            : ShardSlot(
+                session: session, instance: instance, cluster: beginsAt == 0 ? cluster : 0, isShort: isShort,
+                beginsAt: beginsAt)
     }
 }

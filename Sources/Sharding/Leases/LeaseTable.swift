@@ -62,9 +62,13 @@ struct LeaseTable: Sendable {
     /// Whether a session holds a shard.
     var isHeld: Bool { leases.contains { $0?.phase == .held } }
 
-    /// Whether there are bots, and all of them can change to another count while they run.
-    var canAllSwitch: Bool {
-        isHeld && leases.allSatisfy { $0.map { $0.phase != .held || $0.report.switching != nil } ?? true }
+    /// Whether there are bots, and all of them can change to another count while they run, or leave that to standbys.
+    func canAllSwitch(hasRoom: Bool) -> Bool {
+        isHeld
+            && leases.allSatisfy {
+                $0.map { $0.phase != .held || $0.report.switching != nil || $0.report.hasGate && hasRoom }
+                    ?? true
+            }
     }
 
     /// The shards that a session holds, in order.
@@ -131,6 +135,11 @@ struct LeaseTable: Sendable {
     /// Whether the register has this lease, with its present count of shards.
     func isWritten(_ shard: Int) -> Bool { slot(shard)?.session == leases[shard]?.session }
 
+    /// Whether the next coordinator might find this session in its slot.
+    func mayHaveInSlot(_ session: SessionID) -> Bool {
+        session.shard < reach && slot(session.shard).map { $0.session?.isSame(as: session) == true } ?? true
+    }
+
     private func slot(_ shard: Int) -> ShardSlot? {
         blocks[shard / SlotBlock.shards].standing?.slots[shard % SlotBlock.shards]
     }
@@ -161,6 +170,12 @@ struct LeaseTable: Sendable {
     /// The bot on a shard has changed to the count of shards with this generation.
     mutating func move(_ shard: Int, to generation: UInt8) {
         leases[shard]?.move(to: generation)
+        enqueue(shard / SlotBlock.shards)
+    }
+
+    /// The standby on a shard knows when to begin.
+    mutating func onBegin(of shard: Int) {
+        leases[shard]?.beginsAt = 0
         enqueue(shard / SlotBlock.shards)
     }
 
@@ -216,12 +231,17 @@ struct LeaseTable: Sendable {
     /// Frees one shard whose short lease has lapsed, because a spare asks.
     mutating func reclaim(at now: Instant) -> Int? {
         guard now >= nextReclaim else { return nil }
-        let lapsed = leases.firstIndex {
-            $0.map { $0.isShort && $0.phase == .held && $0.deadline <= now } ?? false
-        }
+        let lapsed = leases.firstIndex { $0?.hasLapsed(at: now) == true }
         // The pause keeps many spares from searching a large pool all the time.
         if let lapsed { free(lapsed) } else { nextReclaim = now + .milliseconds(100) }
         return lapsed
+    }
+
+    /// The same for the one shard that a standby waits for.
+    mutating func reclaim(_ shard: Int, at now: Instant) -> Int? {
+        guard now >= nextReclaim, self[shard]?.hasLapsed(at: now) == true else { return nil }
+        free(shard)
+        return shard
     }
 
     /// Bots could not renew until now, so they go before the spares.
@@ -318,6 +338,7 @@ struct LeaseTable: Sendable {
                 session: session, instance: slot.instance, cluster: slot.cluster, phase: .held, isTold: true,
                 formerDeadline: formerDeadline, deadline: inheritedDeadline, promisedUntil: inheritedDeadline)
             leases[shard]?.isShort = slot.isShort
+            leases[shard]?.beginsAt = slot.beginsAt
             shards[session.request] = shard
             nextExpiry = min(nextExpiry, inheritedDeadline)
             return true

@@ -10,6 +10,8 @@ package struct ShardSlot: Hashable, Sendable {
     package var cluster: UInt64 = 0
     /// Whether every promise that may run on this shard is that of a `ShortLease`.
     package var isShort = false
+    /// `Lease.beginsAt`. While there is one, it stands in the place of `cluster`.
+    package var beginsAt: UInt64 = 0
 }
 
 /// The register of 20 shards, and the term under which they are served. Each change compares the whole value.
@@ -44,7 +46,8 @@ package struct SlotBlock: Hashable, Sendable {
 }
 
 /// `format 1 | term varint | 20 slots: flags 1 | session 16 | instance 8 | cluster 8`. The flags say which of
-/// the three are there: 1, 2 and 4. Flag 8 marks a short lease.
+/// the three are there: 1, 2 and 4. Flag 8 marks a short lease. With flag 16, the time at which a standby begins stands in
+/// the place of the cluster.
 extension SlotBlock {
     private static let format: UInt8 = 1
 
@@ -53,12 +56,13 @@ extension SlotBlock {
         writer.byte(Self.format)
         writer.varint(term)
         for (slot, unknown) in zip(slots, unknownFlags) {
-            writer.byte(
-                (slot.session == nil ? 0 : 1) | (slot.instance == 0 ? 0 : 2) | (slot.cluster == 0 ? 0 : 4)
-                    | (slot.isShort ? unknown | 8 : unknown))
+            let last = slot.beginsAt == 0 ? slot.cluster : slot.beginsAt
+            var flags: UInt8 = (slot.session == nil ? 0 : 1) | (slot.instance == 0 ? 0 : 2)
+            flags |= (last == 0 ? 0 : 4) | (slot.isShort ? 8 : 0)
+            writer.byte(flags | (slot.beginsAt == 0 ? 0 : 16) | unknown)
             if let session = slot.session { writer.session(session) }
             if slot.instance != 0 { writer.word64(slot.instance) }
-            if slot.cluster != 0 { writer.word64(slot.cluster) }
+            if last != 0 { writer.word64(last) }
         }
         return writer.bytes + tail
     }
@@ -70,7 +74,7 @@ extension SlotBlock {
         self.init(term: term)
         for place in slots.indices {
             guard let flags = reader.byte() else { return nil }
-            unknownFlags[place] = flags & ~15
+            unknownFlags[place] = flags & ~31
             slots[place].isShort = flags & 8 != 0
             if flags & 1 != 0 {
                 guard let session = reader.session() else { return nil }
@@ -81,8 +85,8 @@ extension SlotBlock {
                 slots[place].instance = instance
             }
             if flags & 4 != 0 {
-                guard let cluster = reader.word64() else { return nil }
-                slots[place].cluster = cluster
+                guard let last = reader.word64() else { return nil }
+                if flags & 16 == 0 { slots[place].cluster = last } else { slots[place].beginsAt = last }
             }
         }
         tail = reader.tail()

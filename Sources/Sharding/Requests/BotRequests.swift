@@ -24,7 +24,7 @@ struct BotRequests: Sendable {
         var isBeingGranted = false
         /// Whether its bot was told to ask again, and the request is kept for that.
         var isParked: Bool { isBeingGranted && id == nil }
-        var isEnd: Bool { if case .end = question { true } else { false } }
+        var isEnd: Bool { question.endedSession != nil }
         /// Whether it is of use even if its answer is lost.
         var givesBack: Bool { if case .giveBack = question { true } else { isEnd } }
     }
@@ -93,7 +93,7 @@ struct BotRequests: Sendable {
     mutating func ask(
         _ id: RequestID?, _ application: ApplicationID, _ question: ShardQuestion, at now: Instant
     ) -> Message? {
-        if case .end(let session, _) = question { confirmed?.forget(session) }
+        if let session = question.endedSession { confirmed?.forget(session) }
         if case .connect(_, _, _, let abilities, _) = question, abilities.contains(.shortLease) {
             self[route: application].hasShortLeases = true
         }
@@ -255,7 +255,7 @@ struct BotRequests: Sendable {
                 switch request.question {
                 case .identify: Self.identifyPatience
                 case .giveBack: Self.returnPatience
-                case .end where request.id == nil: Self.returnPatience
+                case _ where request.isEnd && request.id == nil: Self.returnPatience
                 default: request.isParked ? Self.parkingPatience : Self.patience
                 }
             if now - request.since >= patience, request.isBeingGranted || request.isEnd, let id = request.id {

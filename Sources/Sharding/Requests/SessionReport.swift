@@ -18,12 +18,33 @@ package struct SessionReport: Hashable, Sendable {
     package var process: UInt32 = 0
     /// nil unless the bot wants a share of Discord's global limit. It follows `process` in the tail of a beat.
     package var rest: RestDemand?
+    /// Whether the bot can stop or begin to handle events at a given time. This and the next two end the tail.
+    package var hasGate = false
+    /// How many guilds its library has yet to load; zero once that is ready.
+    package var loadingGuilds: UInt32 = 0
+    /// nil unless the bot stands by for the holder of its shard.
+    package var standby: StandbyReport?
 
     package init() {}
 }
 
 /// `guilds: there 1, then varint | latency, loop delay likewise | extra: count varint, bytes | switching: there 1, then it`
 extension SessionReport {
+    var hasReadiness: Bool { hasGate || loadingGuilds > 0 || standby != nil }
+
+    /// `gate 1 | loading guilds varint | standby: there 1, then it`
+    func writeReadiness(to writer: inout PayloadWriter) {
+        writer.byte(hasGate ? 1 : 0)
+        writer.varint(UInt64(loadingGuilds))
+        writer.optional(standby) { $1.write(to: &$0) }
+    }
+
+    mutating func readReadiness(from reader: inout PayloadReader) {
+        hasGate = reader.flag() == true
+        loadingGuilds = UInt32(clamping: reader.varint() ?? 0)
+        standby = reader.optional { StandbyReport(from: &$0) }?.value
+    }
+
     func write(to writer: inout PayloadWriter) {
         writer.optional(guilds) { $0.varint($1) }
         writer.optional(latency) { $0.varint($1) }

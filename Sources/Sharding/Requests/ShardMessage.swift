@@ -23,6 +23,7 @@ package enum ShardMessage: Hashable, Sendable {
         switch self {
         case .question(let number, let application, .beat(let session, var report)):
             (report.gateway, report.process, report.rest) = (nil, 0, nil)
+            (report.hasGate, report.loadingGuilds, report.standby) = (false, 0, nil)
             return .question(number, application, .beat(session, report))
         case .question(
             let number, let application, .connect(let request, let instance, let cluster, let abilities, _)):
@@ -51,6 +52,18 @@ package enum ShardQuestion: Hashable, Sendable {
     case resize(UInt64, ResizeMode)
     /// An operator wants a shard back from the session that began at `since` (`Rollout`).
     case release(Int, since: WallTime, LeaveReason)
+    /// The same, with standbys.
+    case succeed(Int, since: WallTime, StandbyOrder)
+    /// The bot leaves the events from this time on to its standbys.
+    case switchOver(SessionID, from: UInt64)
+
+    /// The session that its bot gives up with this.
+    var endedSession: SessionID? {
+        switch self {
+        case .end(let session, _), .switchOver(let session, _): session
+        default: nil
+        }
+    }
 }
 
 package enum CoordinatorAnswer: Hashable, Sendable {
@@ -183,12 +196,13 @@ extension ShardQuestion {
             writer.byte(2)
             writer.session(session)
             report.write(to: &writer)
-            let hasProcess = report.process != 0 || report.rest != nil
+            let hasProcess = report.process != 0 || report.rest != nil || report.hasReadiness
             if report.gateway != nil || hasProcess { GatewayState.write(report.gateway, to: &writer) }
             if hasProcess { writer.word32(report.process) }
-            if let rest = report.rest {
-                for number in [rest.limit, rest.demand] { writer.varint(UInt64(number)) }
+            if report.rest != nil || report.hasReadiness {
+                for number in [report.rest?.limit, report.rest?.demand] { writer.varint(UInt64(number ?? 0)) }
             }
+            if report.hasReadiness { report.writeReadiness(to: &writer) }
         case .end(let session, let handover):
             writer.byte(3)
             writer.session(session)
@@ -213,6 +227,16 @@ extension ShardQuestion {
             writer.varint(UInt64(shard))
             writer.varint(since.milliseconds)
             writer.byte(reason == .restart ? 1 : 0)
+        case .succeed(let shard, let since, let order):
+            writer.byte(8)
+            writer.varint(UInt64(shard))
+            writer.varint(since.milliseconds)
+            writer.word32(order.serial)
+            writer.node(order.node)
+        case .switchOver(let session, let time):
+            writer.byte(9)
+            writer.session(session)
+            writer.varint(time)
         }
     }
 
@@ -231,6 +255,14 @@ extension ShardQuestion {
             self = .release(Int(shard), since: WallTime(milliseconds: since), restarts ? .restart : .move)
             return
         }
+        if kind == 8 {
+            guard let shard = reader.varint(), let since = reader.varint(), let serial = reader.word32(),
+                let node = reader.node()
+            else { return nil }
+            self = .succeed(
+                Int(shard), since: WallTime(milliseconds: since), StandbyOrder(serial: serial, node: node))
+            return
+        }
         guard let session = reader.session() else { return nil }
         switch kind {
         case 1:
@@ -246,6 +278,7 @@ extension ShardQuestion {
             if let limit = reader.varint(), let demand = reader.varint() {
                 report.rest = RestDemand(limit: limit, demand: demand)
             }
+            report.readReadiness(from: &reader)
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }
@@ -263,6 +296,9 @@ extension ShardQuestion {
             turn.isFirst = reader.byte() == 1
             self = .identify(session, age: age, turn)
         case 5: self = .giveBack(session)
+        case 9:
+            guard let time = reader.varint() else { return nil }
+            self = .switchOver(session, from: time)
         default: return nil
         }
     }

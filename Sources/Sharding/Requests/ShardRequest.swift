@@ -16,6 +16,10 @@ package enum ShardRequest: Hashable, Sendable {
     case resize(ApplicationID, shards: Int, ResizeMode)
     /// A step of a restart or an evacuation. `since` names the session (`ShardPool.Holder.since`).
     case release(ApplicationID, shard: Int, since: WallTime, LeaveReason)
+    /// The same step with standbys.
+    case succeed(ApplicationID, shard: Int, since: WallTime, StandbyOrder)
+    /// `GET /disconnect` with `switched_at`: the bot leaves the events from that time on to its standbys.
+    case switchOver(ApplicationID, SessionID, from: UInt64)
 }
 
 /// What a bot can do, as the headers of its `/connect` say.
@@ -34,6 +38,10 @@ package struct BotAbilities: OptionSet, Hashable, Sendable {
     package static let lastResort = BotAbilities(rawValue: 8)
     /// `Rollcall-Lease: short`, at a node with `--failover fast`.
     package static let shortLease = BotAbilities(rawValue: 16)
+    /// `Rollcall-Room`: it can load a shard beside its holder (`Standbys`).
+    package static let succeed = BotAbilities(rawValue: 32)
+    /// `Rollcall-Room: elastic`: its host offers more places when the pool grows.
+    package static let multiply = BotAbilities(rawValue: 64)
 }
 
 /// The turn to identify that a process needs.

@@ -147,7 +147,7 @@ struct Resize: Sendable {
         }
         let unable = (0..<former).count { shard in
             guard isLive, let lease = leases[shard], lease.hasBeaten else { return false }
-            return counts.isFormer(lease.session) && lease.report.switching == nil
+            return counts.isFormer(lease.session) && lease.report.switching == nil && !lease.report.hasGate
         }
         return ResizeProgress(
             formerShards: former, movedShards: moved, missingBots: missingBots, unableBots: unable)
@@ -194,7 +194,7 @@ struct Resize: Sendable {
         _ shard: Int, canStandBy: Bool, _ leases: LeaseTable, at now: Instant
     ) -> Place? {
         let group = shard % counts.groups
-        if let first = leases[group], first.phase != .freeing,
+        if let first = leases[group], first.phase != .freeing, !hasSucceeded(first),
             isLive || isChanging(at: now) && !counts.isFormer(first.session)
         {
             // The bot of the group runs on, or its instance is back.
@@ -210,6 +210,11 @@ struct Resize: Sendable {
             if lease.mayHaveFormer(at: now) { return nil }
         }
         return (shard, isFormer ? counts.generation ^ 1 : counts.generation)
+    }
+
+    /// Whether the first shard of a group has the new count in a process of its own, so that no bot handles former events.
+    private func hasSucceeded(_ first: Lease) -> Bool {
+        first.report.hasGate && !counts.isFormer(first.session)
     }
 
     /// Whether the shards of a group are still granted under the former count.
@@ -229,14 +234,18 @@ struct Resize: Sendable {
     /// Ends the pass, and tells the bots of the next groups to stop.
     /// - Parameters:
     ///   - buckets: `max_concurrency`. Groups move side by side only if their shards identify in different buckets.
+    ///   - standbys: the shards that have a standby, or room for one.
+    ///   - lacksRoom: whether the next standby waits for a place, and none will become free.
     /// - Returns: the shards that changed.
     mutating func endPass(
-        _ leases: inout LeaseTable, _ pacer: IdentifyPacer, buckets: Int, at now: Instant
+        _ leases: inout LeaseTable, _ pacer: IdentifyPacer, buckets: Int, standbys: Int = 0,
+        lacksRoom: Bool = false, at now: Instant
     ) -> [Int] {
         guard cursor != nil else { return [] }
         cursor = nil
         if isLive {
-            missingBots = max((0..<counts.current).count { leases[$0] == nil } - waiting, 0)
+            missingBots = max(
+                (0..<counts.current).count { leases[$0] == nil } - waiting - standbys, lacksRoom ? 1 : 0)
             return []
         }
         guard !state.isEnding else { return [] }
@@ -325,7 +334,7 @@ extension Resize {
     /// Whether the bot of a session has to wait, because another one may still handle its events.
     func isStandby(_ session: SessionID, _ leases: LeaseTable, at now: Instant) -> Bool {
         let group = session.shard % counts.groups
-        guard group != session.shard, let first = leases[group] else { return false }
+        guard group != session.shard, let first = leases[group], !hasSucceeded(first) else { return false }
         return isLive || isChanging(at: now) || first.session.generation != session.generation
     }
 

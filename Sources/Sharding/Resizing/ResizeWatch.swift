@@ -10,6 +10,7 @@ package struct ResizeStall: Hashable, Sendable {
         /// In a live resize, a bot has no connection under the new count.
         case notReady
         case noTurn
+        case standbyFailed
     }
 
     package var cause: Cause
@@ -21,18 +22,33 @@ struct ResizeWatch: Sendable {
     private(set) var stall: ResizeStall?
     /// The most progress so far. A bot that fails again and again does not raise it.
     private var best: (steps: Int, at: Instant)?
+    private var loadingGuilds = 0
 
     /// - Parameter patience: longer than a lease, because a bot that stops need not say so.
     mutating func review(
-        _ resize: Resize, _ leases: LeaseTable, identifies: UInt64?, patience: Instant.Span, at now: Instant
+        _ resize: Resize, _ leases: LeaseTable, _ standbys: StandbySummary, identifies: UInt64?,
+        patience: Instant.Span, at now: Instant
     ) {
         guard let progress = resize.progress(leases) else { return self = ResizeWatch() }
+        if let failure = standbys.failure, standbys.count == 0 {
+            return stall = ResizeStall(cause: .standbyFailed, shard: failure.shard)
+        }
+        if standbys.loadingGuilds != exchange(&loadingGuilds, with: standbys.loadingGuilds),
+            standbys.failure == nil
+        {
+            best?.at = now
+        }
         let counts = resize.counts
         let ready = leases.held.count { leases[$0]?.report.switching?.readyFor == UInt64(counts.current) }
         let former = (0..<leases.reach).count { leases[$0].map { counts.isFormer($0.session) } ?? false }
         let steps = 2 * progress.movedShards + ready - former
         guard let best, steps <= best.steps else { return (best, stall) = ((steps, now), nil) }
-        guard now - best.at >= patience else { return }
+        guard now - best.at >= patience else { return stall = nil }
+        if standbys.ready < standbys.count, identifies != 0 {
+            return stall = ResizeStall(
+                cause: .notReady,
+                shard: leases.held.first { leases[$0].map { counts.isFormer($0.session) } == true } ?? 0)
+        }
         let isSpent = identifies ?? .max < counts.size(of: 0)
         stall = isSpent ? ResizeStall(cause: .noIdentifies, shard: 0) : Self.cause(resize, leases, at: now)
     }

@@ -26,7 +26,7 @@ extension Route {
             .shards, .scale, .events, .history, .availability, .action, .checkAction, .metrics, .page:
             .read
         case .leave, .drain, .forget, .forgetCluster, .resize, .testWebhooks: .operate
-        case .rotateKey, .admit, .restart, .evacuate, .undrain, .cancelAction: .host
+        case .rotateKey, .admit, .restart, .rebalance, .evacuate, .undrain, .cancelAction: .host
         }
     }
 

@@ -52,6 +52,15 @@ extension JSONWriter {
             null()
         }
         field("spares", pool.spares)
+        let standbys = pool.health.standbys
+        if standbys.count > 0 {
+            key("standbys")
+            object { json in
+                json.field("shards", standbys.count)
+                json.field("ready_shards", standbys.ready)
+            }
+        }
+        if standbys.loadingGuilds > 0 { field("loading_guilds", standbys.loadingGuilds) }
         field("restart_led_by", pool.restart?.leader)
         key("counts")
         object { json in

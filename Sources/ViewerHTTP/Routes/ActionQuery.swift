@@ -35,6 +35,7 @@ struct ActionQuery {
     func goal(_ kind: ActionTicket.Kind, application: String) throws(Mistake) -> Rollout.Goal {
         switch kind {
         case .evacuation: return .evacuate
+        case .rebalance: return .rebalance(application: application)
         case .drain: return .drain
         case .leave: return .leave
         case .resize: return .resize(application: application, shards: try shards(), mode)
@@ -54,6 +55,7 @@ struct ActionQuery {
         options.timeout = try span("timeout", 15...86_400, "15s to 24h") ?? .seconds(usual)
         options.soak = try span("soak", 1...3_600, "1s to 1h") ?? options.soak
         options.isForced = isForced
+        options.allowsStandbys = target.first("standby") != "false"
         return options
     }
 

@@ -31,7 +31,7 @@ final class ClusterSessions: Sendable {
                 state.clusters[session] = cluster
                 state.sessions[cluster, default: [:]][session] = now + UInt64(max(promise.nanoseconds, 0))
                 return (cluster, false)
-            case (.disconnect(_, let session, _), .done):
+            case (.disconnect(_, let session, _), .done), (.switchOver(_, let session, _), .done):
                 guard let cluster = state.clusters.removeValue(forKey: session) ?? named else { return nil }
                 state.sessions[cluster]?[session] = nil
                 return state.holdsShard(cluster, at: now) ? nil : (cluster, true)

@@ -7,7 +7,7 @@ import Sharding
 
 /// The routes of actions (docs/actions.md).
 extension Responder {
-    /// A restart or an evacuation is answered when it has begun, any other action when it has ended.
+    /// An action that moves shards is answered when it has begun, any other action when it has ended.
     func start(_ kind: ActionTicket.Kind, of application: String? = nil, _ call: Call, _ loop: any EventLoop)
         -> Answering
     {
@@ -47,7 +47,7 @@ extension Responder {
         do throws(ActionQuery.Mistake) {
             guard kind != nil || name == "forget" else {
                 throw ActionQuery.Mistake(
-                    text: "kind must be restart, evacuation, drain, leave, resize or forget")
+                    text: "kind must be restart, evacuation, rebalance, drain, leave, resize or forget")
             }
             if let kind {
                 let goal = try query.goal(

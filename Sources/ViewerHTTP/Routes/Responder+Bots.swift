@@ -47,6 +47,9 @@ extension Responder {
         if call.head.headers.contains(name: "rollcall-standby") { abilities.insert(.standBy) }
         if call.head.headers.contains(name: "rollcall-identify") { abilities.insert(.askForTurn) }
         if call.head.headers.contains(name: "rollcall-failed") { abilities.insert(.lastResort) }
+        if let room = call.head.headers.first(name: "rollcall-room") {
+            abilities.formUnion(room == "elastic" ? [.succeed, .multiply] : .succeed)
+        }
         if wantsShortLease(call) { abilities.insert(.shortLease) }
         let waiter = call.process.map { "\($0)/\(call.head.headers.first(name: "rollcall-place") ?? "0")" }
         let request = ShardRequest.connect(
@@ -78,6 +81,9 @@ extension Responder {
         guard let session = beat.session else { return .now(Self.notFound) }
         var report = beat.report
         report.process = Shards.tag(call.process ?? "")
+        report.standby?.instance = Shards.hash(call.head.headers.first(name: "rollcall-instance"))
+        report.standby?.cluster = Shards.hash(call.head.headers.first(name: "rollcall-cluster"))
+        report.standby?.wantsShortLease = wantsShortLease(call)
         return ask(.beat(call.bots, session, report), call, loop, dropped: beat.dropped)
     }
 
@@ -86,7 +92,13 @@ extension Responder {
             return .now(.unprocessable([.missingSession]))
         }
         guard let session = SessionID(text) else { return .now(Self.notFound) }
-        return ask(.disconnect(call.bots, session), call, loop)
+        guard let time = call.target.first("switched_at") else {
+            return ask(.disconnect(call.bots, session), call, loop)
+        }
+        guard let time = UInt64(time), (1...PayloadReader.numberMax).contains(time) else {
+            return .now(.detail("switched_at must be milliseconds since 1970", .badRequest))
+        }
+        return ask(.switchOver(call.bots, session, from: time), call, loop)
     }
 
     /// Ends a session like `/disconnect`, and keeps the body for the next bot on the shard.

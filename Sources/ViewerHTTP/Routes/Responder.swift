@@ -95,6 +95,7 @@ struct Responder: Sendable {
         case .testWebhooks: testWebhooks(loop)
         case .history, .availability: history(call, loop)
         case .restart: start(.restart, of: Route.restartedName(in: call.target.path), call, loop)
+        case .rebalance: start(.rebalance, of: Route.rebalancedName(in: call.target.path), call, loop)
         case .evacuate: start(.evacuation, call, loop)
         case .checkAction: checkAction(call, loop)
         case .undrain: undrain(call, loop)

@@ -6,7 +6,7 @@ enum Route: Int, CaseIterable, Sendable {
     case connect, beat, disconnect, handover, identify, place, calls, call, totals, shardStatus
     case status, members, fleets, overview, fleet, oneCluster, shards, scale, events
     case leave, drain, forget, forgetCluster, resize, rotateKey, admit, testWebhooks
-    case history, availability, restart, evacuate, undrain, action, cancelAction, checkAction
+    case history, availability, restart, rebalance, evacuate, undrain, action, cancelAction, checkAction
     case metrics, health, ready, joined
     case page, asset
 
@@ -68,6 +68,8 @@ enum Route: Int, CaseIterable, Sendable {
                 self = .resize
             } else if Self.restartedName(in: path) != nil {
                 self = .restart
+            } else if Self.rebalancedName(in: path) != nil {
+                self = .rebalance
             } else {
                 return nil
             }
@@ -119,6 +121,7 @@ enum Route: Int, CaseIterable, Sendable {
         case .checkAction: "/v1/action/check"
         case .joined: "/readyz/joined"
         case .restart: "/v1/shards/{application}/restart"
+        case .rebalance: "/v1/shards/{application}/rebalance"
         case .metrics: "/metrics"
         case .health: "/healthz"
         case .ready: "/readyz"
@@ -131,7 +134,8 @@ enum Route: Int, CaseIterable, Sendable {
     var method: HTTPMethod {
         switch self {
         case .register, .heartbeat, .leave, .drain, .forget, .forgetCluster, .resize, .rotateKey, .admit,
-            .beat, .handover, .identify, .place, .call, .restart, .evacuate, .undrain, .cancelAction,
+            .beat, .handover, .identify, .place, .call, .restart, .rebalance, .evacuate, .undrain,
+            .cancelAction,
             .testWebhooks:
             .POST
         default: .GET
@@ -166,6 +170,10 @@ enum Route: Int, CaseIterable, Sendable {
 
     static func restartedName(in path: Substring) -> String? {
         name(in: path.utf8, between: "/v1/shards/".utf8, and: "/restart".utf8)
+    }
+
+    static func rebalancedName(in path: Substring) -> String? {
+        name(in: path.utf8, between: "/v1/shards/".utf8, and: "/rebalance".utf8)
     }
 
     private static func name(

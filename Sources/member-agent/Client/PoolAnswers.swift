@@ -20,13 +20,15 @@ struct PoolAnswer: Decodable {
     var largestGuildCount: Int?
     var identify: IdentifyAnswer?
     var restartLedBy: String?
+    var standbys: StandbysAnswer?
+    var loadingGuilds: Int?
     /// In order. Shards that are not listed are free.
     var shards: [PoolShardAnswer]
 
     private enum CodingKeys: CodingKey {
         case name, totalShards, hasMajority, isStale, source, resize, recommendedShards, wishedShards,
             shouldGrow,
-            largestGuildCount, identify, restartLedBy, columns, rows, shardStates
+            largestGuildCount, identify, restartLedBy, standbys, loadingGuilds, columns, rows, shardStates
     }
 
     init(from decoder: any Decoder) throws {
@@ -37,6 +39,8 @@ struct PoolAnswer: Decodable {
         isStale = try values.decodeIfPresent(Bool.self, forKey: .isStale)
         source = try values.decodeIfPresent(String.self, forKey: .source)
         restartLedBy = try values.decodeIfPresent(String.self, forKey: .restartLedBy)
+        standbys = try values.decodeIfPresent(StandbysAnswer.self, forKey: .standbys)
+        loadingGuilds = try values.decodeIfPresent(Int.self, forKey: .loadingGuilds)
         resize = try values.decodeIfPresent(ResizeAnswer.self, forKey: .resize)
         recommendedShards = try values.decodeIfPresent(Int.self, forKey: .recommendedShards)
         wishedShards = try values.decodeIfPresent(Int.self, forKey: .wishedShards)
@@ -68,6 +72,11 @@ struct ResizeAnswer: Decodable {
     var unableBots: Int
     /// Why it makes no progress; nil while it does.
     var stall: String? = nil
+}
+
+struct StandbysAnswer: Decodable {
+    var shards: Int
+    var readyShards: Int
 }
 
 /// Discord's daily limit of identifies for an application.

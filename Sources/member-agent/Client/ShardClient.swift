@@ -5,6 +5,7 @@ import Membership
 import NIOCore
 import NIOHTTP1
 import ShardRunner
+import Sharding
 import Synchronization
 
 /// What `exec` asks of the sidecar for its program (docs/bots.md).
@@ -30,6 +31,8 @@ struct ShardClient: Sendable {
     /// Further fields for a beat, each after a comma.
     var figures = ""
     var wantsShortLease = false
+    /// Whether the host offers more places when the pool grows.
+    var isElastic = false
     var lifelines: Lifelines?
     let choice = Choice()
 
@@ -39,10 +42,13 @@ struct ShardClient: Sendable {
     func ask(_ request: NodeRequest) async -> NodeAnswer {
         do {
             switch request {
-            case .connect(let place, let hasFailed):
-                return .granted(try await connect(place, hasFailed: hasFailed))
-            case .beat(let session, let health, let limit):
-                return try await beat(session, health: health, within: limit)
+            case .connect(let place, let hasFailed, let canStandBy):
+                return .granted(try await connect(place, hasFailed: hasFailed, canStandBy: canStandBy))
+            case .beat(let session, let health, let limit, let gate):
+                return try await beat(session, health: health, gate: gate, within: limit)
+            case .switchOver(let session, let time):
+                let path = "/disconnect?session_id=\(PercentEncoding.segment(session))&switched_at=\(time)"
+                _ = try await send(HTTPRequest(path: path), within: .seconds(4))
             case .identify(let sessions, let seconds): try await identify(sessions, seconds: seconds)
             case .turn(let session, let isFirst): try await identify([session], seconds: 1, isFirst: isFirst)
             case .disconnect(let session): await disconnect(session)
@@ -54,23 +60,33 @@ struct ShardClient: Sendable {
     }
 
     /// - Parameter place: which one of its shards the program asks for, from 0.
-    func connect(_ place: Int, hasFailed: Bool = false) async throws(ShardRefusal) -> ShardGrant {
+    func connect(_ place: Int, hasFailed: Bool = false, canStandBy: Bool = false) async throws(ShardRefusal)
+        -> ShardGrant
+    {
         await returnIfDue()
         var headers: HTTPHeaders = ["Rollcall-Identify": "ask", "Rollcall-Place": "\(place)"]
         if hasFailed { headers.add(name: "Rollcall-Failed", value: "1") }
-        if wantsShortLease { headers.add(name: "Rollcall-Lease", value: "short") }
-        if let instance {
-            headers.add(name: "Rollcall-Instance", value: "\(instance)/\(place)")
-        }
+        if canStandBy { headers.add(name: "Rollcall-Room", value: isElastic ? "elastic" : "1") }
+        headers.add(contentsOf: terms(of: place))
         let (answer, end) = try await send(
             HTTPRequest(path: "/connect", headers: headers), within: .seconds(10))
         guard let shard = ConnectAnswer(answer.body) else {
             throw ShardRefusal(status: answer.status, text: "it sent an unexpected answer")
         }
         lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
-        return ShardGrant(
+        var grant = ShardGrant(
             session: shard.sessionId, shard: shard.shardId, shards: shard.maxShards, end: end,
             span: ConnectAnswer.span(in: answer))
+        grant.hold = answer.headers.contains(name: "Rollcall-Hold-Seconds") ? ShortLease.lapse : .zero
+        grant.isStandby = shard.standby == true
+        return grant
+    }
+
+    /// The headers that a standby repeats in its beats, for the next coordinator.
+    private func terms(of place: Int) -> HTTPHeaders {
+        var headers: HTTPHeaders = wantsShortLease ? ["Rollcall-Lease": "short"] : [:]
+        if let instance { headers.add(name: "Rollcall-Instance", value: "\(instance)/\(place)") }
+        return headers
     }
 
     /// A spare goes back to the first node after a while, and at once if that has drained this host.
@@ -97,10 +113,13 @@ struct ShardClient: Sendable {
         _ = try await send(HTTPRequest(method: .POST, path: path), within: .seconds(50))
     }
 
-    func beat(_ session: String, health: ProgramHealth.State?, within limit: Instant.Span)
+    func beat(
+        _ session: String, health: ProgramHealth.State?, gate: GateReport = GateReport(),
+        within limit: Instant.Span
+    )
         async throws(ShardRefusal) -> NodeAnswer
     {
-        let fields =
+        var fields =
             switch health {
             case nil: ""
             case .starting: #","gateway_state":"starting""#
@@ -109,8 +128,13 @@ struct ShardClient: Sendable {
             case .disconnected(let code?): #","gateway_state":"disconnected","close_code":\#(code)"#
             case .hung(let seconds): #","gateway_state":"hung","hung_seconds":\#(seconds)"#
             }
+        if gate.hasGate { fields += #","has_gate":true"# }
+        if gate.loadingGuilds > 0 { fields += #","loading_guilds":\#(gate.loadingGuilds)"# }
+        if let standby = gate.standby { fields += #","standby_for":\#(standby.shards)"# }
         let body = Array("{\"session_id\":\(JSONText.quoted(session))\(fields)\(figures)}".utf8)
-        let request = HTTPRequest(method: .POST, path: "/beat", body: body)
+        let request = HTTPRequest(
+            method: .POST, path: "/beat", headers: gate.standby.map { terms(of: $0.place) } ?? [:], body: body
+        )
         if choice.place.load(ordering: .relaxed) != 0 {
             // A copy of the beat shows when the preferred node works again, without risking the lease.
             Task {
@@ -123,7 +147,10 @@ struct ShardClient: Sendable {
         let share = answer.headers.first(name: "Rollcall-Rest-Share").flatMap(Double.init)
         return .renewed(
             until: end, isAskedToLeave: answer.headers.contains(name: "Rollcall-Leave"),
-            restShare: share.flatMap { $0 > 0 && $0.isFinite ? $0 : nil })
+            restShare: share.flatMap { $0 > 0 && $0.isFinite ? $0 : nil },
+            order: answer.headers.first(name: "Rollcall-Switch").flatMap {
+                $0 == "now" ? .now : $0.hasPrefix("at ") ? UInt64($0.dropFirst(3)).map { .at($0) } : nil
+            })
     }
 
     /// Sends the report of a place. A failure does not change which node is asked for shards.
@@ -191,6 +218,7 @@ struct ConnectAnswer: Decodable {
     var maxShards: Int
     var sessionId: String
     var sleepDuration: Double
+    var standby: Bool?
 
     /// - Returns: nil for another document.
     init?(_ body: [UInt8]) {

@@ -22,9 +22,12 @@ struct DrainCommand: AsyncParsableCommand {
 
     @Option(
         help: .init(
-            "With --evacuate: how long each shard may take, at least 15s. [default: \(Rollout.timeoutSeconds)s]",
+            "With --evacuate: how long a shard may make no progress, at least 15s. [default: \(Rollout.timeoutSeconds)s]",
             valueName: "duration"))
     var timeout: String?
+
+    @Flag(help: "Stop each bot before the next one starts, also where a standby could take over.")
+    var noStandby = false
 
     @OptionGroup var options: ActionOptions
     @OptionGroup var client: ClientOptions
@@ -32,6 +35,7 @@ struct DrainCommand: AsyncParsableCommand {
     func validate() throws {
         if evacuate, undo { throw ValidationError("Give either --evacuate or --undo.") }
         if timeout != nil, !evacuate { throw ValidationError("--timeout is for --evacuate.") }
+        if noStandby, !evacuate { throw ValidationError("--no-standby is for --evacuate.") }
         if undo, options.dryRun || options.force {
             throw ValidationError("--undo takes neither --dry-run nor --force.")
         }
@@ -42,14 +46,14 @@ struct DrainCommand: AsyncParsableCommand {
             let client = try client.hostClient()
             _ = try await client.change("/v1/undrain")
             let message =
-                "The node at \(client.endpoint) gives out shards again. Those that have moved stay where they are"
+                "The node at \(client.endpoint) gives out shards again. Those that have moved stay where they are until `member-agent rebalance`"
             return try options.report(ActionAnswer(kind: "undrain", state: "done", message: message))
         }
         guard evacuate else {
             return try options.report(
                 await options.result(of: "drain", "/v1/drain", ["strict=true"], at: client.client()))
         }
-        let query = ActionOptions.parameter("timeout", timeout)
+        let query = ActionOptions.parameter("timeout", timeout) + (noStandby ? ["standby=false"] : [])
         try options.report(
             await options.result(of: "evacuation", "/v1/evacuate", query, at: client.hostClient()))
     }

@@ -53,8 +53,8 @@ struct ProgramOptions: ParsableArguments {
 
     @Flag(
         help: """
-            Ask a node with `--failover fast` for a lease of 10 seconds. The program is then restarted whenever no beat is \
-            accepted for 7 seconds, which a dead coordinator can cause.
+            Ask a node with `--failover fast` for a lease of 10 seconds, as --processes does. A program without an adapter is \
+            then restarted whenever no beat is accepted for 7 seconds, which a dead coordinator can cause.
             """)
     var shortLease = false
 
@@ -134,7 +134,8 @@ struct ProgramOptions: ParsableArguments {
             hasHealthCheck: check != nil)
         (runner.hasNeighbours, runner.restartsAlways) = (limit != nil, restart == "always")
         var client = try sidecar.client(variables)
-        client.wantsShortLease = shortLease
+        client.wantsShortLease = shortLease || limit != nil
+        if case .automatic = limit { client.isElastic = true }
         return ProgramPlan(
             command: program, runner: runner, shardsMax: shards, limit: limit, watchdog: .seconds(watchdog),
             check: check,

@@ -13,8 +13,8 @@ struct ResizeCommand: AsyncParsableCommand {
             other, and a guild is without a bot only while its own shard moves. To grow, start the additional bots \
             first. `shards` shows the progress. To go back, run the command with the former number.
 
-            With --live no guild is without a bot. That needs bots that can change to another number of shards while they \
-            run, such as those with rollcall-discord, and a multiple of the present number.
+            With --live no guild is without a bot. That needs a multiple of the present number, and either `exec` with an \
+            adapter and free places for standbys, or rollcall-discord. Without these the command says so, and stops the bots.
 
             With --restart-all any number is possible, but shards that share guilds stop together.
             """)
@@ -28,7 +28,7 @@ struct ResizeCommand: AsyncParsableCommand {
     @Flag(help: "Allow a number for which many shards have to stop at once.")
     var restartAll = false
 
-    @Flag(help: "Let bots change to the new number while they run.")
+    @Flag(help: "Connect the new shards before the former ones stop.")
     var live = false
 
     @Flag(help: "Show the progress, and return when all shards have moved. Exit with 1 if the resize stalls.")
@@ -120,6 +120,8 @@ struct ResizeCommand: AsyncParsableCommand {
                 )
             } else if let missing = pool.resize?.missingBots, missing > 0 {
                 waiting = "Waiting for \(Figures.plural(missing, "more bot", "more bots"))"
+            } else if let guilds = pool.loadingGuilds, guilds > 1 {
+                waiting = "Waiting for \(guilds) guilds to load"
             } else if pool.resize == nil, running == shards || pool.shards.isEmpty {
                 return ended("done", "\(application) has \(Figures.plural(shards, "shard", "shards"))")
             }

@@ -9,7 +9,8 @@ struct RestartCommand: AsyncParsableCommand {
         commandName: "restart",
         abstract: "Restart the bot of one shard, or of all shards in turn.",
         discussion: """
-            With --all, the spares restart first. Then each shard follows when the one before has stayed connected for \
+            Under `exec` with an adapter, a standby loads the shards beside the running bot, and then takes over without a \
+            gap. With --all, the spares restart first. Then each shard follows when the one before has stayed connected for \
             a while. The first failure of a restarted shard ends the restart.
 
             Run it with sudo on any host of the mesh. The node goes on after Ctrl-C; repeat the command to watch it again.
@@ -21,7 +22,7 @@ struct RestartCommand: AsyncParsableCommand {
     @Flag(help: "Restart all shards in turn.")
     var all = false
 
-    @Flag(help: "End the restart or evacuation that this node leads.")
+    @Flag(help: "End the restart, evacuation or rebalance that this node leads.")
     var cancel = false
 
     @Option(help: .init("The application, as `shards` shows it.", valueName: "name"))
@@ -29,7 +30,7 @@ struct RestartCommand: AsyncParsableCommand {
 
     @Option(
         help: .init(
-            "How long each shard may take, at least 15s. [default: \(Rollout.timeoutSeconds)s]",
+            "How long a shard may make no progress, at least 15s. [default: \(Rollout.timeoutSeconds)s]",
             valueName: "duration"))
     var timeout: String?
 
@@ -40,6 +41,9 @@ struct RestartCommand: AsyncParsableCommand {
             [default: \(Rollout.soakSeconds)s]
             """, valueName: "duration"))
     var soak: String?
+
+    @Flag(help: "Stop each bot before the next one starts, also where a standby could take over.")
+    var noStandby = false
 
     @OptionGroup var options: ActionOptions
     @OptionGroup var client: ClientOptions
@@ -59,6 +63,7 @@ struct RestartCommand: AsyncParsableCommand {
         let query =
             [shard.map { "shard=\($0)" } ?? "all=true"] + ActionOptions.parameter("application", application)
             + ActionOptions.parameter("timeout", timeout) + ActionOptions.parameter("soak", soak)
+            + (noStandby ? ["standby=false"] : [])
         let path = "/v1/shards/\(PercentEncoding.segment(application))/restart"
         try options.report(await options.result(of: "restart", path, query, at: client))
     }

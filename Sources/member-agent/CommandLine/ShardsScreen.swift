@@ -70,6 +70,13 @@ struct ShardsScreen {
                                 : "",
                         .warning))
         }
+        if let standbys = pool.standbys {
+            let count = Figures.plural(standbys.shards, "shard has", "shards have")
+            lines.append(TerminalText("\(count) a standby, \(standbys.readyShards) ready."))
+        }
+        if let guilds = pool.loadingGuilds {
+            lines.append(TerminalText("\(Figures.plural(guilds, "guild is", "guilds are")) still loading."))
+        }
         if pool.resize == nil, pool.shouldGrow == true, let total = pool.totalShards,
             let wished = pool.wishedShards
         {

@@ -49,7 +49,8 @@ final class Place {
         handle(.tick, in: exec)
         guard runner.activity != .ended,
             let request = report.request(
-                connected: runner.connected, looks: exec.lacksSize && number == 0, at: Clocks.monotonic())
+                connected: runner.connected, idle: runner.idle, looks: exec.lacksSize && number == 0,
+                at: Clocks.monotonic())
         else { return }
         Task { [client, number, sink = exec.sink] in
             sink.yield(.reported(place: number, await client.report(request)))
@@ -78,7 +79,7 @@ final class Place {
             report.onExit()
         case .messages(let messages):
             for message in messages {
-                if message == .hello { exec.hasAdapter = true }
+                if case .hello = message { exec.hasAdapter = true }
                 if case .figures(let figures) = message { report.take(figures) }
             }
         default: break
@@ -92,7 +93,7 @@ final class Place {
         switch action {
         case .ask(let id, let request):
             var client = client
-            if case .beat(let session, _, _) = request {
+            if case .beat(let session, _, _, _) = request {
                 client.figures = report.beatFields(of: session)
                 if let limit = exec.plan.restLimit, let demand = runner.restDemand {
                     client.figures += #","rest_limit":\#(limit),"rest_demand":\#(demand)"#

@@ -100,10 +100,13 @@ struct PlaceReport {
         .compactMap(\.self).joined()
     }
 
-    /// - Parameter looks: whether the node has to find out the size of the pool.
+    /// - Parameters:
+    ///   - idle: the shards whose guilds another program counts.
+    ///   - looks: whether the node has to find out the size of the pool.
     /// - Returns: a report, if one is due. Its answer goes to `take`.
-    mutating func request(connected: [Int], looks: Bool, at now: Instant) -> HTTPRequest? {
-        let shown = run.flatMap { isShown($0, at: now) ? $0 : nil }
+    mutating func request(connected: [Int], idle: [Int], looks: Bool, at now: Instant) -> HTTPRequest? {
+        var shown = run.flatMap { isShown($0, at: now) ? $0 : nil }
+        shown?.grants.removeAll { idle.contains($0.shard) }
         guard !isAsking, shown != nil || isListed || asksWhileFree else { return nil }
         let state = shown == nil ? [] : [-starts, hasFigures ? -1 : -2] + connected
         if let sent, now - sent.at < (sent.state == state && !looks ? period : min(period, Self.periodMin)) {

@@ -39,6 +39,7 @@ struct ProgramPlan {
         environment["SHARD_ID"] = numbers.count == 1 ? numbers[0] : nil
         environment["SHARD_COUNT"] = grants.first.map { "\($0.shards)" }
         environment["SHARDS"] = "[\(numbers.joined(separator: ","))]"
+        environment["ROLLCALL_STANDBY"] = grants.contains(where: \.isStandby) ? "1" : nil
         environment["ROLLCALL_PROCESS_NAME"] = place.text
         environment["ROLLCALL_PROCESS_INDEX"] = "\(place.index)"
         environment[ProgramSessions.variable] = ProgramSessions(grants, sidecar).json

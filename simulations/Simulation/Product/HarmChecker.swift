@@ -79,6 +79,7 @@ struct HarmChecker {
         }
         let holders = world.bots.filter { $0.run != nil }
         switch command.goal {
+        case .rebalance: return nil
         case .drain: return isDrained ? nil : "the node is not drained"
         // The bots of a node that is cut off stop anyway, and it cannot know of them.
         case .leave where !world.hosts[command.host].reachesMajority: return nil

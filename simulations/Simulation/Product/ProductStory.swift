@@ -17,6 +17,8 @@ enum ProductStory: String, CaseIterable {
     case failover
     /// Discord's REST API bans one host, and then most.
     case bans
+    /// Planned moves under the real logic of `exec`, with a death halfway.
+    case standbys
     /// The grant to a healthy spare comes too late, while a broken one waits.
     case lateSpare
     /// Brief moments in which a judge could err.
@@ -32,6 +34,7 @@ enum ProductStory: String, CaseIterable {
             case .hosts: HostsRun.run(seed: seed, sink: sink)
             case .failover: FailoverRun.run(seed: seed, sink: sink)
             case .bans: BansRun.run(seed: seed, sink: sink)
+            case .standbys: StandbysRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
             }

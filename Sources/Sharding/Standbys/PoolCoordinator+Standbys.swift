@@ -1,0 +1,151 @@
+import GossipCore
+
+/// How a standby gets its session, and then its shard (docs/standbys.md).
+extension PoolCoordinator {
+    /// How long a shard whose holder has switched is kept for its standby, which a new coordinator has yet to hear.
+    private static let switchSpan = Instant.Span.seconds(6)
+    /// The part of that in which the first shard of a group waits for the others.
+    private static let groupSpan = Instant.Span.seconds(3)
+
+    /// An operator wants standbys to take over from the process whose session on this shard began at `since`.
+    mutating func succeed(_ shard: Int, since: WallTime, _ order: StandbyOrder, at now: Instant)
+        -> CoordinatorAnswer
+    {
+        guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
+            return .notFound
+        }
+        for shard in leases.shards(ofProcessOn: shard) {
+            if let holder = leases[shard] { standbys.want(holder.session, order, at: now) }
+        }
+        standbys.review(&leases, resize, at: now)
+        return .ended
+    }
+
+    /// Makes a bot that gets no shard a standby, if one is needed.
+    mutating func offerStandby(to request: SessionID, _ connect: Connect, at now: Instant)
+        -> CoordinatorAnswer?
+    {
+        guard connect.abilities.contains(.succeed), conditions.allowsStandbys,
+            let shard = standbys.take(for: connect.cluster, at: connect.asker.node, now)
+        else { return nil }
+        var terms = StandbyReport(shards: resize.counts.current)
+        (terms.instance, terms.cluster) = (connect.instance, connect.cluster)
+        terms.wantsShortLease = connect.abilities.contains(.shortLease)
+        let session = request.granted(shard, resize.counts.generation, in: term)
+        standbys.add(session, terms, at: connect.asker.node, now)
+        supervisor.failover.forget(connect.spare)
+        return welcome(session, terms)
+    }
+
+    func welcome(_ session: SessionID, _ terms: StandbyReport) -> CoordinatorAnswer {
+        .connected(
+            session, shards: UInt64(terms.shards),
+            promise: promiseMilliseconds(isShort: terms.wantsShortLease),
+            sleep: 0, isStandby: true)
+    }
+
+    /// The beat of a standby that has no lease. The promise keeps its program running, and gives it no event.
+    mutating func standBy(
+        _ session: SessionID, _ terms: StandbyReport, _ report: SessionReport, at node: NodeID, _ now: Instant
+    ) -> CoordinatorAnswer? {
+        guard leases.isRead else { return missing(session) == nil ? nil : renewal(terms) }
+        if standbys[session] == nil {
+            guard standbys.table[session.shard] == nil, !leases.hasEnded(session),
+                Standbys.fits(session, terms, resize)
+            else { return .notFound }
+            standbys.add(session, terms, at: node, now)
+        }
+        standbys.onBeat(of: session.shard, report, at: node, now)
+        if let lapsed = leases.reclaim(session.shard % resize.counts.groups, at: now) {
+            changed.insert(lapsed)
+        }
+        return renewal(terms)
+    }
+
+    func renewal(_ terms: StandbyReport) -> CoordinatorAnswer {
+        .renewed(promise: promiseMilliseconds(isShort: terms.wantsShortLease))
+    }
+
+    /// The holder handles no events from this time on.
+    /// - Returns: nil until its slot has another value. Until then the next coordinator would have to hear the time again.
+    mutating func switchOver(_ session: SessionID, from time: UInt64, at now: Instant) -> CoordinatorAnswer? {
+        guard let lease = lease(of: session), lease.phase == .held || lease.phase == .over else {
+            return missing(session) == nil || leases.mayHaveInSlot(session) ? nil : .ended
+        }
+        guard lease.switchedAt == nil else { return nil }
+        pacer.end(session, at: now)
+        leases.end(session.shard, deadline: now + Self.switchSpan)
+        leases.update(session.shard) { $0.switchedAt = time }
+        return nil
+    }
+
+    /// Gives standbys the shards whose holders have switched, or are gone.
+    mutating func promoteStandbys(at now: Instant) {
+        guard leases.isRead, now >= grantsFrom, !standbys.table.isEmpty else { return }
+        // The first shard of a group comes last.
+        for (shard, standby) in standbys.table.sorted(by: { $0.key > $1.key }) {
+            guard let report = standby.report, now - standby.heardAt < Self.switchSpan,
+                Standbys.fits(standby.session, standby.terms, resize), let begin = begin(on: shard, at: now)
+            else { continue }
+            var lease = Lease(
+                session: standby.session, instance: standby.terms.instance, cluster: standby.terms.cluster,
+                phase: .granting, isTold: true, deadline: now, promisedUntil: now)
+            (lease.isShort, lease.beginsAt) = (standby.terms.wantsShortLease, begin)
+            (lease.node, lease.heardAt, lease.report) = (standby.node, now, report)
+            (lease.report.rest, lease.report.standby) = (nil, nil)
+            lease.health.onBeat(report.gateway, at: now)
+            lease.promise(terms, at: now)
+            leases.grant(lease)
+            standbys.onPromotion(of: shard)
+            supervisor.backoff.onRelease(of: shard)
+            changed.insert(shard)
+        }
+    }
+
+    /// The time of the first event that the standby on a shard may handle; zero for new events only, and nil while another
+    /// bot may handle them.
+    private func begin(on shard: Int, at now: Instant) -> UInt64? {
+        let counts = resize.counts
+        let group = shard % counts.groups
+        let others = counts.places(of: group).filter { $0 != shard }.map { leases[$0] }
+        guard let former = leases[group], former.phase == .over, let time = former.switchedAt else {
+            let isAlone = others.allSatisfy {
+                $0.map { !counts.isFormer($0.session) && !$0.mayHaveFormer(at: now) } ?? true
+            }
+            return leases.isFree(shard) && isAlone ? 0 : nil
+        }
+        guard shard == group else {
+            return leases[shard] == nil && counts.isFormer(former.session) ? time : nil
+        }
+        // The former holder repeats its time only for as long as its slot names it.
+        let areOthersSafe = others.allSatisfy { $0?.phase == .held }
+        return areOthersSafe || former.deadline - now < Self.groupSpan ? time : nil
+    }
+
+    /// What a running bot or a promoted standby has to do.
+    mutating func standbyOrder(for lease: Lease, _ report: SessionReport, at now: Instant) -> Switching.Order?
+    {
+        let shard = lease.session.shard
+        if let terms = report.standby {
+            leases.update(shard) { $0.cluster = terms.cluster }
+            return lease.beginsAt > 0 ? .at(lease.beginsAt) : .now
+        }
+        if lease.beginsAt > 0 { leases.onBegin(of: shard) }
+        return report.hasGate && standbys.areReady(for: lease.session, resize, at: now) ? .now : nil
+    }
+
+    func standbySummary(at now: Instant) -> StandbySummary {
+        var summary = StandbySummary()
+        summary.count = standbys.table.count
+        summary.ready = standbys.table.values.count { $0.isReady(at: now) }
+        summary.failure = standbys.failure
+        summary.room = supervisor.failover.spareCounts(ableTo: .succeed, at: now).values.reduce(0, +)
+        summary.isRoomElastic = !supervisor.failover.spareCounts(ableTo: .multiply, at: now).isEmpty
+        // `exec` gives the figure of a process for each of its shards.
+        let reports =
+            standbys.table.values.compactMap(\.report) + leases.held.compactMap { leases[$0]?.report }
+        let loading = reports.filter { $0.loadingGuilds > 0 }.map { [$0.process, $0.loadingGuilds] }
+        summary.loadingGuilds = min(Set(loading).reduce(0) { $0 + Int($1[1]) }, Int(UInt32.max))
+        return summary
+    }
+}

@@ -1,0 +1,187 @@
+import GossipCore
+
+/// The bots that load a shard beside its holder, and the shards that need one (docs/standbys.md). A standby has a session,
+/// but no slot and no right to an event, so INV-3 does not depend on this table. It is in memory only: standbys and
+/// operators repeat to the next coordinator what it has to know.
+struct Standbys: Sendable {
+    struct Standby: Sendable {
+        var session: SessionID
+        var terms: StandbyReport
+        var node: NodeID
+        /// When it was last wanted, or else taken on.
+        var wantedAt: Instant
+        var heardAt: Instant
+        /// nil before its first beat.
+        var report: SessionReport?
+        var progressAt: Instant
+        var identifies = 0
+        /// The request that got its last permit.
+        var permitted: UInt64?
+
+        func isReady(at now: Instant) -> Bool {
+            guard let report, now - heardAt < .seconds(2) else { return false }
+            return report.hasGate && report.gateway == .connected && report.loadingGuilds == 0
+        }
+    }
+
+    private struct Wish: Sendable {
+        var order: StandbyOrder
+        var holder: SessionID
+        var askedAt: Instant
+    }
+
+    /// By shard, under the current count.
+    private(set) var table: [Int: Standby] = [:]
+    private(set) var failure: StandbySummary.Failure?
+    private var wishes: [Int: Wish] = [:]
+    /// The shards that need a standby, those of one process together.
+    private(set) var open: [Int] = []
+    /// The place that got the last one. It gets the next ones too, so that a process is not split.
+    private var taker: (cluster: UInt64, at: Instant)?
+    /// In a resize, no standby begins for a while after one has failed.
+    private var pause = (until: Instant.zero, span: Instant.Span.zero)
+    private var waitedAt = Instant.zero
+    /// Until then, standbys that this coordinator has not heard yet may report.
+    private var opensAt = Instant.zero
+
+    /// An action repeats its order every 2 s.
+    private static let orderLife = Instant.Span.seconds(5)
+    /// An action pauses while the coordinator changes.
+    private static let keepSpan = Instant.Span.seconds(30)
+    private static let silence = Instant.Span.seconds(20)
+    private static let takerSpan = Instant.Span.seconds(1)
+    private static let identifiesMax = 3
+    /// In a resize. An action has a timeout of its own.
+    private static let patience = Instant.Span.seconds(600)
+
+    subscript(session: SessionID) -> Standby? {
+        table[session.shard].flatMap { $0.session == session ? $0 : nil }
+    }
+
+    /// The standby that this request to connect became.
+    func standby(of request: SessionID) -> Standby? {
+        table.values.first { $0.session.request == request.request }
+    }
+
+    mutating func want(_ holder: SessionID, _ order: StandbyOrder, at now: Instant) {
+        if failure?.serial != order.serial { failure = nil }
+        wishes[holder.shard] = Wish(order: order, holder: holder, askedAt: now)
+        table[holder.shard]?.wantedAt = now
+    }
+
+    /// - Returns: the shard for which this place is to stand by.
+    mutating func take(for cluster: UInt64, at node: NodeID, _ now: Instant) -> Int? {
+        guard now >= opensAt else { return nil }
+        if let taker, taker.cluster != cluster, now - taker.at < Self.takerSpan { return nil }
+        guard let place = open.firstIndex(where: { wishes[$0]?.order.node ?? node == node }) else {
+            return nil
+        }
+        taker = (cluster, now)
+        return open.remove(at: place)
+    }
+
+    mutating func add(_ session: SessionID, _ terms: StandbyReport, at node: NodeID, _ now: Instant) {
+        open.removeAll { $0 == session.shard }
+        table[session.shard] = Standby(
+            session: session, terms: terms, node: node, wantedAt: now, heardAt: now, progressAt: now)
+    }
+
+    mutating func onBeat(of shard: Int, _ report: SessionReport, at node: NodeID, _ now: Instant) {
+        if table[shard]?.report?.loadingGuilds != report.loadingGuilds
+            || table[shard]?.isReady(at: now) == true
+        {
+            table[shard]?.progressAt = now
+        }
+        table[shard]?.report = report
+        table[shard]?.node = node
+        table[shard]?.heardAt = now
+    }
+
+    /// The other shards of a process wait, too.
+    mutating func onWaitForTurn(at now: Instant) { waitedAt = now }
+
+    mutating func onPermit(for shard: Int, request: UInt64) {
+        if table[shard]?.permitted != request { table[shard]?.identifies += 1 }
+        table[shard]?.permitted = request
+    }
+
+    /// This coordinator is new, or could hear nobody for a while.
+    mutating func excuseSilence(at now: Instant) {
+        opensAt = now + Self.orderLife
+        for shard in table.keys {
+            table[shard]?.heardAt = now + .seconds(-2)
+            table[shard]?.wantedAt = now
+        }
+    }
+
+    /// The standby has got its shard.
+    mutating func onPromotion(of shard: Int) {
+        (table[shard], wishes[shard]) = (nil, nil)
+        if failure?.shard == shard { (failure, pause.span) = (nil, .zero) }
+    }
+
+    /// Ends a standby. If its program had begun to run, that ends its order too.
+    mutating func drop(_ shard: Int, hasFailed: Bool, _ leases: inout LeaseTable, at now: Instant) {
+        guard let standby = table.removeValue(forKey: shard) else { return }
+        leases.refuse(standby.session)
+        guard hasFailed, standby.report != nil else { return }
+        open = []
+        guard failure == nil || now >= pause.until else { return }
+        failure = .init(shard: shard, node: standby.node, serial: wishes[shard]?.order.serial ?? 0)
+        let span = min(max(pause.span * 2, .seconds(60)), .seconds(1_800))
+        pause = (now + span, span)
+    }
+
+    /// Whether the holder of a shard is to switch now.
+    func areReady(for holder: SessionID, _ resize: Resize, at now: Instant) -> Bool {
+        guard resize.isUnderWay else {
+            return wishes[holder.shard].map { $0.holder == holder && now - $0.askedAt < Self.orderLife }
+                == true
+                && table[holder.shard]?.isReady(at: now) == true
+        }
+        return resize.isLive && resize.counts.isFormer(holder)
+            && resize.counts.places(of: holder.shard).allSatisfy { table[$0]?.isReady(at: now) == true }
+    }
+
+    /// Whether a standby has identified under the count that the pool has, or goes to while it runs.
+    static func fits(_ session: SessionID, _ terms: StandbyReport, _ resize: Resize) -> Bool {
+        terms.shards == resize.counts.current && session.generation == resize.counts.generation
+            && session.shard < terms.shards && (!resize.isUnderWay || resize.isLive)
+    }
+
+    /// Ends the standbys that have failed or are not needed, and finds the shards that need one.
+    mutating func review(_ leases: inout LeaseTable, _ resize: Resize, at now: Instant) {
+        wishes = wishes.filter { [leases] shard, wish in
+            !resize.isUnderWay && leases[shard]?.session == wish.holder && now - wish.askedAt < Self.keepSpan
+        }
+        for (shard, standby) in table.sorted(by: { $0.key < $1.key }) {
+            let hasMoved = leases[shard].map { $0.phase == .held && !resize.counts.isFormer($0.session) }
+            let isWanted = resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Self.keepSpan
+            // A failed standby is of no use without the other shards of its order.
+            let isMoot = failure != nil && wishes[shard]?.order.serial == failure?.serial
+            if !isWanted || isMoot || !Self.fits(standby.session, standby.terms, resize) {
+                drop(shard, hasFailed: false, &leases, at: now)
+            } else if now - standby.heardAt > (standby.report == nil ? Self.orderLife : Self.silence)
+                || standby.identifies > Self.identifiesMax
+                || resize.isUnderWay && now - max(standby.progressAt, waitedAt) > Self.patience
+            {
+                drop(shard, hasFailed: true, &leases, at: now)
+            }
+        }
+        if failure != nil, wishes.isEmpty, !resize.isLive { (failure, pause) = (nil, (.zero, .zero)) }
+        open = needed(leases, resize, at: now).filter { table[$0] == nil }
+    }
+
+    private func needed(_ leases: LeaseTable, _ resize: Resize, at now: Instant) -> [Int] {
+        guard resize.isLive else {
+            return wishes.filter { now - $1.askedAt < Self.orderLife && $1.order.serial != failure?.serial }
+                .keys.sorted()
+        }
+        guard now >= pause.until else { return [] }
+        let holders = leases.held.compactMap { leases[$0] }
+            .filter { $0.report.hasGate && resize.counts.isFormer($0.session) }
+        let firsts = Dictionary(holders.map { ($0.process, $0.session.shard) }, uniquingKeysWith: min)
+        return holders.map { (firsts[$0.process] ?? 0, $0.session.shard) }.sorted(by: <)
+            .flatMap { resize.counts.places(of: $1) }
+    }
+}
