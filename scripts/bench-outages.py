@@ -17,6 +17,7 @@ from pathlib import Path
 import bench_failover  # noqa: F401 (adds its rows)
 import bench_operations  # noqa: F401
 import bench_regions  # noqa: F401
+import bench_standbys
 import judge
 from bench_faults import ROWS, Row
 from drill import Drill
@@ -71,18 +72,24 @@ def run_isolated(name: str, logs: Path) -> bool:
 def main() -> bool:
     parser = argparse.ArgumentParser(
         prog="scripts/bench-outages", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="rows:\n" + "\n".join(f"  {name:24}{row.run.__doc__}" for name, row in ROWS.items()))
+        epilog="rows:\n" + "\n".join(f"  {name:24}{row.run.__doc__}" for name, row in ROWS.items())
+        + "".join(f"\n  {name:24}{bench_standbys.DESCRIPTION}" for name in bench_standbys.ROWS))
     parser.add_argument("rows", nargs="*", metavar="ROW", help="default: all")
     parser.add_argument("--jobs", type=int, default=6, help="how many rows run side by side (default: 6)")
     parser.add_argument("--inside", type=Path, help=argparse.SUPPRESS)
     given = parser.parse_args()
-    names = list(dict.fromkeys(given.rows or ROWS))
-    if unknown := [name for name in names if name not in ROWS]:
+    known = [*ROWS, *bench_standbys.ROWS]
+    names = list(dict.fromkeys(given.rows or known))
+    if unknown := [name for name in names if name not in known]:
         parser.error(f"no such row: {', '.join(unknown)}")
     if given.jobs < 1:
         parser.error("--jobs must be at least 1")
     if given.inside:
         signal.signal(signal.SIGTERM, signal.default_int_handler)
+        if names[0] in bench_standbys.ROWS:
+            cells, is_met = bench_standbys.measure(names[0], given.inside)
+            print(table_line(cells))
+            return is_met
         # Starting processes takes most of the processor time, so rows take turns at it.
         with (given.inside.parent / "launch.lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -93,7 +100,9 @@ def main() -> bool:
     logs = Path(tempfile.mkdtemp(prefix="bench-outages-"))
     print(f"The logs are in {logs}\n", table_line(COLUMNS), table_line(["---"] * len(COLUMNS)), sep="\n", flush=True)
     with ThreadPoolExecutor(given.jobs) as pool:
-        return all(list(pool.map(run_isolated, names, [logs] * len(names))))
+        results = list(pool.map(lambda name: run_isolated(name, logs), [name for name in names if name in ROWS]))
+    # Each of these keeps two cores busy.
+    return all(results + [run_isolated(name, logs) for name in names if name not in ROWS])
 
 
 if __name__ == "__main__":

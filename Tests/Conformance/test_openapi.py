@@ -387,6 +387,7 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
         426: lambda b: ask(b.node, "GET /calls")},
     "GET /disconnect": {
         204: lambda b: ask(b.node, "GET /disconnect", session_id=b.session(b.node)),
+        400: lambda b: ask(b.node, "GET /disconnect", switched_at="soon"),
         404: lambda b: ask(b.node, "GET /disconnect"),
         503: lambda b: b.unserved["GET /disconnect"]},
     "POST /handover": {
@@ -418,6 +419,12 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
     **{name: {400: lambda b, name=name: ask(b.node, name, since="yesterday"),
               404: lambda b, name=name: ask(b.node, name, application="unknown")}
        for name in ("GET /v1/history", "GET /v1/availability")},
+    "POST /v1/shards/{application}/rebalance": {
+        202: lambda b: eventually("it begins", lambda node=b.start("even", max_shards=1): ask(
+            node, "POST /v1/shards/{application}/rebalance") or None),
+        400: lambda b: ask(b.node, "POST /v1/shards/{application}/rebalance", timeout="soon"),
+        404: lambda b: ask(b.node, "POST /v1/shards/{application}/rebalance", application="other"),
+        409: lambda b: ask(b.restarting, "POST /v1/shards/{application}/rebalance")},
     "POST /v1/shards/{application}/restart": {
         202: lambda b: ask(b.restarting, "POST /v1/shards/{application}/restart", shard=0),
         400: lambda b: ask(b.node, "POST /v1/shards/{application}/restart"),

@@ -4,11 +4,30 @@ const { appendFileSync, existsSync } = require("node:fs");
 const { Client, Events, GatewayIntentBits } = require("discord.js");
 const { attach, peers } = require("../../clients/discord.js");
 
+const { MOVING } = process.env;
 const client = new Client({
-  intents: [GatewayIntentBits.Guilds, GatewayIntentBits.GuildMessages],
-  rest: { api: `${process.env.FAKE_DISCORD}/api` },
+  intents: [GatewayIntentBits.Guilds, GatewayIntentBits.GuildMessages, ...(MOVING ? ["GuildMembers", "GuildMessageReactions"] : [])],
+  rest: { api: `${process.env.FAKE_DISCORD}/api`, ...(MOVING && { globalRequestsPerSecond: 1000 }) },
 });
 attach(client);
+
+if (MOVING) {
+  const note = (text) => appendFileSync(MOVING, `${process.pid} ${text}\n`);
+  const wasStandby = peers(client).isStandby;
+  note(`started ${wasStandby ? "standby" : "active"}`);
+  peers(client).beforeSwitch(() => note("leaving"));
+  peers(client).handle("standby", () => peers(client).isStandby);
+  client.on("interactionCreate", (interaction) => interaction.deferReply().catch(console.error));
+  client.on("raw", ({ t: name, d: data }) => {
+    if (process.env.CRASH) process.exit(3);
+    if (name === "MESSAGE_REACTION_ADD") note(`reaction ${data.message_id}`);
+  });
+  client.once(Events.ClientReady, async () => {
+    for (const guild of client.guilds.cache.values()) guild.members.fetch().catch(console.error);
+    await peers(client).waitUntilActive();
+    if (wasStandby) note(`members ${Math.min(...client.guilds.cache.map((guild) => guild.members.cache.size))}`);
+  });
+}
 
 if (process.env.TOGETHER) {
   const others = peers(client);

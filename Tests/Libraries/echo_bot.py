@@ -1,7 +1,8 @@
 """An ordinary bot of any library, led to the fake Discord: `echo_bot.py LIBRARY plain|sharded`.
 
 It answers each message with its text, and changes its presence every 5 s. After SIGUSR2, its event loop is blocked while
-the file BLOCK exists. SIGHUP makes it close itself. With TOGETHER, it has the parts of together_parts.py.
+the file BLOCK exists. SIGHUP makes it close itself. With TOGETHER, it has the parts of together_parts.py. With
+MOVING, it also loads all members, and has those of moving_parts.py.
 """
 
 import asyncio
@@ -12,6 +13,7 @@ import signal
 import sys
 import time
 
+import moving_parts
 import rollcall_adapters
 import together_parts
 import yarl
@@ -20,6 +22,7 @@ FAKE, TOKEN = os.environ["FAKE_DISCORD"], os.environ["DISCORD_TOKEN"]
 API = f"{FAKE}/api/v10"
 library, is_sharded = sys.argv[1], sys.argv[2] == "sharded"
 tasks = []
+is_moving = "MOVING" in os.environ
 
 
 def block():
@@ -40,12 +43,16 @@ def on_started(guilds, change_presence, close):
         tasks.append(loop.create_task(keep_changing()))
         loop.add_signal_handler(signal.SIGUSR2, block)
         loop.add_signal_handler(signal.SIGHUP, lambda: tasks.append(loop.create_task(close())))
+        if is_moving:
+            tasks.append(loop.create_task(moving_parts.check_members(rollcall_adapters.peers(bot))))
         print(f"Process {os.getpid()} is ready, with {guilds} guilds")
         print("Leads:", rollcall_adapters.peers(bot).is_leader)
 
 
-def attach(bot, count_guilds):
+def attach(bot, count_guilds, count_members):
     rollcall_adapters.attach(bot)
+    if is_moving:
+        moving_parts.add(rollcall_adapters.peers(bot), count_members)
     if "TOGETHER" in os.environ:
         together_parts.add(rollcall_adapters.peers(bot), count_guilds)
 
@@ -53,12 +60,14 @@ def attach(bot, count_guilds):
 if library == "hikari":
     import hikari
 
-    bot = hikari.GatewayBot(TOKEN, rest_url=API, banner=None)
-    attach(bot, lambda: len(bot.cache.get_guilds_view()))
+    intents = hikari.Intents.ALL_UNPRIVILEGED | (hikari.Intents.GUILD_MEMBERS if is_moving else 0)
+    bot = hikari.GatewayBot(TOKEN, rest_url=API, banner=None, intents=intents)
+    attach(bot, lambda: len(bot.cache.get_guilds_view()),
+           lambda: [len(bot.cache.get_members_view_for_guild(guild)) for guild in bot.cache.get_guilds_view()])
 
     @bot.listen()
     async def on_guild(_: hikari.GuildAvailableEvent):
-        if len(guilds := bot.cache.get_guilds_view()) == 2 * len(os.environ["SHARDS"].split(",")):
+        if len(guilds := bot.cache.get_guilds_view()) >= 2 * len(os.environ["SHARDS"].split(",")):
             on_started(len(guilds), bot.update_presence, bot.close)
 
     @bot.listen()
@@ -72,8 +81,9 @@ elif library == "interactions.py":
 
     interactions.api.http.route.Route.BASE = API
     Bot = interactions.AutoShardedClient if is_sharded else interactions.Client
-    bot = Bot(intents=interactions.Intents.GUILDS | interactions.Intents.GUILD_MESSAGES)
-    attach(bot, lambda: len(bot.guilds))
+    intents = interactions.Intents.GUILDS | interactions.Intents.GUILD_MESSAGES
+    bot = Bot(intents=intents | interactions.Intents.GUILD_MEMBERS if is_moving else intents, fetch_members=is_moving)
+    attach(bot, lambda: len(bot.guilds), lambda: [len(guild.members) for guild in bot.guilds])
 
     @interactions.listen()
     async def on_startup():
@@ -91,8 +101,12 @@ else:
     discord.http.Route.BASE = discord.http.Route.API_BASE_URL = API
     discord.gateway.DiscordWebSocket.DEFAULT_GATEWAY = yarl.URL(FAKE).with_scheme("ws") / "gateway-socket"
     Bot = commands.AutoShardedBot if is_sharded else commands.Bot
-    bot = Bot(commands.when_mentioned, intents=discord.Intents.default())
-    attach(bot, lambda: len(bot.guilds))
+    intents = discord.Intents.default()
+    intents.members = is_moving
+    bot = Bot(commands.when_mentioned, intents=intents)
+    attach(bot, lambda: len(bot.guilds), lambda: [len(guild.members) for guild in bot.guilds])
+    if is_moving and library == "discord.py":
+        moving_parts.add_events(bot)
 
     @bot.event
     async def on_ready():

@@ -1,12 +1,13 @@
 """The fake Discord of ../Discord, with the fields, ids and routes that stricter libraries need, and more controls.
 
 `stall` keeps new gateway connections from opening until `proceed`. `connections` counts the open ones, also those without a
-session, and `drop?code=4000` closes them.
+session, and `drop?code=4000` closes them. Traffic of the kind `mixed` has messages, interactions and reactions.
 """
 
 from __future__ import annotations
 
 import asyncio
+import itertools
 import sys
 from pathlib import Path
 from typing import Any
@@ -16,7 +17,7 @@ from aiohttp import web
 sys.path[0] = str(Path(__file__).resolve().parents[1] / "Discord")
 
 import fake_discord as base  # noqa: E402
-from discord_api import objects, rest, state  # noqa: E402
+from discord_api import objects, rest, state, traffic  # noqa: E402
 
 ID_OFFSET = 720_720_000 << 22
 """interactions.py refuses short ids. With this offset, a guild keeps its shard in pools of up to 16."""
@@ -52,6 +53,9 @@ class FakeDiscord(base.FakeDiscord):
         async def extend(request: web.Request, handler: Any) -> web.StreamResponse:
             if request.path.endswith(("/commands", "/soundboard-default-sounds")):
                 return rest.answer([])
+            if request.path.endswith("/members"):
+                return rest.answer([objects.member_object(number) for number in range(self.settings.members)]
+                                   if int(request.query.get("after", "0")) == 0 else [])
             if request.path.startswith("/gateway-socket"):
                 await is_open.wait()
             elif request.path == "/control/stall":
@@ -73,5 +77,7 @@ if __name__ == "__main__":
     emit, answer = state.Session.emit, rest.answer
     state.Session.emit = lambda session, event, data: emit(session, event, completed(data))
     rest.answer = lambda body, status=200: answer(completed(body), status)
+    send, kinds = traffic.Traffic.send, itertools.cycle(["message"] * 4 + ["interaction"] * 2 + ["reaction"])
+    traffic.Traffic.send = lambda self, kind, *more: send(self, next(kinds) if kind == "mixed" else kind, *more)
     base.FakeDiscord = FakeDiscord
     base.main()

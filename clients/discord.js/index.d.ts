@@ -15,6 +15,12 @@ export function peers(client: Client): Peers;
 
 export interface Peers {
   readonly isLeader: boolean;
+  /** Whether `exec` has started this process beside the one that still has its shards. */
+  readonly isStandby: boolean;
+  /** Resolves when a standby has taken over, and at once in any other process. */
+  waitUntilActive(): Promise<void>;
+  /** The hook runs before this process leaves its shards to a standby. It has 5 s. */
+  beforeSwitch(hook: () => unknown): void;
   on(event: "leaderGained" | "leaderLost", listener: () => void): this;
   off(event: "leaderGained" | "leaderLost", listener: () => void): this;
   /** Its argument and its value are JSON. */

@@ -1,5 +1,6 @@
 // Runs a discord.js bot under `member-agent exec`: call `attach(client)` before `client.login()`.
 
+const { Events } = require("./events.js");
 const { CallError, Line } = require("./line.js");
 const { Peers } = require("./peers.js");
 const { Program } = require("./program.js");
@@ -64,6 +65,7 @@ function attach(client, options = {}) {
     if (!reporter) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);
+      new Events(client, program);
     }
     try {
       return await login(token);

@@ -47,7 +47,7 @@ class Line {
   #isStarted = false;
   /** Set while the node listens. */
   #socket;
-  #isServing = false;
+  #served = "[]";
   #trouble = "The node does not answer.";
   #retrySeconds = 0;
   #lastId = 0;
@@ -63,13 +63,15 @@ class Line {
     this.#isReady = isReady;
   }
 
-  /** Connects, and tells the node of the shards once the process is ready. */
+  /** Connects, and tells the node of the shards on which the process handles events. */
   refresh() {
     if (!this.#isStarted) this.#connect();
-    if (!this.#socket || this.#isServing || !this.#isReady()) return;
-    const { name, shardIds, shardCount } = this.#program;
-    this.#isServing = true;
-    this.#socket.write(`${JSON.stringify({ type: "serve", process: name, shards: shardIds.map((id) => [id, shardCount]) })}\n`);
+    if (!this.#socket || !this.#isReady()) return;
+    const { name, shardIds, shardCount, gate } = this.#program;
+    const shards = shardIds.filter((id) => gate.isOpen(id)).map((id) => [id, shardCount]);
+    if (this.#served === JSON.stringify(shards)) return;
+    this.#served = JSON.stringify(shards);
+    this.#socket.write(`${JSON.stringify({ type: "serve", process: name, shards })}\n`);
   }
 
   /**
@@ -114,7 +116,7 @@ class Line {
     socket.on("error", () => {}); // `close` follows.
     socket.on("close", () => {
       this.#socket = undefined;
-      this.#isServing = false;
+      this.#served = "[]";
       for (const { line, end } of this.#questions.values()) {
         if (!line) end(new CallError("lost", "The connection to the node ended before the answer."));
       }

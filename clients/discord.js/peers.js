@@ -5,6 +5,9 @@ const { CallError } = require("./line.js");
 
 /** `setTimeout` takes no more than 24 days, and does not see the clock being set. */
 const PAUSE_MS_MAX = 60_000;
+const SWITCH_MS = 5000;
+/** A lease ends without an event. The next holder begins at least 2 s later. */
+const WATCH_MS = 100;
 
 /** Throws unless every target gave a value. */
 function requireComplete({ complete, error, message, results, missing }) {
@@ -17,11 +20,14 @@ function requireComplete({ complete, error, message, results, missing }) {
 
 /** Emits `leaderGained` and `leaderLost`. */
 class Peers extends EventEmitter {
+  #program;
   #line;
   #isReady;
   #hasShardZero = false;
   #isLeader = false;
   #term = new AbortController();
+  #switchHooks = [];
+  #runningJobs = new Set();
 
   /**
    * @param {import("./program.js").Program} program
@@ -30,6 +36,7 @@ class Peers extends EventEmitter {
    */
   constructor(program, line, isReady) {
     super();
+    this.#program = program;
     this.#line = line;
     this.#isReady = isReady;
     program.on("leader", (message) => {
@@ -37,10 +44,36 @@ class Peers extends EventEmitter {
       this.#notice();
     });
     program.on("state", () => this.#notice());
+    program.on("begin", () => line.refresh());
+    program.on("switch", () => this.#switch());
+    setInterval(() => this.#notice(), WATCH_MS).unref();
+  }
+
+  /** Whether `exec` has started this process beside the one that still has its shards. */
+  get isStandby() {
+    return this.#program.isStandby;
+  }
+
+  /** @returns {Promise<void>} resolves when a standby has taken over, and at once in any other process */
+  async waitUntilActive() {
+    if (this.isStandby) await new Promise((resolve) => this.#program.setMaxListeners(0).once("begin", resolve));
+  }
+
+  /** @param {() => unknown} hook runs before this process leaves its shards to a standby. It has 5 s */
+  beforeSwitch(hook) {
+    if (typeof hook !== "function") throw new TypeError("beforeSwitch() takes a function.");
+    this.#switchHooks.push(hook);
+  }
+
+  async #switch() {
+    const hooks = this.#switchHooks.map((hook) => Promise.resolve().then(hook).catch((error) => console.error("A hook failed:", error)));
+    await Promise.race([Promise.all([...hooks, ...this.#runningJobs]), new Promise((resolve) => setTimeout(resolve, SWITCH_MS).unref())]);
+    this.#program.send({ type: "switched", from: this.#program.gate.close() });
+    this.#line.refresh();
   }
 
   get isLeader() {
-    return this.#hasShardZero && this.#isReady();
+    return this.#hasShardZero && this.#isReady() && this.#program.gate.hasLease;
   }
 
   #notice() {
@@ -101,11 +134,15 @@ class Peers extends EventEmitter {
       const isDue = Date.now() >= due;
       if (isDue) due = next();
       wait();
-      if (!isDue || !this.#isLeader || isRunning) return;
+      if (!isDue || !this.#isLeader || !this.isLeader || isRunning) return;
       isRunning = true;
-      new Promise((resolve) => resolve(job(this.#term.signal)))
+      const run = new Promise((resolve) => resolve(job(this.#term.signal)))
         .catch((error) => console.error("A periodic job failed:", error))
-        .finally(() => (isRunning = false));
+        .finally(() => {
+          isRunning = false;
+          this.#runningJobs.delete(run);
+        });
+      this.#runningJobs.add(run);
     };
     wait();
     return () => clearTimeout(timer);

@@ -10,6 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 from .figures import Cache, Figures
+from .gate import is_muted
 from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
 
@@ -97,6 +98,8 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
 
     def watching(dispatch: Callable[..., None]) -> Callable[..., None]:
         def watching_dispatch(event: str, /, *arguments: Any, **options: Any) -> None:
+            if is_muted.get():
+                return
             dispatch(event, *arguments, **options)
             if event in ("ready", "shard_ready"):
                 for shard in [shards[arguments[0]]] if arguments else shards.values():
@@ -125,6 +128,17 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
         bot.tree._call = watched_call
 
 
+class GatedParsers:
+    """Stands in for the library's table of parsers."""
+
+    def __init__(self, parsers: dict[str, Callable[[Any], None]], shard: Shard) -> None:
+        self._parsers, self._shard = parsers, shard
+
+    def __getitem__(self, name: str) -> Callable[[Any], None]:
+        parse = self._parsers.get(name, lambda _: None)
+        return lambda data: self._shard.receive(name, data, lambda: parse(data))
+
+
 def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
     update_references = state._update_references
     has_connected = {shard_id: asyncio.Event() for shard_id in shards}
@@ -137,8 +151,10 @@ def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
                 shard.on_event(arguments[0])
                 if arguments[0] in ("READY", "RESUMED"):
                     has_connected[websocket.shard_id].set()
-            dispatch(event, *arguments)
+            if shard.handles_events or event not in ("socket_event_type", "socket_raw_receive"):
+                dispatch(event, *arguments)
 
+        websocket._discord_parsers, shard.loading.send = GatedParsers(state.parsers, shard), websocket.send_as_json
         websocket.socket, websocket._dispatch = shard.wrap(websocket.socket), reporting_dispatch
         update_references(websocket)
 

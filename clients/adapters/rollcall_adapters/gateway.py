@@ -26,6 +26,7 @@ class Shard:
 
     def __init__(self, shard_id: int, program: Program, is_stopping: Callable[[], bool]) -> None:
         self._id, self._program, self._is_stopping = shard_id, program, is_stopping
+        self.loading = program.loading[shard_id]
         self._socket: GatedSocket | None = None
         self._has_session = self._is_ready = False
         self._identify: str | bytes | None = None
@@ -46,20 +47,36 @@ class Shard:
         self._socket = GatedSocket(socket, self)
         return self._socket
 
+    @property
+    def handles_events(self) -> bool:
+        return self._program.gate.is_open(self._id)
+
+    def receive(self, name: str, data: Any, deliver: Callable[[], object]) -> None:
+        """Takes a gateway event before the library does. `deliver` hands it on."""
+        if self.loading.take(name, data):
+            deliver()
+        else:
+            self._program.gate.receive(self._id, name, data, deliver)
+
     def on_event(self, name: str) -> None:
         """Takes the name of a gateway event."""
         if name == "INTERACTION_CREATE":
-            self._program.figures.counts["interactions"] += 1
+            self._program.figures.counts["interactions"] += self.handles_events
         elif name in ("READY", "RESUMED"):
             # Libraries that handle READY in another task may have seen the close first.
             self._has_session, self._is_ready = self.is_open, self._is_ready and name == "RESUMED"
+            self.loading.is_library_ready &= name == "RESUMED"
             self._report()
         elif name == "GUILD_MEMBERS_CHUNK":
             # The guilds are there. Their members can take many minutes more, in which the library handles events.
-            self.on_ready()
+            self._on_guilds()
 
     def on_ready(self) -> None:
         """The library has done what it does after READY."""
+        self.loading.is_library_ready = True
+        self._on_guilds()
+
+    def _on_guilds(self) -> None:
         if not self._is_ready:
             self._is_ready = True
             self._report()
@@ -89,8 +106,8 @@ class Shard:
             self.on_disconnected(close_code)
 
     async def send(self, socket: GatedSocket, payload: str | bytes) -> None:
-        op = json.loads(payload)["op"]
-        if op == IDENTIFY:
+        self.loading.on_command(command := json.loads(payload))
+        if (op := command["op"]) == IDENTIFY:
             self._identify = payload
         if self._identify is None or op == HEARTBEAT:
             await socket.write(payload)

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import asyncio
+import contextlib
 import logging
 from importlib import import_module
 from typing import Any
 
 from .figures import Cache
-from .gateway import shards_of
+from .gate import is_muted
+from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
 
 
@@ -18,6 +21,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     start, connect, send_json = base.start, shard_class._connect, shard_class._send_json
     shards = shards_of(program, lambda: not bot.is_alive or bot._closing_event.is_set())
 
+    _gate_events(bot.event_manager, shards)
     has_started = False
 
     async def on_started(_: Any) -> None:
@@ -61,9 +65,33 @@ def attach(bot: Any, base: Any, program: Program) -> None:
                 shards[self.id].on_ready()
         return tasks
 
-    async def gated_send_json(self: Any, *arguments: Any, **options: Any) -> Any:
+    async def gated_send_json(self: Any, data: Any, *arguments: Any, **options: Any) -> Any:
         if self._event_manager is bot.event_manager and (transport := self._ws) is not None:
             transport._ws = shards[self.id].wrap(transport._ws)
-        return await send_json(self, *arguments, **options)
+            # hikari does not wait for members, and its requests may wait here for minutes.
+            shards[self.id].loading.on_command(data)
+            shards[self.id].loading.send = self._send_json
+        return await send_json(self, data, *arguments, **options)
 
     base.start, shard_class._connect, shard_class._send_json = start_given_shards, reporting_connect, gated_send_json
+
+
+def _gate_events(manager: Any, shards: dict[int, Shard]) -> None:
+    manager_class = type(manager)
+    consume, dispatch = manager_class.consume_raw_event, manager_class.dispatch
+
+    def gated_consume(self: Any, name: str, shard: Any, payload: Any) -> None:
+        def deliver() -> None:
+            with contextlib.suppress(LookupError):  # An event that hikari does not know.
+                consume(self, name, shard, payload)
+
+        if self is manager:
+            shards[shard.id].receive(name, payload, deliver)
+        else:
+            consume(self, name, shard, payload)
+
+    def gated_dispatch(self: Any, *arguments: Any, **options: Any) -> Any:
+        # Older versions await the result.
+        return asyncio.gather() if is_muted.get() else dispatch(self, *arguments, **options)
+
+    manager_class.consume_raw_event, manager_class.dispatch = gated_consume, gated_dispatch

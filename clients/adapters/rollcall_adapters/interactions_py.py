@@ -7,6 +7,7 @@ from importlib import import_module
 from typing import Any
 
 from .figures import Cache, Figures
+from .gate import is_muted
 from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
 
@@ -50,6 +51,8 @@ def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figu
     dispatch = bot.dispatch
 
     def watching_dispatch(event: Any, *arguments: Any, **options: Any) -> None:
+        if is_muted.get():
+            return
         dispatch(event, *arguments, **options)
         if isinstance(event, events.Ready):
             for shard in shards.values():
@@ -79,9 +82,12 @@ def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
         return await receive(self, force)
 
     async def reporting_dispatch_event(self: Any, data: Any, sequence: int, event: str) -> None:
-        if self.state.client is bot:
-            shards[self.shard[0]].on_event(event)
-        await dispatch_event(self, data, sequence, event)
+        if self.state.client is not bot:
+            return await dispatch_event(self, data, sequence, event)
+        shard = shards[self.shard[0]]
+        shard.loading.send = self.send_json
+        shard.on_event(event)
+        shard.receive(event, data, lambda: asyncio.create_task(dispatch_event(self, data, sequence, event)))
 
     gateway.receive, gateway.dispatch_event = gated_receive, reporting_dispatch_event
 

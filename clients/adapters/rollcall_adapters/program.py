@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import json
 import logging
+import math
 import os
 import socket
 import threading
@@ -14,9 +15,14 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from .figures import Figures
+from .gate import Gate
+from .loading import Loading
 from .together import Peers, RestShare
 
 FIGURES_SECONDS = 5
+LOADING_SECONDS = 0.25
+CALM_SECONDS = 1.0
+"""A bot that loads its guilds one by one pauses between two of them."""
 AUTHENTICATION_FAILED = 4004
 
 log = logging.getLogger("rollcall_adapters")
@@ -50,8 +56,12 @@ class Program:
         self._socket: socket.socket | None = None
         self._turns: dict[int, asyncio.Queue[float]] = {}
         self._loop: asyncio.AbstractEventLoop | None = None
+        self._watched: asyncio.AbstractEventLoop | None = None
         self.name = self._environment.get("ROLLCALL_PROCESS_NAME", "")
         self._peers, self._is_leader, self._unready = peers, False, set(self.shard_ids)
+        self.gate = Gate(self.shard_ids, peers.is_standby)
+        self.loading = {shard_id: Loading() for shard_id in self.shard_ids}
+        self._guilds_left, self._loaded_at = 1, math.inf
         self._rest = RestShare()
         self._told_rest: tuple[int, bool] | None = None
 
@@ -66,17 +76,19 @@ class Program:
         if self._socket is None:
             self._socket = socket.socket(socket.AF_UNIX)
             self._socket.connect(self._environment["ROLLCALL_CHANNEL"])
-            self.send("hello")
+            self.send("hello", gate=True)
             lines = self._socket.makefile("rb")
             if (answer := json.loads(lines.readline() or "{}")).get("type") != "welcome":
                 self._socket = None
                 raise UsageError(answer.get("message", "member-agent exec has closed the channel."))
+            self._loop = asyncio.get_running_loop()
             # A thread, because a bot may close its event loop and start another one.
             threading.Thread(target=self._listen, args=(lines,), name="rollcall-channel", daemon=True).start()
-        if self._loop is not (loop := asyncio.get_running_loop()):
-            self._loop = loop
+        if self._watched is not (loop := asyncio.get_running_loop()):
+            self._loop = self._watched = loop
             self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
             self._repeat(FIGURES_SECONDS, self.send_figures)
+            self._repeat(LOADING_SECONDS, self._send_loading)
             self._rest.watch()
             self._repeat(1, self._send_rest)
             self._peers._attach(self)
@@ -91,10 +103,10 @@ class Program:
         return self._environment["ROLLCALL_CHANNEL"]
 
     def shards(self) -> list[tuple[int, int]]:
-        return [] if self._unready else [(shard, self.shard_count) for shard in self.shard_ids]
+        return [(shard, self.shard_count) for shard in self.shard_ids if not self._unready and self.gate.is_open(shard)]
 
     def is_leader(self) -> bool:
-        return self._is_leader and not self._unready
+        return self._is_leader and not self._unready and self.gate.has_lease()
 
     def on_ready(self, shard_id: int) -> None:
         self._unready.discard(shard_id)
@@ -125,6 +137,25 @@ class Program:
                 return
             log.warning("Shard %d missed its turn to identify, because the event loop was blocked", shard_id)
 
+    def _send_loading(self) -> None:
+        left = sum(each.guilds_left() for each in self.loading.values())
+        self._loaded_at = math.inf if left else min(self._loaded_at, time.monotonic())
+        self.gate.is_armed |= not left
+        if time.monotonic() - self._loaded_at < CALM_SECONDS:
+            left = max(left, 1)
+        for each in self.loading.values():
+            each.is_over |= not left
+        if left != self._guilds_left:
+            self._guilds_left = left
+            self.send("loading", guilds=left)
+
+    def _begin(self, shard_id: int, at: int) -> None:
+        self.gate.begin(shard_id, at)
+        self._peers._on_active()
+
+    def _switch(self) -> None:
+        self._peers._before_switch(then=lambda: self.send("switched", **{"from": self.gate.close()}))
+
     def _send_rest(self) -> None:
         self._rest.end_second()
         if (state := (self._rest.demand, self._rest.is_banned)) != self._told_rest:
@@ -148,6 +179,12 @@ class Program:
                 elif message["type"] == "leader":
                     self._is_leader = message["is_leader"]
                     self._in_loop(self._peers._notice)
+                elif message["type"] == "lease":
+                    self._in_loop(self.gate.renew, message["until"] / 1000, time.monotonic() + message["milliseconds"] / 1000)
+                elif message["type"] == "begin":
+                    self._in_loop(self._begin, message["shard"], message["from"])
+                elif message["type"] == "switch":
+                    self._in_loop(self._switch)
                 elif message["type"] == "rest":
                     self._in_loop(self._rest.set_share, message["share"])
                 elif message["type"] == "error":

@@ -6,6 +6,7 @@ import asyncio
 import inspect
 import logging
 import math
+import os
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -18,6 +19,7 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 WATCH_SECONDS = 0.1
 """A lease ends without an event. The next holder begins at least 2 s later."""
 JOB_END_SECONDS = 2.0
+SWITCH_SECONDS = 5.0
 ANY: Any = ...
 
 log = logging.getLogger("rollcall")
@@ -56,6 +58,24 @@ class Peers:
         self._timer: asyncio.TimerHandle | None = None
         self._was_leader = False
         self._tasks: set[asyncio.Task[None]] = set()
+        self._switch_hooks: list[Callable[[], Any]] = []
+        self._is_active = asyncio.Event()
+        if not os.environ.get("ROLLCALL_STANDBY"):
+            self._is_active.set()
+
+    @property
+    def is_standby(self) -> bool:
+        """Whether `exec` has started this process beside the one that still has its shards."""
+        return not self._is_active.is_set()
+
+    async def wait_until_active(self) -> None:
+        """Returns when a standby has taken over, and at once in any other process."""
+        await self._is_active.wait()
+
+    def before_switch(self, function: Function) -> Function:
+        """A decorator for a function that runs before this process leaves its shards to a standby. It has 5 s."""
+        self._switch_hooks.append(function)
+        return function
 
     @property
     def is_leader(self) -> bool:
@@ -154,6 +174,22 @@ class Peers:
         self._notice()
         if not self._was_leader and self._tasks:
             await asyncio.wait(self._tasks, timeout=JOB_END_SECONDS)
+
+    def _on_active(self) -> None:
+        self._is_active.set()
+        self._notice()
+
+    def _before_switch(self, then: Callable[[], None]) -> None:
+        """Runs the bot's hooks, and gives cancelled jobs the same time to end."""
+        async def wait(tasks: set[asyncio.Task[None]]) -> None:
+            if tasks:
+                await asyncio.wait(tasks, timeout=SWITCH_SECONDS)
+            then()
+            self._notice()
+
+        self._notice()
+        jobs = {job.task for job in self._jobs.values() if job.task is not None}
+        self._spawn(wait, jobs | {self._spawn(hook) for hook in self._switch_hooks})
 
     def _begin(self) -> None:
         if self._host is not None and self._handlers:

@@ -1,0 +1,115 @@
+"""Bots under `exec --processes auto` that operators move while users write (docs/standbys.md)."""
+
+from __future__ import annotations
+
+import subprocess
+import time
+from collections import Counter
+from dataclasses import dataclass
+from pathlib import Path
+
+import judge
+import shards
+from crew import Crew
+from fakes import BotProcess
+from library_pool import ADAPTERS, HERE, TOKEN, interpreter
+from planes import agent_binary
+from waiting import eventually
+
+MEMBERS = 20
+DEADLINE_SECONDS = 3
+
+
+@dataclass(frozen=True)
+class Tally:
+    """Of messages and interactions. Reactions are counted apart, since their ids do not tell their time."""
+
+    events: int
+    lost: int
+    doubled: int
+    slowest: float
+    reactions: int
+    reactions_lost: int
+    reactions_doubled: int
+
+
+class Moving(Crew):
+    def __init__(self, directory: Path, library: str, hosts: int, count: int, shards_each: int, *,
+                 processes: str = "auto", command: str = "", **settings: object) -> None:
+        super().__init__(directory, library, hosts, count, guilds=8 * count, **settings)
+        self.fake.control("set", json={"members": MEMBERS, "global_limit": 10_000, "skew_ms": 100})
+        self.count, self.version, self._since = count, directory / "version.sh", 0.0
+        if command:
+            self.version.write_text(command)
+        else:
+            self.deploy()
+        for host, node in enumerate(self.mesh.nodes):
+            bot = BotProcess(f"host-{host}", directory, self.fake.url, {
+                "ROLLCALL_URL": node.url, "SECRET_KEY": shards.SECRET, "DISCORD_TOKEN": TOKEN, "PYTHONPATH": str(ADAPTERS),
+                "MOVING": str(self.notes)})
+            bot.command = [str(agent_binary()), "exec", f"--processes={processes}", f"--shards={shards_each}",
+                           "--instance", bot.name, "--", "sh", str(self.version)]
+            self.bots.append(bot.start())
+
+    def deploy(self, prefix: str = "", program: Path | None = None) -> None:
+        """Puts a version on the disk."""
+        program = program or HERE / ("echo_bot.js" if self.library == "discord.js" else "echo_bot.py")
+        self.version.write_text(f"{prefix} exec {interpreter(self.library)} {program} {self.library} sharded\n")
+
+    def wait_calm(self, count: int) -> None:
+        """Until each shard has one session, and its members."""
+        def is_calm() -> bool:
+            pool = self.mesh.nodes[0].native("/v1/shards")["applications"][0]
+            return pool["states"]["connected"] == count and not pool["resize"] and "loading_guilds" not in pool
+        eventually("all shards are connected", is_calm, within=180, every=0.5)
+        self.wait_pool(count, within=60)
+
+    def talk(self, rate: float, kind: str = "message") -> None:
+        self._since = time.monotonic()
+        self.fake.control("talk", rate=rate, kind=kind)
+
+    def command(self, *arguments: str, host: int = 0, code: int = 0) -> str:
+        done = subprocess.run([agent_binary(), *arguments, "--state-dir", self.mesh.nodes[host].state_dir],
+                              capture_output=True, text=True, timeout=900)
+        print(f"$ member-agent {' '.join(arguments)}\n{done.stdout}{done.stderr}", end="")
+        assert done.returncode == code, done.stdout + done.stderr
+        return done.stdout + done.stderr
+
+    def shards_by_host(self) -> list[int]:
+        rows = self.mesh.nodes[0].native("/v1/shards")["applications"][0]["rows"]
+        return [sum(row[2] == node.name for row in rows) for node in self.mesh.nodes]
+
+    def noted(self, word: str) -> list[str]:
+        return [words[-1] for words in map(str.split, self.notes.read_text().splitlines()) if words[1] == word]
+
+    def tally(self) -> Tally:
+        """Ends the traffic, and counts all since it began."""
+        self.fake.control("talk", rate=0)
+        time.sleep(DEADLINE_SECONDS + 1)
+        events = self.fake.events(self._since)
+        sent = {event["id"]: event["at"] for event in events if event["event"] in ("message", "interaction")}
+        answers = [(int(event.get("id") or event["content"]), event["at"]) for event in events
+                   if event["event"] in ("reply", "acknowledged", "acknowledged_again")]
+        counts, noted = Counter(number for number, _ in answers), Counter(map(int, self.noted("reaction")))
+        reactions = [noted[event["id"]] for event in events if event["event"] == "reaction"]
+        assert judge.smallest_distance(events) >= 5
+        return Tally(len(sent), sum(not counts[number] for number in sent), sum(count > 1 for count in counts.values()),
+                     max(at - sent[number] for number, at in answers), len(reactions), reactions.count(0),
+                     sum(count > 1 for count in reactions))
+
+    def check_members(self) -> None:
+        assert min(map(int, self.noted("members"))) >= MEMBERS, self.noted("members")
+
+    def tour(self) -> None:
+        """Every planned move, for a pool of 12 shards on three hosts."""
+        for host in (1, 2):
+            assert "Standbys will take over" in self.command("restart", "--all", host=host)
+        assert "Standbys will take over" in self.command("drain", "--evacuate")
+        assert self.shards_by_host()[0] == 0
+        self.command("drain", "--undo")
+        self.command("rebalance", host=1)
+        assert self.shards_by_host() == [4, 4, 4]
+        for count in (24, 48):
+            assert "will stop" not in self.command("resize", str(count), "--live", "--wait")
+        self.wait_calm(48)
+        self.check_members()

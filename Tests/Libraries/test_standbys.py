@@ -1,0 +1,96 @@
+"""Planned moves cost no event, with real libraries (docs/standbys.md)."""
+
+from __future__ import annotations
+
+import signal
+import time
+
+import pytest
+from library_pool import PYTHON_LIBRARIES, interpreter
+from moving import Moving
+from waiting import eventually
+
+long = pytest.mark.long
+MAIN = ["discord.py", "discord.js"]
+
+
+@pytest.fixture
+def new_bots(tmp_path):
+    made = []
+
+    def make(library: str, *arguments, **settings) -> Moving:
+        interpreter(library)
+        made.append(Moving(tmp_path / "bots", library, *arguments, **settings))
+        made[-1].wait_calm(made[-1].count)
+        return made[-1]
+    yield make
+    for bots in made:
+        bots.close()
+        for bot in bots.bots:
+            print(f"== {bot.name}\n{bot.tail(60)}")
+
+
+def check_exact(bots: Moving) -> None:
+    print(bots.library, tally := bots.tally())
+    assert tally.events > 100 and (tally.lost, tally.doubled) == (0, 0)
+
+
+@pytest.mark.parametrize("library", ["discord.py", pytest.param("discord.js", marks=long)])
+def test_broken_versions_touch_no_shard_and_a_good_one_takes_over(new_bots, library, tmp_path):
+    bots = new_bots(library, 1, 2, 2)
+    bots.talk(20, "mixed")
+    (broken := tmp_path / "broken").write_text("this is ( no program")
+    for version in ({"program": broken}, {"prefix": "CRASH=1"}):
+        bots.deploy(**version)
+        said = bots.command("restart", "--shard", "0", code=1)
+        assert "The standby for shards 0 and 1 has ended before it was ready, and the former bot runs on" in said
+    assert not bots.noted("leaving") and bots.mesh.nodes[0].native("/v1/overview")["bots"] == "up"
+    bots.deploy()
+    assert "Standbys will take over without a gap" in bots.command("restart", "--shard", "0", "--soak", "1s")
+    assert bots.noted("started") == ["active", "standby", "standby"] and len(bots.noted("leaving")) == 1
+    assert bots.value("standby") is False
+    bots.wait_calm(2)
+    bots.check_members()
+    check_exact(bots)
+
+
+@long
+@pytest.mark.parametrize("library", PYTHON_LIBRARIES[1:])
+def test_a_restart_and_a_doubling_cost_no_message(new_bots, library):
+    bots = new_bots(library, 1, 2, 2)
+    bots.talk(10)
+    assert "Standbys will take over" in bots.command("restart", "--all")
+    assert "will stop" not in bots.command("resize", "4", "--live", "--wait")
+    bots.wait_calm(4)
+    assert len(bots.noted("members")) == 3
+    bots.check_members()
+    check_exact(bots)
+
+
+@long
+def test_without_room_the_commands_say_so_and_stop_the_bots(new_bots):
+    bots = new_bots("discord.py", 1, 2, 2, processes="1")
+    reason = "stop before the next one starts, because too few places are free for standbys"
+    assert f"would {reason}" in bots.command("restart", "--all", "--dry-run")
+    assert f"will {reason}" in bots.command("restart", "--all")
+    assert "because standbys are turned off" in bots.command("restart", "--all", "--no-standby")
+    assert "No move to a free place" in bots.command("rebalance")
+    assert bots.noted("started") == ["active"] * 3
+
+
+@long
+@pytest.mark.parametrize("library", MAIN)
+def test_events_are_held_while_a_short_lease_lapses(new_bots, library):
+    bots = new_bots(library, 1, 2, 2, processes="1", failover="fast")
+    bots.talk(10)
+    for _ in range(2):
+        bots.mesh.nodes[0].process.send_signal(signal.SIGSTOP)
+        time.sleep(11)
+        lapsed = time.monotonic()
+        time.sleep(9)
+        assert not [event for event in bots.fake.events(lapsed) if event["event"] == "reply"]
+        bots.mesh.nodes[0].process.send_signal(signal.SIGCONT)
+        eventually("it answers again", lambda since=lapsed: any(
+            event["event"] == "reply" for event in bots.fake.events(since)), within=20)
+    check_exact(bots)
+    assert bots.noted("started") == ["active"]
