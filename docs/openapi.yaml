@@ -246,6 +246,10 @@ paths:
             With any value, the bot can take over a session at Discord. Then the answer has `handover` if the former bot on the
             shard left one, and no identify is reserved.
           schema: {type: string}
+        - name: Rollcall-Room
+          in: header
+          description: The bot can load a shard beside its holder (docs/switching.md).
+          schema: {type: string}
         - name: Rollcall-Standby
           in: header
           description: >-
@@ -524,8 +528,13 @@ paths:
           description: From `/connect`.
           schema: {type: string}
           example: 01MA210Z6QA2KHG4FB54002000
+        - name: switched_at
+          in: query
+          description: The bot leaves the events from these milliseconds since 1970 on to its standbys (docs/switching.md).
+          schema: {type: integer}
       responses:
         "204": {description: The shard is free.}
+        "400": {$ref: "#/components/responses/BadParameter"}
         "403": {$ref: "#/components/responses/WrongSecret"}
         "404": {$ref: "#/components/responses/SessionNotFound"}
         "422": {$ref: "#/components/responses/Invalid"}
@@ -941,11 +950,31 @@ paths:
         - {name: shard, in: query, description: Give either this or `all`., schema: {type: integer}}
         - {name: all, in: query, schema: {const: true}}
         - {name: soak, in: query, description: "How long each shard must stay up, from `1s` to `1h`.", schema: {type: string, default: 5s}}
+        - &standby {name: standby, in: query, description: Stop each bot before the next one starts., schema: {const: false}}
         - {$ref: "#/components/parameters/Timeout"}
         - {$ref: "#/components/parameters/Force"}
       responses:
         "202":
           description: It has begun, or the same one was under way. `/v1/action` has the progress.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotOnHost"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/NotNow"}
+  /v1/shards/{application}/rebalance:
+    post:
+      tags: [operating]
+      operationId: rebalance
+      summary: Move processes to the nodes with the fewest shards, with standbys.
+      security: *host
+      parameters:
+        - {name: application, in: path, required: true, schema: {type: string}, example: default}
+        - {$ref: "#/components/parameters/Timeout"}
+        - {$ref: "#/components/parameters/Force"}
+      responses:
+        "202":
+          description: It has begun, or was under way. `/v1/action` has the progress.
           content: {application/json: {schema: {$ref: "#/components/schemas/Action"}}}
         "400": {$ref: "#/components/responses/BadParameter"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -959,6 +988,7 @@ paths:
       summary: Drain this node, and move its shards to spares one by one.
       security: *host
       parameters:
+        - *standby
         - {$ref: "#/components/parameters/Timeout"}
         - {$ref: "#/components/parameters/Force"}
       responses:
@@ -998,7 +1028,7 @@ paths:
       summary: What an action would do at this node. Nothing changes.
       description: It also takes the parameters of that action, such as `all`, `shard` and `shards`.
       parameters:
-        - {name: kind, in: query, required: true, schema: {enum: [restart, evacuation, drain, leave, resize, forget]}, example: drain}
+        - {name: kind, in: query, required: true, schema: {enum: [restart, evacuation, rebalance, drain, leave, resize, forget]}, example: drain}
         - {name: application, in: query, schema: {type: string, default: default}}
         - {$ref: "#/components/parameters/Force"}
       responses:
@@ -1757,6 +1787,9 @@ components:
         close_code: {description: "With `disconnected`: the gateway's close code, if there is one."}
         hung_seconds: {description: "With `hung`: the time since the bot's last sign of life."}
         rest_limit: {description: "Discord's global limit for the bot, from 1 to 100,000 requests a second. It asks for a share."}
+        loading_guilds: {description: "While the bot's library is not ready: the guilds that are not complete."}
+        has_gate: {description: "`true` if the bot can switch to a standby (docs/switching.md)."}
+        standby_for: {description: "The number of shards, while the bot stands by for the holder of its shard."}
         rest_demand: {description: "With `rest_limit`: the requests a second that this process wants."}
         extra: {description: "Anything, for `/status` and the view. Dropped beyond 16 KiB of JSON without white space. Text in a form."}
         max_shards:
@@ -2261,7 +2294,7 @@ components:
       type: object
       required: [kind, started_at, state, done, total, message, steps]
       properties:
-        kind: {enum: [restart, evacuation, drain, leave, resize]}
+        kind: {enum: [restart, evacuation, rebalance, drain, leave, resize]}
         application: {type: string}
         shard_id: {type: integer}
         started_at: {type: string, format: date-time}
@@ -2331,6 +2364,12 @@ components:
         recommended_shards: {type: [integer, "null"], description: What Discord recommends.}
         wished_shards: {type: [integer, "null"], description: "How many shards the pool should have: a multiple of `total_shards`."}
         spares: {type: integer, description: Bots that wait for a shard. Those that name neither an instance nor a process count once for each node.}
+        standbys:
+          type: object
+          description: Only while there are some.
+          required: [shards, ready_shards]
+          properties: {shards: {type: integer}, ready_shards: {type: integer}}
+        loading_guilds: {type: integer, description: "The guilds that bots and standbys have yet to load, if there are any."}
         restart_led_by: {type: [string, "null"], description: The node that leads a rolling restart.}
         should_grow: {type: boolean, description: Whether that is more than it has.}
         largest_guild_count: {type: [integer, "null"], description: "Guilds on the fullest shard. Discord allows 2,500."}
