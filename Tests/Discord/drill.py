@@ -1,4 +1,4 @@
-"""Nodes at their default timings, with bots that answer messages. Tests and `scripts/bench-outages` cause faults in it."""
+"""Nodes at their default timings, with bots that answer messages. Tests and `benchmarks/run outages` cause faults in it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Real bots with handover through a restart and an evacuation. `scripts/bench-outages` does the same with ten."""
+"""Real bots with handover through a restart and an evacuation. `benchmarks/run outages` does the same with ten."""
 
 import judge
 import shards

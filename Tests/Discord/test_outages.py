@@ -1,4 +1,4 @@
-"""Real bots report their connection, and a shard moves only when that can help. `scripts/bench-outages` has more faults."""
+"""Real bots report their connection, and a shard moves only when that can help. The outage benchmark has more faults."""
 
 from __future__ import annotations
 

@@ -7,7 +7,7 @@
 // --bodies: one body a line, sent in turn. --follow: asks like a browser that polls, each request with the
 // ETag of the last answer. Prints one line: RESULT {json}; latencies in microseconds, from the first byte sent
 // to the last byte read. "refused" are answers of 400 and above, "broken" connections that ended too early.
-// It reads what the two servers of scripts/bench-argus.py send: heads under 16 KiB, bodies with a length.
+// It reads what the two servers of benchmarks/bench_argus.py send: heads under 16 KiB, bodies with a length.
 #ifdef __linux__
 #define _GNU_SOURCE
 #include <arpa/inet.h>

@@ -1,6 +1,6 @@
 """Compares the view of 5,000 clusters with and without Prometheus as a source.
 
-    scripts/build && PYTHONPATH=Tests/Conformance:Tests/Browser .venv/bin/python scripts/bench-prometheus.py
+    benchmarks/run prometheus
 
 Two nodes hear the same clusters every 15 s. One also reads a stand-in for Prometheus, which answers each query with a row
 for each cluster or shard. `simulations/load` reads `/api/fleet/view` from them in turn, for 4 s each, five times.
@@ -8,6 +8,7 @@ for each cluster or shard. `simulations/load` reads `/api/fleet/view` from them 
 
 from __future__ import annotations
 
+import argparse
 import contextlib
 import json
 import statistics
@@ -57,5 +58,7 @@ def main(stack: contextlib.ExitStack) -> None:
 
 
 if __name__ == "__main__":
+    argparse.ArgumentParser(prog="benchmarks/run prometheus", description=__doc__,
+                            formatter_class=argparse.RawDescriptionHelpFormatter).parse_args()
     with contextlib.ExitStack() as cleanup:
         main(cleanup)

@@ -1,4 +1,4 @@
-"""The rows of scripts/bench-outages about dead bots, dead hosts and short leases (docs/failover.md)."""
+"""The rows of bench_outages.py about dead bots, dead hosts and short leases (docs/failover.md)."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import judge
-from bench_faults import row, twice, wait_moved
+from outage_faults import row, twice, wait_moved
 from drill import Drill
 from fakes import BotProcess
 from planes import AgentPlane

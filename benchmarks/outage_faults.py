@@ -1,4 +1,4 @@
-"""The rows of scripts/bench-outages, longest first. To add one, write a function with `@row`.
+"""The rows of bench_outages.py, longest first. To add one, write a function with `@row`.
 
 A failed assertion is a missed goal. A returned text is shown beside the result.
 """

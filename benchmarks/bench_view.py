@@ -2,7 +2,7 @@
 slow readers.
 
 A real node in a release build and a headless Chromium run on this machine. 5,000 clusters send a heartbeat every 15 s,
-or 2,500 clusters with 10,000 shards, whose sessions also send a beat every 15 s. scripts/bench-view runs this program.
+or 2,500 clusters with 10,000 shards, whose sessions also send a beat every 15 s.
 It exits with 1 if a limit is missed.
 """
 
@@ -21,14 +21,12 @@ import time
 from contextlib import contextmanager
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Conformance"))
-
-from crowd import Crowd  # noqa: E402
-from mesh import Mesh  # noqa: E402
-from pages import CHROMIUM  # noqa: E402
-from playwright.sync_api import Browser, expect, sync_playwright  # noqa: E402
-from sessions import Sessions  # noqa: E402
-from waiting import eventually  # noqa: E402
+from crowd import Crowd
+from mesh import Mesh
+from pages import CHROMIUM
+from playwright.sync_api import Browser, expect, sync_playwright
+from sessions import Sessions
+from waiting import eventually
 
 FLEETS = {"asia": 0.4, "europe": 0.3, "us-east": 0.2, "us-west": 0.06, "brazil": 0.04}
 INTERVAL = 15.0
@@ -168,7 +166,7 @@ def open_files(node) -> int:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(prog="benchmarks/run view", description=__doc__)
     parser.add_argument("--clusters", type=int, default=5_000)
     parser.add_argument("--shards", type=int, default=10_000)
     parser.add_argument("--only", choices=["clusters", "shards"])

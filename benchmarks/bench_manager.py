@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures `member-agent start` beside the ShardingManager of discord.js, which must be in NODE_PATH.
 
-    .venv/bin/python scripts/bench-manager.py [--shards N] [--crashes N]
+    benchmarks/run manager [--shards N] [--crashes N]
 
 Method
 - Each runs the same bot with one shard in a process, at its default settings, against a fake Discord of its own with
@@ -20,16 +19,12 @@ import os
 import signal
 import statistics
 import subprocess
-import sys
 import time
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(ROOT / "Tests" / folder) for folder in ("Conformance", "Discord")]
-
-from fakes import BotProcess, Fake  # noqa: E402
-from planes import agent_binary, free_port  # noqa: E402
+from fakes import BotProcess, Fake
+from planes import ROOT, agent_binary, free_port
 
 BOT = """
 const { Client } = require("discord.js");
@@ -106,7 +101,8 @@ def measure(is_rollcall: bool, directory: Path, shards: int, crashes: int) -> li
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(prog="benchmarks/run manager", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--shards", type=int, default=16)
     parser.add_argument("--crashes", type=int, default=5)
     arguments = parser.parse_args()

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures registrations with three agents on loopback, all of them voters.
 
-    .venv/bin/python scripts/bench-registrations.py [--agent PATH] [--one-by-one N] [--at-once N] [--json FILE]
+    benchmarks/run registrations [--agent PATH] [--one-by-one N] [--at-once N] [--json FILE]
 
 Method
 - Each profile gets a new mesh of three nodes (`--bootstrap-expect 3`). Each node has its SQLite store on this machine's
@@ -25,12 +24,9 @@ import tempfile
 import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "Tests" / "Conformance"))
-
-import aiohttp  # noqa: E402
-from mesh import Mesh  # noqa: E402
-from planes import TOKEN, AgentPlane  # noqa: E402
+import aiohttp
+from mesh import Mesh
+from planes import TOKEN, AgentPlane
 
 HEADERS = {"Authorization": f"Bearer {TOKEN}"}
 
@@ -96,8 +92,9 @@ def measure(profile: str, arguments: argparse.Namespace) -> dict:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--agent", default=ROOT / ".build" / "release" / "member-agent")
+    parser = argparse.ArgumentParser(prog="benchmarks/run registrations", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--agent", default=os.environ["ROLLCALL_AGENT"])
     parser.add_argument("--one-by-one", type=int, default=500, metavar="N")
     parser.add_argument("--at-once", type=int, default=500, metavar="N")
     parser.add_argument("--profile", action="append", choices=["local", "lan", "wan"])

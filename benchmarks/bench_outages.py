@@ -1,4 +1,4 @@
-"""Runs the rows of bench_faults.py and its siblings, each in its own network namespace. Exits with 1 on a missed goal."""
+"""Runs the rows of outage_faults.py and its siblings, each in its own network namespace. Exits with 1 on a missed goal."""
 
 from __future__ import annotations
 
@@ -14,12 +14,12 @@ import traceback
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import bench_failover  # noqa: F401 (adds its rows)
-import bench_operations  # noqa: F401
-import bench_regions  # noqa: F401
-import bench_standbys
+import outage_failover  # noqa: F401 (adds its rows)
+import outage_operations  # noqa: F401
+import outage_regions  # noqa: F401
+import outage_standbys
 import judge
-from bench_faults import ROWS, Row
+from outage_faults import ROWS, Row
 from drill import Drill
 
 ISOLATED = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-"]
@@ -71,14 +71,14 @@ def run_isolated(name: str, logs: Path) -> bool:
 
 def main() -> bool:
     parser = argparse.ArgumentParser(
-        prog="scripts/bench-outages", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
+        prog="benchmarks/run outages", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="rows:\n" + "\n".join(f"  {name:24}{row.run.__doc__}" for name, row in ROWS.items())
-        + "".join(f"\n  {name:24}{bench_standbys.DESCRIPTION}" for name in bench_standbys.ROWS))
+        + "".join(f"\n  {name:24}{outage_standbys.DESCRIPTION}" for name in outage_standbys.ROWS))
     parser.add_argument("rows", nargs="*", metavar="ROW", help="default: all")
     parser.add_argument("--jobs", type=int, default=6, help="how many rows run side by side (default: 6)")
     parser.add_argument("--inside", type=Path, help=argparse.SUPPRESS)
     given = parser.parse_args()
-    known = [*ROWS, *bench_standbys.ROWS]
+    known = [*ROWS, *outage_standbys.ROWS]
     names = list(dict.fromkeys(given.rows or known))
     if unknown := [name for name in names if name not in known]:
         parser.error(f"no such row: {', '.join(unknown)}")
@@ -86,8 +86,8 @@ def main() -> bool:
         parser.error("--jobs must be at least 1")
     if given.inside:
         signal.signal(signal.SIGTERM, signal.default_int_handler)
-        if names[0] in bench_standbys.ROWS:
-            cells, is_met = bench_standbys.measure(names[0], given.inside)
+        if names[0] in outage_standbys.ROWS:
+            cells, is_met = outage_standbys.measure(names[0], given.inside)
             print(table_line(cells))
             return is_met
         # Starting processes takes most of the processor time, so rows take turns at it.

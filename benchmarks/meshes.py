@@ -1,4 +1,4 @@
-"""The two programs of `bench-crash`: how their nodes are started, and asked whom they list."""
+"""The two programs of bench_crash.py: how their nodes are started, and asked whom they list."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from functools import partial
 from pathlib import Path
 
 import msgpack
-from bench_sidecars import DIE_WITH_PARENT
+from sidecars import DIE_WITH_PARENT
 from waiting import eventually
 
 wait_until = partial(eventually, "the nodes agree", within=60, every=0.01)

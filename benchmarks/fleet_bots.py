@@ -1,4 +1,4 @@
-"""The bots of `bench-fleet`: their requests to their sidecar, and its answers."""
+"""The bots of bench_fleet.py: their requests to their sidecar, and its answers."""
 
 from __future__ import annotations
 

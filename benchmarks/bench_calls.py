@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures calls between processes, beside ShardingManager and serf. Needs discord.js in NODE_PATH, `serf` and msgpack.
 
-    .venv/bin/python scripts/bench-calls.py [--processes N] [--nodes N]
+    benchmarks/run calls [--processes N] [--nodes N]
 
 Method
 - One host: a discord.js bot runs with a process for each shard, under ShardingManager and under `member-agent start`.
@@ -19,7 +18,6 @@ import json
 import re
 import socket
 import statistics
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -31,15 +29,12 @@ from typing import Any
 
 import msgpack
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(ROOT / "Tests" / folder) for folder in ("Conformance", "Discord")]
-
-import bench_meshes  # noqa: E402
-import requests  # noqa: E402
-from fakes import BotProcess, Fake  # noqa: E402
-from lines import Line  # noqa: E402
-from planes import agent_binary, free_port  # noqa: E402
-from waiting import eventually  # noqa: E402
+import meshes
+import requests
+from fakes import BotProcess, Fake
+from lines import Line
+from planes import ROOT, agent_binary, free_port
+from waiting import eventually
 
 BOT = """
 const client = new (require("discord.js").Client)({ intents: 513 });
@@ -90,8 +85,8 @@ def on_one_host(is_rollcall: bool, directory: Path, count: int) -> Iterator[Call
         fake.close()
 
 
-class Rollcall(bench_meshes.Rollcall):
-    def command(self, node: bench_meshes.Node) -> list[str]:
+class Rollcall(meshes.Rollcall):
+    def command(self, node: meshes.Node) -> list[str]:
         return [*super().command(node), "--max-shards", str(self.size), "--max-concurrency", "1024", "--max-seconds", "3600",
                 "--allowed-hosts", node.host]
 
@@ -108,12 +103,12 @@ class Rollcall(bench_meshes.Rollcall):
         return ask_all
 
 
-def address_of(node: bench_meshes.Node) -> Any:
+def address_of(node: meshes.Node) -> Any:
     """As much of a node as a `Line` needs."""
     return SimpleNamespace(name=node.name, host=node.host, port=9190, url=f"http://{node.host}:9190")
 
 
-class Serf(bench_meshes.Serf):
+class Serf(meshes.Serf):
     def prepare(self, size: int) -> Callable[[], None]:
         self.add(size)
         self.wait_until_all_list_all()
@@ -130,12 +125,12 @@ class Serf(bench_meshes.Serf):
                     answers += kind == b"response"
         return ask_all
 
-    def connect(self, node: bench_meshes.Node) -> tuple[socket.socket, Iterator[dict[bytes, Any]]]:
+    def connect(self, node: meshes.Node) -> tuple[socket.socket, Iterator[dict[bytes, Any]]]:
         connection = socket.create_connection((node.host, 7373))
         connection.sendall(msgpack.packb({"Command": "handshake", "Seq": 0}) + msgpack.packb({"Version": 1}))
         return connection, msgpack.Unpacker(connection.makefile("rb", buffering=0), raw=True)
 
-    def answer(self, node: bench_meshes.Node) -> None:
+    def answer(self, node: meshes.Node) -> None:
         connection, messages = self.connect(node)
         connection.sendall(msgpack.packb({"Command": "stream", "Seq": 1}) + msgpack.packb({"Type": "query:who"}))
         for message in messages:
@@ -160,7 +155,8 @@ def among_nodes(mesh: Rollcall | Serf, size: int) -> list[float]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(prog="benchmarks/run calls", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--processes", type=int, default=16, help="0 leaves this part out")
     parser.add_argument("--nodes", type=int, default=100, help="0 leaves this part out")
     arguments = parser.parse_args()

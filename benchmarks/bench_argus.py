@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Compares a member-agent with the original Argus control plane, on one machine.
 
-    .venv/bin/python scripts/bench-argus.py [--agent PATH] [--seconds N] [--only beats,views,steady] [--json FILE]
+    benchmarks/run argus [--agent PATH] [--seconds N] [--only beats,views,steady] [--json FILE]
 
 Method
 - The servers run one after the other, with the same requests, over loopback. Their limits are off. All else is at its
@@ -20,7 +19,6 @@ Method
   open loop. Latency counts from when a heartbeat was due, so it includes the delays of a stalled server. The same rate
   with 10 clusters shows the share of the client and the machine.
 - memory: the resident size of the server after each part, after its first request, and 10 s later.
-Needs `scripts/build --product load`, and the Python packages of Tests/Conformance/requirements.txt.
 """
 
 from __future__ import annotations
@@ -37,13 +35,10 @@ import tempfile
 import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "Tests" / "Conformance"))
-
-import aiohttp  # noqa: E402
-import planes  # noqa: E402
-from bots import SampleBot  # noqa: E402
-from planes import TOKEN, AgentPlane, ArgusPlane, Plane  # noqa: E402
+import aiohttp
+import planes
+from bots import SampleBot
+from planes import ROOT, TOKEN, AgentPlane, ArgusPlane, Plane
 
 LOAD = ROOT / ".build" / "release" / "load"
 OFF = {"token": TOKEN, "register_limit": 0, "beat_limit": 0, "read_limit": 0}
@@ -297,8 +292,8 @@ def main() -> int:
         url, count, size, rate, seconds = sys.argv[2:]
         print(json.dumps(asyncio.run(beat_steadily(url, int(count), size, float(rate), float(seconds)))))
         return 0
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--agent", type=Path, default=ROOT / ".build" / "release" / "member-agent")
+    parser = argparse.ArgumentParser(prog="benchmarks/run argus", description=__doc__.splitlines()[0])
+    parser.add_argument("--agent", type=Path, default=os.environ["ROLLCALL_AGENT"])
     parser.add_argument("--seconds", type=float, default=10, help="length of each closed-loop measurement")
     parser.add_argument("--repeat", type=int, default=1, help="how often beats are measured, to take the median")
     parser.add_argument("--steady-seconds", type=float, default=60)

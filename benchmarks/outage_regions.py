@@ -1,4 +1,4 @@
-"""The rows of scripts/bench-outages about regions (docs/regions.md)."""
+"""The rows of bench_outages.py about regions (docs/regions.md)."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import contextlib
 import time
 from collections.abc import Iterator
 
-from bench_faults import row, twice
+from outage_faults import row, twice
 from distances import Distances
 from drill import Drill
 from fakes import BotProcess

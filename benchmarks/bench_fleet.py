@@ -1,8 +1,7 @@
-#!/usr/bin/env python3
 """Measures nodes in a mesh in which each bot has its own sidecar. Their traffic must not grow with the number of nodes.
 
-    .venv/bin/python scripts/bench-fleet.py [--agent PATH] [--sidecars N,N,...] [--seconds S] [--settle S]
-                                            [--others N] [--favour-voters] [--json FILE]
+    benchmarks/run fleet [--agent PATH] [--sidecars N,N,...] [--seconds S] [--settle S]
+                         [--others N] [--favour-voters] [--json FILE]
 
 Method
 - Real agents run on this machine with the profile `lan`. Each has its own address (127.77.x.y) and the usual ports.
@@ -46,14 +45,11 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "Tests" / "Conformance"))
-
-from bench_bots import Beat, Bot, snapshots  # noqa: E402
-from bench_sidecars import (  # noqa: E402
+from fleet_bots import Beat, Bot, snapshots
+from sidecars import (
     TOKEN, NodeSample, favour_voters, find_non_voter, find_coordinator, sample_nodes, readers_of, sidecars)
-from measuring import quantile, wait_until  # noqa: E402
-from planes import AgentPlane  # noqa: E402
+from measuring import quantile, wait_until
+from planes import AgentPlane
 
 GIVEN_SECONDS_MAX = 15.0
 BYTES_A_SECOND_MAX = 1_000
@@ -224,8 +220,9 @@ def end(number: int, _: Any) -> None:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--agent", type=Path, default=ROOT / ".build" / "release" / "member-agent")
+    parser = argparse.ArgumentParser(prog="benchmarks/run fleet", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--agent", type=Path, default=os.environ["ROLLCALL_AGENT"])
     parser.add_argument("--sidecars", default="50,100,150", metavar="N,N,...")
     parser.add_argument("--seconds", type=float, default=60, metavar="S")
     parser.add_argument("--settle", type=float, default=30, metavar="S")

@@ -1,4 +1,4 @@
-"""The agents of `bench-fleet`: starts them and reads their status."""
+"""The agents of bench_fleet.py: starts them and reads their status."""
 
 from __future__ import annotations
 

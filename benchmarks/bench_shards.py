@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures beats of Discord shards with three agents on loopback, all of them voters, and 1,000 sessions.
 
-    .venv/bin/python scripts/bench-shards.py [--agent PATH] [--sessions N] [--seconds S] [--json FILE]
+    benchmarks/run shards [--agent PATH] [--sessions N] [--seconds S] [--json FILE]
 
 Method
 - Each session sends a beat with a report every 5 s, over its own open connection to the node where it connected. The
@@ -25,13 +24,10 @@ import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "Tests" / "Conformance"))
-
-from mesh import QUICK, Mesh  # noqa: E402
-from measuring import Connection, processor_seconds, quantile, resident_mib, wait_until  # noqa: E402
-from planes import AgentPlane  # noqa: E402
-from shards import SECRET  # noqa: E402
+from mesh import QUICK, Mesh
+from measuring import Connection, processor_seconds, quantile, resident_mib, wait_until
+from planes import AgentPlane
+from shards import SECRET
 
 PERIOD = 5.0
 
@@ -138,8 +134,9 @@ async def measure(mesh: Mesh, count: int, seconds: float) -> dict[str, dict]:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--agent", default=ROOT / ".build" / "release" / "member-agent")
+    parser = argparse.ArgumentParser(prog="benchmarks/run shards", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--agent", default=os.environ["ROLLCALL_AGENT"])
     parser.add_argument("--sessions", type=int, default=1000, metavar="N")
     parser.add_argument("--seconds", type=float, default=30, metavar="S")
     parser.add_argument("--json", type=Path)

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Measures Rollcall beside serf: a mass start, crashes, returns and idle cost.
 
-    .venv/bin/python scripts/bench-crash.py [--agent PATH] [--nodes N] [--rounds N]
+    benchmarks/run crash [--agent PATH] [--nodes N] [--rounds N]
 
 Method
 - A round runs a new mesh of each program, one after the other, so that neither takes processor time from the other. Both
@@ -20,6 +19,7 @@ Method
 from __future__ import annotations
 
 import argparse
+import os
 import random
 import shutil
 import statistics
@@ -30,10 +30,7 @@ from contextlib import closing
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-ROOT = Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(ROOT / "Tests" / "Conformance"))
-
-from bench_meshes import Mesh, Rollcall, Serf, wait_until  # noqa: E402
+from meshes import Mesh, Rollcall, Serf, wait_until
 
 IDLE_SECONDS = 10
 REGISTRATIONS = 8
@@ -127,8 +124,9 @@ def text(figure: float) -> str:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--agent", type=Path, default=ROOT / ".build" / "release" / "member-agent")
+    parser = argparse.ArgumentParser(prog="benchmarks/run crash", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--agent", type=Path, default=os.environ["ROLLCALL_AGENT"])
     parser.add_argument("--nodes", type=int, default=100)
     parser.add_argument("--rounds", type=int, default=5)
     arguments = parser.parse_args()

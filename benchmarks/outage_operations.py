@@ -1,4 +1,4 @@
-"""The rows of scripts/bench-outages about restarts, evacuations and the history (docs/actions.md, docs/history.md)."""
+"""The rows of bench_outages.py about restarts, evacuations and the history (docs/actions.md, docs/history.md)."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from datetime import datetime
 from typing import Any
 
 import shards
-from bench_faults import DiscordWebhook, row, twice, wait_moved
+from outage_faults import DiscordWebhook, row, twice, wait_moved
 from drill import Drill
 
 HANDOVER = {"ROLLCALL_HANDOVER": "1"}
