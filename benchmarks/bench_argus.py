@@ -7,7 +7,7 @@ Method
   default: the original's view cache of one second and its state file, and the agent's SQLite store.
 - The load runs on the same machine. So both servers are slower than with a second machine, and only the ratio counts.
   Other load has the least effect on the processor time of the server for each request, which is also shown.
-- Heartbeats are snapshots of the real Argus instrumentation (Tests/Conformance/bots.py). The number of shards and
+- Heartbeats are snapshots of the real Argus instrumentation (Tests/Harness/bots.py). The number of shards and
   commands gives them about the named size.
 - `simulations/load` makes the requests with one thread, in a closed loop. It takes about a third of the processor time
   that a heartbeat takes.

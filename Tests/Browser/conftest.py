@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Callable
-from pathlib import Path
-from urllib.parse import urlsplit
 
 import pytest
-from playwright.sync_api import Page, sync_playwright
+from playwright.sync_api import sync_playwright
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Conformance"))
-
-from crowd import Crowd  # noqa: E402
-from mesh import Mesh  # noqa: E402
-from pages import CHROMIUM, View  # noqa: E402
+from crowd import Crowd
+from mesh import Mesh
+from pages import CHROMIUM, View
 
 
 @pytest.fixture(scope="session")
@@ -46,27 +41,10 @@ def open_view(browser):
         view.page.context.close()
 
 
-def _made(directory: Path, **settings) -> Mesh:
-    return Mesh(directory, settings)
-
-
-@pytest.fixture
-def new_mesh(tmp_path):
-    """Creates meshes for tests that kill nodes or stop bots: `new_mesh().grow(3)`."""
-    made = []
-
-    def make(**settings) -> Mesh:
-        made.append(_made(tmp_path / f"fleet-{len(made)}", **settings))
-        return made[-1]
-    yield make
-    for mesh in made:
-        mesh.close()
-
-
 @pytest.fixture(scope="session")
 def calm(tmp_path_factory):
     """Two healthy nodes with 40 clusters in three fleets. Tests share them, and must not change them."""
-    mesh = _made(tmp_path_factory.mktemp("calm"), ttl_factor=600)
+    mesh = Mesh(tmp_path_factory.mktemp("calm"), {"ttl_factor": 600})
     mesh.grow(2)
     crowd = Crowd([node.url for node in mesh.nodes], {"asia": 30, "europe": 8, "us": 2}, token=mesh.nodes[0].token)
     crowd.register()
@@ -76,6 +54,3 @@ def calm(tmp_path_factory):
     yield mesh
     crowd.close()
     mesh.close()
-
-
-__all__ = ["Page", "urlsplit"]

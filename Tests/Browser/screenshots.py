@@ -6,20 +6,17 @@ The nodes are real, and the clusters' metrics are drawn from a seed. scripts/scr
 from __future__ import annotations
 
 import argparse
-import sys
 import tempfile
 import time
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Conformance"))
-
-from crowd import Bot, Crowd  # noqa: E402
-from mesh import Mesh  # noqa: E402
-from pages import CHROMIUM, View  # noqa: E402
-from playwright.sync_api import Browser, Page, expect, sync_playwright  # noqa: E402
-from sessions import Sessions  # noqa: E402
-from waiting import eventually  # noqa: E402
+from crowd import Bot, Crowd
+from mesh import Mesh
+from pages import CHROMIUM, View
+from playwright.sync_api import Browser, Page, expect, sync_playwright
+from sessions import Sessions
+from waiting import eventually
 
 SMALL = {"asia": 5, "europe": 6, "us-east": 4}
 LARGE = {"asia": 160, "europe": 140, "us-east": 90, "us-west": 60, "brazil": 30, "oceania": 20}

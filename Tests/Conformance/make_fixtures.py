@@ -1,4 +1,4 @@
-"""Writes the fixtures for the tests of the digest: `make_fixtures.py DIRECTORY`.
+"""Writes the fixtures for the tests of the digest: `PYTHONPATH=Tests/Harness make_fixtures.py DIRECTORY`.
 
 `NAME.snapshot.json` is a snapshot as in a heartbeat. `NAME.expected.json` is its digest by `oracle.py`. Real snapshots
 come from the Argus instrumentation, and hostile ones from this file. `rates.json` lists pairs of snapshots of one bot.

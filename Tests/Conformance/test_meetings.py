@@ -6,10 +6,8 @@ import shutil
 
 import pytest
 
-from mesh import Mesh
-from planes import AgentPlane
-from shards import SECRET, beat, connect, keeps, operate, says, take
-from test_recovery import stopped
+from mesh import Mesh, join, start_apart
+from shards import SECRET, beat, connect, keeps, operate, says, stopped, take
 from waiting import eventually, throughout
 
 BOTS = {"shard_secret": SECRET, "max_shards": 100, "max_concurrency": 100, "max_seconds": 60, "bootstrap_expect": 3}
@@ -21,26 +19,6 @@ def mesh(new_mesh) -> Mesh:
     mesh = new_mesh(**BOTS).grow(3)
     mesh.wait_voters(3)
     return mesh
-
-
-def start_apart(mesh: Mesh, count: int) -> list[AgentPlane]:
-    """Adds nodes that found a mesh of their own."""
-    others = [mesh.add(start=False, join=[], settings={"bootstrap_expect": count}) for _ in range(count)]
-    for node in others:
-        node.join = [others[0].gossip] if node is not others[0] else []
-        node.launch()
-    for node in others:
-        node.wait_ready()
-        eventually("it has voters", lambda node=node: node.status()["has_majority"] and len(node.status()["voters"]) == count,
-                   within=60)
-    return others
-
-
-def join(node: AgentPlane, other: AgentPlane) -> None:
-    """Starts a node again, this time with --join to another mesh."""
-    node.terminate()
-    node.join = [other.gossip]
-    node.start()
 
 
 def test_a_node_without_bots_joins_by_itself(mesh):

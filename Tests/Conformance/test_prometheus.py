@@ -11,7 +11,7 @@ import requests
 import yaml
 
 import shards
-from conftest import LONG_LIVED
+from mesh import LONG_LIVED
 from planes import ROOT, AgentPlane, agent_binary, free_port
 from waiting import eventually
 

@@ -4,16 +4,9 @@ from __future__ import annotations
 
 import re
 import shutil
-import subprocess
 
-from planes import AgentPlane, agent_binary, clean_environment
+from shards import stopped
 from waiting import eventually, throughout
-
-
-def stopped(node: AgentPlane, *arguments: str, answer: str = "") -> subprocess.CompletedProcess[str]:
-    """Runs a command on the state of a stopped node."""
-    return subprocess.run([str(agent_binary()), *arguments, "--state-dir", str(node.state_dir)], input=answer,
-                          capture_output=True, text=True, timeout=20, env=clean_environment())
 
 
 def test_numbers_go_on_after_two_of_three_voters_are_lost(voters):

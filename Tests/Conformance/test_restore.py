@@ -16,8 +16,7 @@ from pathlib import Path
 import pytest
 
 from planes import agent_binary
-from shards import operate
-from test_recovery import stopped
+from shards import operate, stopped
 from waiting import eventually, throughout
 
 

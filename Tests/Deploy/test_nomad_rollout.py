@@ -3,7 +3,7 @@
 from contextlib import ExitStack
 
 from deploy_files import Nomad
-from test_deploy import Site, check_wrong_group_key, needs_root
+from sites import Site, check_wrong_group_key, needs_root
 
 
 @needs_root

@@ -19,9 +19,7 @@ import discord
 import rollcall_discord
 from discord.ext import commands
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples"))
-
-import sharded_bot  # noqa: E402
+import sharded_bot
 
 
 def has_fault(name: str) -> bool:

@@ -4,16 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import os
-import sys
 import time
-from pathlib import Path
 
 import discord
 import rollcall_discord
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples"))
-
-import discord_bot  # noqa: E402
+import discord_bot
 
 
 class Bot(discord_bot.Bot):

@@ -10,7 +10,7 @@ from typing import Any
 import requests
 
 import judge
-from fakes import HERE, BotProcess
+from fakes import PROGRAMS, BotProcess
 from planes import free_port
 from stage import Stage
 from waiting import eventually
@@ -30,7 +30,7 @@ class OrdinaryStage(Stage):
 
     def add(self, **environment: str) -> BotProcess:
         """Starts a bot, and returns when it has a shard or waits as a spare."""
-        bot = self.add_bot(program=HERE / "ordinary_bot.py", CLUSTER_ID=f"bot-{len(self.bots)}", ARGUS_HOST="127.0.0.1",
+        bot = self.add_bot(program=PROGRAMS / "ordinary_bot.py", CLUSTER_ID=f"bot-{len(self.bots)}", ARGUS_HOST="127.0.0.1",
                            ARGUS_PORT=str(free_port()), **environment)
         eventually("the bot asks for a shard", lambda: re.search("Got shard|waits as a spare", bot.tail(100)), within=20)
         return bot

@@ -10,7 +10,7 @@ from collections import Counter
 import pytest
 
 import judge
-from fakes import DISCORD_BOT, HERE, BotProcess
+from fakes import DISCORD_BOT, PROGRAMS, BotProcess
 from planes import ROOT, agent_binary
 from shards import SECRET
 from stage import Stage
@@ -43,7 +43,7 @@ def start(stage: Stage, program: str, *prefix: str) -> BotProcess:
     node = stage.mesh.nodes[0]
     bot = BotProcess(f"bot-{len(stage.bots)}", stage.directory, stage.fake.url,
                      {"ROLLCALL_HTTP": f"{node.host}:{node.port}", "ROLLCALL_URL": node.url, "SECRET_KEY": SECRET})
-    bot.command = [*prefix, "node", "--require", str(HERE / "towards_fake.js"), str(DISCORD_BOT.parent / program)]
+    bot.command = [*prefix, "node", "--require", str(PROGRAMS / "towards_fake.js"), str(DISCORD_BOT.parent / program)]
     stage.bots.append(bot)
     return bot.start()
 

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import time
 from collections import Counter
-from pathlib import Path
 
 import pytest
 
 import judge
 import shards
-from fakes import HERE
+from fakes import PROGRAMS, handled
 from stage import Stage
 from waiting import eventually
 from world import HOSTS, World
@@ -18,11 +17,6 @@ from world import HOSTS, World
 BOTS = 10
 GUILDS = 40
 EVENTS_A_SECOND = 200
-
-
-def handled(directory: Path) -> Counter[int]:
-    """How many bots handled each message."""
-    return Counter(int(line.split()[0]) for log in directory.glob("handled-*") for line in log.read_text().splitlines())
 
 
 @pytest.fixture
@@ -62,8 +56,9 @@ def test_a_rolling_restart_costs_no_identify_and_loses_no_event(tmp_path):
         for host in range(BOTS - len(world.bots)):
             world.add_bot(host)
         for bot in world.bots:
-            bot.command[-1] = str(HERE / "counting_bot.py")
-            bot.environment |= {"ROLLCALL_HANDOVER": "1", "HANDLED": str(tmp_path / f"handled-{bot.name}")}
+            bot.command[-1] = str(PROGRAMS / "counting_bot.py")
+            bot.environment |= {"PYTHONPATH": str(PROGRAMS.parents[1] / "examples"), "ROLLCALL_HANDOVER": "1",
+                                "HANDLED": str(tmp_path / f"handled-{bot.name}")}
             bot.start()
         eventually("all shards have bots", lambda: len(world.fake.live()) == BOTS, within=90, every=0.5)
         sessions = world.sessions()

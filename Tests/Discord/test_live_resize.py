@@ -12,9 +12,8 @@ import pytest
 
 import judge
 import shards
-from fakes import HERE
+from fakes import PROGRAMS, handled
 from stage import Stage
-from test_handover import handled
 from waiting import eventually
 
 GUILDS = 64
@@ -41,7 +40,7 @@ class LiveStage(Stage):
     def add_counting_bots(self, count: int) -> None:
         for _ in range(count):
             node = self.mesh.nodes[len(self.bots) % len(self.mesh.nodes)]
-            self.add_bot(node, HERE / "counting_bot.py", ROLLCALL_INSTANCE=f"bot-{len(self.bots)}",
+            self.add_bot(node, PROGRAMS / "counting_bot.py", ROLLCALL_INSTANCE=f"bot-{len(self.bots)}",
                          HANDLED=str(self.directory / f"handled-{len(self.bots)}"))
 
     def resize(self, count: int) -> None:

@@ -8,10 +8,10 @@ import pytest
 
 import judge
 import shards
+from mesh import join, start_apart
 from planes import AgentPlane
+from shards import stopped
 from stage import Stage
-from test_meetings import join, start_apart
-from test_recovery import stopped
 from waiting import eventually, throughout
 
 MAX_SECONDS = 15

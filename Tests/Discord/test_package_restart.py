@@ -6,7 +6,7 @@ import contextlib
 
 import pytest
 
-from fakes import HERE, BotProcess
+from fakes import PROGRAMS, BotProcess
 from ordinary_stage import printed
 from test_package import Answers, answer
 from test_short_leases import in_loop, until
@@ -17,7 +17,7 @@ async def restarted(directory, launcher: str):
     """A spare that is told once to restart."""
     async with (script := Answers(answer(401, Rollcall_Leave="restart"), answer(401))).open() as opened:
         bot = BotProcess("bot", directory, "http://127.0.0.1:1", {
-            "ROLLCALL_URL": opened.url, "SECRET_KEY": "SECRET", "LAUNCHER": launcher}, program=HERE / "launching_bot.py")
+            "ROLLCALL_URL": opened.url, "SECRET_KEY": "SECRET", "LAUNCHER": launcher}, program=PROGRAMS / "launching_bot.py")
         try:
             yield bot.start(), script
         finally:

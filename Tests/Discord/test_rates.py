@@ -9,7 +9,7 @@ import time
 import pytest
 import requests
 from argus.core.metrics import DURATION_BUCKETS
-from argus_clients import Stage
+from argus_clients import ArgusClients
 from bots import SampleBot
 from planes import AgentPlane, free_port
 from prometheus_client import start_http_server
@@ -27,10 +27,8 @@ pytestmark = pytest.mark.long
 
 
 @pytest.fixture
-def stage():
-    stage = Stage()
-    yield stage
-    stage.close()
+def stage(own):
+    return own(ArgusClients())
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from fakes import HERE, BotProcess, Fake
+from fakes import PROGRAMS, BotProcess, Fake
 from waiting import eventually
 
 STARTING, CONNECTED, HUNG = ("starting", None), ("connected", None), ("hung", None)
@@ -55,7 +55,7 @@ class Stub:
         threading.Thread(target=self.server.serve_forever, args=(0.05,), daemon=True).start()
         self.bot = BotProcess("bot", directory, fake.url, {
             "ROLLCALL_URL": f"http://127.0.0.1:{self.server.server_port}", "SECRET_KEY": "SECRET", "KIND": "package",
-            "ROLLCALL_HANDOVER": "1", "FAULT": str(self.fault)}, program=HERE / "answering_bot.py")
+            "ROLLCALL_HANDOVER": "1", "FAULT": str(self.fault)}, program=PROGRAMS / "answering_bot.py")
 
     @property
     def beats(self) -> list[dict[str, Any]]:

@@ -8,14 +8,13 @@ import signal
 import subprocess
 import time
 from collections import Counter
-from unittest.mock import patch
 
 import judge
 import pytest
 import requests
 import shards
 from fakes import BotProcess, Fake
-from library_pool import ADAPTERS, HERE, PYTHON_LIBRARIES, TOKEN, interpreter
+from library_pool import ADAPTERS, LIBRARY_BOTS, PYTHON_LIBRARIES, TOKEN, interpreter
 from planes import agent_binary, free_port
 from stage import Stage
 from waiting import eventually, throughout
@@ -25,7 +24,7 @@ long = pytest.mark.long
 
 def program_of(library: str) -> list[str]:
     file = "echo_bot.js" if library == "discord.js" else "echo_bot.py"
-    return [interpreter(library), str(HERE / file), library, "plain"]
+    return [interpreter(library), str(LIBRARY_BOTS / file), library, "plain"]
 
 
 def all_answer(fake: Fake, guilds: int) -> None:
@@ -43,9 +42,8 @@ class Start:
     """`member-agent start`, with nothing but the token and the addresses of this test."""
 
     def __init__(self, directory, library: str, count: int) -> None:
-        with patch("fakes.HERE", HERE):  # Starts the fake_discord.py of this folder.
-            self.fake = Fake(directory, shards=count, guilds=2 * count, max_concurrency=count, token=TOKEN,
-                             heartbeat_ms=2000, global_limit=1000)
+        self.fake = Fake(directory, shards=count, guilds=2 * count, max_concurrency=count, token=TOKEN,
+                         strict=True, heartbeat_ms=2000, global_limit=1000)
         self.url = f"http://127.0.0.1:{free_port()}"
         self.bot = BotProcess("start", directory, self.fake.url, {
             "DISCORD_TOKEN": TOKEN, "PYTHONPATH": str(ADAPTERS), "ROLLCALL_STATE_DIR": str(directory / "state"),

@@ -8,7 +8,8 @@ import signal
 import time
 
 import pytest
-from library_pool import ENVIRONMENTS, HERE
+from fakes import PROGRAMS
+from library_pool import ENVIRONMENTS
 from moving import Moving
 from waiting import eventually
 
@@ -24,7 +25,7 @@ def test_red_goes_through_two_restarts_and_two_failovers(tmp_path):
     (main := tmp_path / "main.py").write_text(
         f"{before}        red = __import__('rollcall_adapters').attach({LINE.partition('= ')[2].strip()})\n{after}")
     command = (f"echo $$ started red >>$MOVING; HOME={tmp_path} TMPDIR={tmp_path} exec {ENVIRONMENTS}/red/bin/python "
-               f"{HERE.parent}/Discord/towards_fake.py {main} --no-instance --no-prompt --token $DISCORD_TOKEN --prefix '!'")
+               f"{PROGRAMS}/towards_fake.py {main} --no-instance --no-prompt --token $DISCORD_TOKEN --prefix '!'")
     bots = Moving(tmp_path / "bots", "discord.py", 1, 2, 2, command=command)
 
     def counts(since: float) -> tuple[int, int]:
@@ -48,7 +49,7 @@ def test_red_goes_through_two_restarts_and_two_failovers(tmp_path):
         for _ in range(2):
             killed = time.monotonic()
             os.kill(int(re.findall(r"^\d+", bots.notes.read_text(), re.MULTILINE)[-1]), signal.SIGKILL)
-            eventually("the next one is there", lambda at=killed: sum(life.begin > at for life in bots.live()) == 2, within=60)
+            eventually("the next one runs", lambda at=killed: sum(life.begin > at for life in bots.live()) == 2, within=60)
             bots.wait_calm(2)
             since = time.monotonic()
             bots.talk(10)

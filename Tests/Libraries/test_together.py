@@ -14,7 +14,7 @@ import pytest
 import shards
 from crew import PACKAGE, Crew
 from fakes import BotProcess
-from library_pool import HERE, PYTHON_LIBRARIES, TOKEN, interpreter
+from library_pool import LIBRARY_BOTS, PYTHON_LIBRARIES, TOKEN, interpreter
 from planes import agent_binary
 from waiting import eventually
 
@@ -148,7 +148,7 @@ def test_client_shard_gives_what_it_gives_under_sharding_manager(new_crew):
         return eventually("it has tried all", lambda: crew.said("outcomes"), within=30)[0]
     managed = new_crew("discord.js", 1, 3)
     managed.bots.append(BotProcess("manager", managed.directory, managed.fake.url, {"DISCORD_TOKEN": TOKEN}))
-    managed.bots[0].command = [interpreter("discord.js"), str(HERE / "shard_bot.js"), "manager"]
+    managed.bots[0].command = [interpreter("discord.js"), str(LIBRARY_BOTS / "shard_bot.js"), "manager"]
     managed.bots[0].start()
     crew = new_crew("discord.js", 3, 3)
     for host in range(3):
@@ -183,4 +183,4 @@ def test_broadcast_eval_is_off_until_the_bot_turns_it_on(new_crew):
 
 def test_an_order_needs_the_key_and_is_carried_out_once():
     node = shutil.which("node") or pytest.skip("needs Node.js")
-    assert subprocess.check_output([node, HERE / "orders_test.js"], text=True, timeout=60) == "ok\n"
+    assert subprocess.check_output([node, LIBRARY_BOTS / "orders_test.js"], text=True, timeout=60) == "ok\n"

@@ -1,30 +1,12 @@
-"""Fixtures of the exercise book. The hosts, the bots and the fake Discord are those of ../Discord."""
+"""Fixtures of the exercise book."""
 
 from __future__ import annotations
 
-import sys
-from pathlib import Path
 
 import pytest
 
-HERE = Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / name) for name in ("Conformance", "Discord", "Browser")]
-
-import networks  # noqa: E402
-from company import Company  # noqa: E402
-
-
-def pytest_addoption(parser):
-    parser.addoption("--long", action="store_true", help="also run the chapters that take minutes")
-    parser.addoption("--pictures", type=Path, help="take a picture of the view at each problem, into this folder")
-
-
-def pytest_collection_modifyitems(config, items):
-    if config.getoption("--long"):
-        return
-    long = [item for item in items if item.get_closest_marker("long")]
-    config.hook.pytest_deselected(items=long)
-    items[:] = [item for item in items if item not in long]
+import networks
+from company import Company
 
 
 @pytest.fixture(scope="module")
@@ -46,13 +28,3 @@ def truth(company):
     yield
     mistakes = company.watch.mistakes()
     assert not mistakes, "\n".join(mistakes)
-
-
-@pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item, call):
-    """Adds the logs to a failed test."""
-    outcome = yield
-    report = outcome.get_result()
-    company = item.funcargs.get("company") if hasattr(item, "funcargs") else None
-    if report.failed and company is not None:
-        report.sections.append(("company", company.logs()))

@@ -1,15 +1,12 @@
 from __future__ import annotations
 
 import os
-import sys
 from pathlib import Path
 
 import pytest
 
-HERE = Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "Conformance"))
-
-from debian import Debian  # noqa: E402
+from debian import Debian
+from planes import ROOT
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -22,7 +19,7 @@ def needs_root():
 def package():
     """Finds the package with this ending in .build/packages."""
     def find(ending: str) -> Path:
-        found = list((HERE.parents[1] / ".build/packages").glob(f"rollcall*{ending}"))
+        found = list((ROOT / ".build/packages").glob(f"rollcall*{ending}"))
         assert len(found) == 1, f"run scripts/package first: there are {len(found)} packages *{ending}"
         return found[0]
     return find

@@ -9,13 +9,11 @@ from pathlib import Path
 
 import pytest
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "Tests/Discord"))
-
-import shards  # noqa: E402
-from fakes import DISCORD_BOT, BotProcess  # noqa: E402
-from stage import Stage  # noqa: E402
-from waiting import eventually  # noqa: E402
+import shards
+from fakes import DISCORD_BOT, BotProcess
+from planes import ROOT
+from stage import Stage
+from waiting import eventually
 
 
 @pytest.mark.parametrize("source", ["wheel", "git"])

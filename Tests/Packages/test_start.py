@@ -9,17 +9,14 @@ import shutil
 import subprocess
 import sys
 import time
-from pathlib import Path
 
 import pytest
+
+import judge
 from debian import Debian, get, run
+from fakes import TOKEN, Fake
+from planes import ROOT
 from waiting import eventually
-
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "Tests/Discord"))
-
-import judge  # noqa: E402
-from fakes import TOKEN, Fake  # noqa: E402
 
 GUIDE = (ROOT / "docs/start.md").read_text()
 BLOCKS = {kind: re.findall(rf"```{kind}\n(.*?)```", GUIDE, re.DOTALL) for kind in ("sh", "text", "python")}

@@ -3,12 +3,8 @@
 from __future__ import annotations
 
 import os
-import sys
-from pathlib import Path
 
 import discord
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "examples"))
 
 import sharded_bot
 

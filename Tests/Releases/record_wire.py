@@ -1,6 +1,7 @@
-"""Records datagrams and registers of a release for `ReleasedFormatTests`. Run it as root in a network namespace of its own:
+r"""Records datagrams and registers of a release for `ReleasedFormatTests`. Run it as root in a network namespace of its own:
 
-    ROLLCALL_AGENT=BINARY unshare --net .venv/bin/python Tests/Releases/record_wire.py Tests/Releases/wire/RELEASE.json
+    ROLLCALL_AGENT=BINARY PYTHONPATH=Tests/Harness unshare --net .venv/bin/python \
+        Tests/Releases/record_wire.py Tests/Releases/wire/RELEASE.json
 
 The keys in the file belong to a mesh that exists only for this recording.
 """
@@ -14,8 +15,6 @@ import sys
 import tempfile
 import threading
 from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).parents[1] / "Conformance"))
 
 import requests
 import shards

@@ -13,11 +13,10 @@ from typing import Any
 import judge
 import shards
 from background import Heartbeats, Receiver
-from fakes import BotProcess, Fake
+from fakes import BotProcess, Fake, handled
 from mesh import Mesh
 from planes import ROOT, TOKEN, AgentPlane
 from showcase import number
-from test_handover import handled
 from waiting import eventually, throughout
 
 HOSTS = 5

@@ -14,7 +14,7 @@ import judge
 import planes
 import shards
 from distances import Distances
-from fakes import HERE, TOKEN, BotProcess, Fake
+from fakes import PROGRAMS, TOKEN, BotProcess, Fake
 from mesh import Mesh
 from replies import Replies
 
@@ -90,7 +90,7 @@ class Drill:
                                 "ARGUS_FLEET_TOKEN": planes.TOKEN, "ARGUS_FLEET_STATE_DIR": str(self.directory / name)}
             self.bots.append(BotProcess(
                 name, self.directory, self.fake.seen_from(f"127.0.1.{i + 1}"), environment,
-                program=HERE / "answering_bot.py",
+                program=PROGRAMS / "answering_bot.py",
                 prefix=[str(planes.agent_binary()), "exec", "--"] if self.kind == "exec" else []).start())
 
     def close(self) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -17,8 +17,6 @@ from shards import SECRET
 from waiting import eventually
 
 HOSTS = 5
-FIGURES = pytest.StashKey[list[str]]()
-"""The key of the measured times in pytest's configuration. They are printed at the end of the run."""
 
 
 def clean(identifies: int) -> dict[str, float | int]:
@@ -147,9 +145,5 @@ def new_world(request: pytest.FixtureRequest, directory: Path, *, short: tuple[i
               **more: int) -> Iterator[World]:
     """A world for the tests of a module. `short` are MAX_SECONDS and the grace, unless the run uses the defaults."""
     seconds, grace = (60, 10) if request.config.getoption("--default-seconds") else short
-    world = World(directory, max_seconds=seconds, lease_grace=grace, **more)
-    try:
+    with closing(World(directory, max_seconds=seconds, lease_grace=grace, **more)) as world:
         yield world.build()
-        request.config.stash.setdefault(FIGURES, []).extend(world.figures())
-    finally:
-        world.close()

@@ -90,3 +90,9 @@ def take(node: AgentPlane, instance: str | None = None, within: float = 20.0) ->
 def keeps(node: AgentPlane, session: str) -> bool:
     """Whether the session is renewed. On 503 it asks again, as a bot does."""
     return eventually(f"{node.name} renews", lambda: beat(node, session).status_code == 204, within=10, every=0.2)
+
+
+def stopped(node: AgentPlane, *arguments: str, answer: str = "") -> subprocess.CompletedProcess[str]:
+    """Runs a command on the state of a stopped node."""
+    return subprocess.run([str(agent_binary()), *arguments, "--state-dir", str(node.state_dir)], input=answer,
+                          capture_output=True, text=True, timeout=20, env=clean_environment())

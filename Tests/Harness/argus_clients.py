@@ -14,7 +14,7 @@ from argus.fleet.client import FleetClient
 from planes import Plane
 
 
-class Stage:
+class ArgusClients:
     """The event loop of all bots in a test. It runs in a thread."""
 
     def __init__(self) -> None:
@@ -49,7 +49,7 @@ class Stage:
 class Bot:
     """A bot process with the unmodified client. `stop` ends it like a crash, without telling the server."""
 
-    def __init__(self, stage: Stage, plane: Plane, identity: str, fleet: str, *, token: str | None = "",
+    def __init__(self, stage: ArgusClients, plane: Plane, identity: str, fleet: str, *, token: str | None = "",
                  snapshot: dict | Callable[[], dict] | None = None, beat: float = 0.5,
                  state_dir: Path | None = None, scrape_target: str | None = None) -> None:
         self.stage = stage

@@ -7,6 +7,7 @@ import signal
 import subprocess
 import sys
 import time
+from collections import Counter
 from pathlib import Path
 from typing import Any
 
@@ -16,16 +17,17 @@ import judge
 from planes import ROOT, clean_environment, free_port
 from waiting import eventually
 
-HERE = Path(__file__).resolve().parent
+PROGRAMS = ROOT / "Tests" / "Discord"
 DISCORD_BOT = ROOT / "examples" / "discord_bot.py"
 PACKAGE = ROOT / "clients" / "python" / "rollcall_discord"
 TOKEN = "fake-token"
 
 
 class Fake:
-    """The process of `fake_discord.py`. `events()` returns its log."""
+    """The process of `fake_discord.py` or `strict_discord.py`. `events()` returns its log."""
 
-    def __init__(self, directory: Path, *, host: str = "127.0.0.1", **settings: Any) -> None:
+    def __init__(self, directory: Path, *, host: str = "127.0.0.1", strict: bool = False, **settings: Any) -> None:
+        program = PROGRAMS / ("strict_discord.py" if strict else "fake_discord.py")
         directory.mkdir(parents=True, exist_ok=True)
         self.log = directory / "discord.jsonl"
         self.port = free_port()
@@ -33,7 +35,7 @@ class Fake:
         self.errors = directory / "discord.log"
         with self.errors.open("wb") as errors:
             self.process = subprocess.Popen(
-                [sys.executable, str(HERE / "fake_discord.py"), "--host", host, "--port", str(self.port),
+                [sys.executable, str(program), "--host", host, "--port", str(self.port),
                  "--log", str(self.log), "--token", TOKEN, *flags], stdout=errors, stderr=errors)
         try:
             eventually("the fake answers", lambda: requests.get(f"{self.url}/gateway", timeout=2).ok)
@@ -71,9 +73,12 @@ class BotProcess:
                  program: Path = DISCORD_BOT, prefix: list[str] | None = None) -> None:
         self.name = name
         self.log = directory / f"{name}.log"
-        self.command = [*(prefix or []), sys.executable, str(HERE / "towards_fake.py"), str(program)]
+        self.command = [*(prefix or []), sys.executable, str(PROGRAMS / "towards_fake.py"), str(program)]
         self.environment = clean_environment(
             {"FAKE_DISCORD": fake, "DISCORD_TOKEN": TOKEN, "PYTHONUNBUFFERED": "1"} | environment)
+        if program.is_relative_to(ROOT / "Tests"):  # The tests' bots extend the examples.
+            folders = [self.environment.get("PYTHONPATH"), str(DISCORD_BOT.parent)]
+            self.environment["PYTHONPATH"] = os.pathsep.join(filter(None, folders))
         self.process: subprocess.Popen[bytes] | None = None
 
     def start(self) -> BotProcess:
@@ -103,3 +108,8 @@ class BotProcess:
 
     def tail(self, lines: int = 30) -> str:
         return "\n".join(self.log.read_text(errors="replace").splitlines()[-lines:]) if self.log.exists() else ""
+
+
+def handled(directory: Path) -> Counter[int]:
+    """How many bots handled each message."""
+    return Counter(int(line.split()[0]) for log in directory.glob("handled-*") for line in log.read_text().splitlines())

@@ -13,7 +13,6 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
-from unittest.mock import patch
 
 import judge
 import pytest
@@ -23,7 +22,7 @@ from shards import SECRET
 from stage import Stage
 from waiting import eventually
 
-HERE = Path(__file__).resolve().parent
+LIBRARY_BOTS = ROOT / "Tests" / "Libraries"
 ADAPTERS = ROOT / "clients" / "adapters"
 ENVIRONMENTS = ROOT / ".venv" / "libraries"
 PYTHON_LIBRARIES = ["discord.py", "py-cord", "disnake", "nextcord", "hikari", "interactions.py"]
@@ -46,17 +45,16 @@ class Pool(Stage):
         self.shard_count = shard_count
         # Discord recommends another number of shards, which no bot may use.
         fake = {"shards": shard_count + 1, "guilds": GUILDS_A_SHARD * shard_count, "max_concurrency": max_concurrency,
-                "global_limit": 1000, "token": TOKEN}
-        with patch("fakes.HERE", HERE):  # Starts the fake_discord.py of this folder.
-            super().__init__(directory, shard_count=shard_count, fake=fake, max_concurrency=max_concurrency, max_seconds=600,
-                             move_after=0)
+                "global_limit": 1000, "token": TOKEN, "strict": True}
+        super().__init__(directory, shard_count=shard_count, fake=fake, max_concurrency=max_concurrency, max_seconds=600,
+                         move_after=0)
         self.node = self.mesh.nodes[0]
 
     def start(self, library: str, *, shards: int = 1, wrapper: tuple[str, ...] = (), **environment: str) -> BotProcess:
         bot = BotProcess(f"{library}-{len(self.bots)}", self.directory, self.fake.url, {
             "ROLLCALL_HTTP": f"{self.node.host}:{self.node.port}", "SECRET_KEY": SECRET, "PYTHONPATH": str(ADAPTERS),
             "DISCORD_TOKEN": TOKEN, "BLOCK": str(self.directory / "block")} | environment)
-        program = HERE / ("echo_bot.js" if library == "discord.js" else "echo_bot.py")
+        program = LIBRARY_BOTS / ("echo_bot.js" if library == "discord.js" else "echo_bot.py")
         bot.command = [str(agent_binary()), "exec", f"--shards={shards}", "--", *wrapper, interpreter(library), str(program),
                        library, "plain" if shards == 1 else "sharded"]
         self.bots.append(bot)

@@ -149,6 +149,9 @@ class Plane:
         text = self.log.read_text(errors="replace") if self.log.exists() else ""
         return "\n".join(line[:400] for line in text.splitlines()[-lines:])
 
+    def logs(self) -> str:
+        return f"===== {self.name}\n{self.tail()}"
+
     # Requests
 
     @property

@@ -12,7 +12,7 @@ import judge
 import shards
 from crew import Crew
 from fakes import BotProcess
-from library_pool import ADAPTERS, HERE, TOKEN, interpreter
+from library_pool import ADAPTERS, LIBRARY_BOTS, TOKEN, interpreter
 from planes import agent_binary
 from waiting import eventually
 
@@ -53,7 +53,7 @@ class Moving(Crew):
 
     def deploy(self, prefix: str = "", program: Path | None = None) -> None:
         """Puts a version on the disk."""
-        program = program or HERE / ("echo_bot.js" if self.library == "discord.js" else "echo_bot.py")
+        program = program or LIBRARY_BOTS / ("echo_bot.js" if self.library == "discord.js" else "echo_bot.py")
         self.version.write_text(f"{prefix} exec {interpreter(self.library)} {program} {self.library} sharded\n")
 
     def wait_calm(self, count: int) -> None:

@@ -12,6 +12,8 @@ from waiting import eventually
 QUICK = {"token": TOKEN, "heartbeat_interval": 1, "ttl_factor": 3,
          "register_limit": 0, "beat_limit": 0, "read_limit": 0}
 """Clusters are down after 3 s, and no limits stop a test that polls."""
+LONG_LIVED = QUICK | {"ttl_factor": 600}
+"""Settings for servers that tests share: clusters do not go down, and reports are published each second."""
 
 
 def keygen() -> str:
@@ -106,7 +108,7 @@ class Mesh:
             node.close()
 
     def logs(self) -> str:
-        return "\n".join(f"===== {n.name}\n{n.tail()}" for n in self.nodes)
+        return "\n".join(node.logs() for node in self.nodes)
 
 
 class OriginalMesh(Mesh):
@@ -125,3 +127,23 @@ class OriginalMesh(Mesh):
 
     def logs(self) -> str:
         return self.nodes[0].tail() if self.nodes else ""
+
+
+def start_apart(mesh: Mesh, count: int) -> list[AgentPlane]:
+    """Adds nodes that found a mesh of their own."""
+    others = [mesh.add(start=False, join=[], settings={"bootstrap_expect": count}) for _ in range(count)]
+    for node in others:
+        node.join = [others[0].gossip] if node is not others[0] else []
+        node.launch()
+    for node in others:
+        node.wait_ready()
+        eventually("it has voters", lambda node=node: node.status()["has_majority"] and len(node.status()["voters"]) == count,
+                   within=60)
+    return others
+
+
+def join(node: AgentPlane, other: AgentPlane) -> None:
+    """Starts a node again, this time with --join to another mesh."""
+    node.terminate()
+    node.join = [other.gossip]
+    node.start()

@@ -7,12 +7,11 @@ import time
 from collections import Counter
 from pathlib import Path
 from typing import Any
-from unittest.mock import patch
 
 import requests
 import shards
 from fakes import BotProcess
-from library_pool import ADAPTERS, HERE, TOKEN, interpreter
+from library_pool import ADAPTERS, LIBRARY_BOTS, TOKEN, interpreter
 from planes import ROOT, agent_binary
 from stage import Stage
 from waiting import eventually
@@ -26,8 +25,7 @@ class Crew(Stage):
         directory.mkdir()
         self.notes.touch()
         fake = {"shards": count, "guilds": guilds, "max_concurrency": count, "token": TOKEN, "route_limit": 100}
-        with patch("fakes.HERE", HERE):  # Starts the fake_discord.py of this folder.
-            super().__init__(directory, hosts, shard_count=count, fake=fake, **settings)
+        super().__init__(directory, hosts, shard_count=count, fake=fake | {"strict": True}, **settings)
 
     def start(self, host: int, processes: int = 1, program: str = "", **environment: str) -> None:
         environment = {
@@ -35,11 +33,11 @@ class Crew(Stage):
             "PYTHONPATH": f"{ADAPTERS}:{ROOT}/clients/python", "TOGETHER": str(self.notes)} | environment
         for _ in range(processes if self.library == PACKAGE else 1):
             bot = BotProcess(f"bot-{len(self.bots)}", self.directory, self.fake.url, environment,
-                             program=HERE / "together_parts.py")
+                             program=LIBRARY_BOTS / "together_parts.py")
             if self.library != PACKAGE:
                 file = program or ("echo_bot.js" if self.library == "discord.js" else "echo_bot.py")
                 bot.command = [str(agent_binary()), "exec", f"--processes={processes}", "--instance", bot.name, "--",
-                               interpreter(self.library), str(HERE / file), self.library, "plain"]
+                               interpreter(self.library), str(LIBRARY_BOTS / file), self.library, "plain"]
             self.bots.append(bot.start())
 
     def ask(self, name: str, args: Any = None, host: int = -1, **fields: Any) -> dict[str, Any]:

@@ -1,4 +1,4 @@
-"""The fake Discord of ../Discord, with the fields, ids and routes that stricter libraries need, and more controls.
+"""The fake Discord, with the fields, ids and routes that stricter libraries need, and more controls.
 
 `stall` keeps new gateway connections from opening until `proceed`. `connections` counts the open ones, also those without a
 session, and `drop?code=4000` closes them. Traffic of the kind `mixed` has messages, interactions and reactions.
@@ -8,16 +8,12 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-import sys
-from pathlib import Path
 from typing import Any
 
 from aiohttp import web
 
-sys.path[0] = str(Path(__file__).resolve().parents[1] / "Discord")
-
-import fake_discord as base  # noqa: E402
-from discord_api import objects, rest, state, traffic  # noqa: E402
+import fake_discord as base
+from discord_api import objects, rest, state, traffic
 
 ID_OFFSET = 720_720_000 << 22
 """interactions.py refuses short ids. With this offset, a guild keeps its shard in pools of up to 16."""

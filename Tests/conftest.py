@@ -1,0 +1,77 @@
+"""Options, fixtures and reports for all Python tests."""
+
+from __future__ import annotations
+
+import itertools
+from contextlib import ExitStack, closing
+from pathlib import Path
+
+import pytest
+
+pytest.register_assert_rewrite("library_pool", "sites", "stage")
+
+from fakes import Fake  # noqa: E402
+from mesh import Mesh  # noqa: E402
+
+OWNED = pytest.StashKey[list]()
+
+
+def pytest_addoption(parser):
+    parser.addoption("--long", action="store_true", help="also run the tests that are marked as long")
+    parser.addoption("--default-seconds", action="store_true",
+                     help="Discord: run the acceptance tests with MAX_SECONDS 60 and a grace of 10 s, which takes minutes")
+    parser.addoption("--pictures", type=Path, help="Operations: save a picture of the view at each problem in this folder")
+
+
+@pytest.hookimpl(tryfirst=True)  # Before xdist reads the groups.
+def pytest_collection_modifyitems(config, items):
+    if not config.getoption("--long"):
+        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("long")])
+        items[:] = [item for item in items if not item.get_closest_marker("long")]
+    # Tests that share a module's fixture may build on each other, so one worker runs them in order.
+    for item in items:
+        if any(definitions[-1].scope == "module" for definitions in item._fixtureinfo.name2fixturedefs.values()):
+            item.add_marker(pytest.mark.xdist_group(item.path.stem))
+
+
+@pytest.fixture
+def own(request):
+    """`own(thing)` returns the thing, closes it after the test, and shows its `logs()` if the test fails."""
+    with ExitStack() as cleanup:
+        def register(thing):
+            request.node.stash.setdefault(OWNED, []).append(thing)
+            return cleanup.enter_context(closing(thing))
+        yield register
+
+
+@pytest.fixture
+def new_mesh(own, tmp_path):
+    """Creates empty meshes: `new_mesh().grow(3)`."""
+    numbers = itertools.count()
+    return lambda **settings: own(Mesh(tmp_path / f"fleet-{next(numbers)}", settings))
+
+
+@pytest.fixture
+def new_fake(own, tmp_path):
+    """Creates fake Discords: `new_fake(shards=2)`."""
+    numbers = itertools.count()
+    return lambda **settings: own(Fake(tmp_path / f"discord-{next(numbers)}", **settings))
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item):
+    report = yield
+    if report.failed:
+        things = [*item.stash.get(OWNED, []), *(item.funcargs or {}).values()]
+        for thing in {id(it): it for it in things if callable(getattr(it, "logs", None))}.values():
+            report.sections.append((f"logs of {type(thing).__name__}", thing.logs()))
+    return report
+
+
+def pytest_terminal_summary(terminalreporter):
+    """Prints the figures that tests gave to `record_property`, also those of failed tests."""
+    for report in itertools.chain(*terminalreporter.stats.values()):
+        if getattr(report, "when", None) == "teardown" and report.user_properties:
+            terminalreporter.write_line(report.head_line)
+            for name, value in report.user_properties:
+                terminalreporter.write_line(f"    {name}: {value}")
