@@ -1,0 +1,73 @@
+"""Checks the manual: links and anchors, citations from other files, the table of contents, and the length of the guides."""
+
+import re
+import subprocess
+import sys
+from collections import Counter
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+CONTENTS = ROOT / "docs/README.md"
+GUIDE_WORDS_LIMIT = 10_000
+# Recordings of earlier releases cite the manual of their time.
+RECORDINGS = ROOT / "Tests/Releases"
+
+
+def prose(page: Path) -> str:
+    return re.sub(r"(?ms)^ *```.*?^ *```", "", page.read_text(encoding="utf-8"))
+
+
+def links(text: str) -> list[str]:
+    """Returns the relative targets of all links and images."""
+    return re.findall(r"\]\((?![a-z]+:)([^)\s]+)\)", re.sub(r"`[^`]*`", "", text))
+
+
+@cache
+def anchors(page: Path) -> set[str]:
+    """Returns the anchors that GitHub gives the headings. Repeated ones get a number."""
+    headings = re.findall(r"(?m)^#+ (.*)", prose(page))
+    counts = Counter(re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings)
+    return {f"{name}-{index}" if index else name for name, count in counts.items() for index in range(count)}
+
+
+def broken_references(file: Path) -> Iterator[str]:
+    if file.suffix == ".md":
+        base, targets = file.parent, links(prose(file))
+    elif RECORDINGS in file.parent.parents:
+        return
+    else:
+        text = file.read_text(encoding="utf-8", errors="replace")
+        base, targets = ROOT, re.findall(r"(?<![\w/])docs/[\w/-]+\.md(?:#[\w-]+)?", text)
+    for target in targets:
+        path, _, anchor = target.partition("#")
+        page = base / path if path else file
+        if not page.exists():
+            yield f"{file.relative_to(ROOT)}: no such file: {target}"
+        elif anchor and page.suffix == ".md" and anchor not in anchors(page):
+            yield f"{file.relative_to(ROOT)}: no such heading: {target}"
+
+
+def main() -> int:
+    listing = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    files = [ROOT / name for name in subprocess.check_output(listing, cwd=ROOT, text=True).split("\0")]
+    errors = [error for file in files if file.is_file() for error in broken_references(file)]
+
+    contents = prose(CONTENTS)
+    pages = sorted(set(CONTENTS.parent.glob("*.md")) - {CONTENTS})
+    errors += [f"docs/README.md does not list {page.name}" for page in pages if page.name not in links(contents)]
+
+    guides = links(contents.partition("\n## Guides\n")[2].partition("\n## ")[0])
+    words = sum(len(page.read_text(encoding="utf-8").split()) for page in pages if page.name in guides)
+    if not guides:
+        errors.append('docs/README.md lists no pages under "Guides"')
+    if words >= GUIDE_WORDS_LIMIT:
+        errors.append(f"the guides must stay under {GUIDE_WORDS_LIMIT:,} words: move details to the reference")
+
+    print(f"the guides have {words:,} words", *errors, sep="\n")
+    return 1 if errors else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
