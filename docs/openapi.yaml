@@ -2477,6 +2477,22 @@ components:
         has_majority: {type: boolean, description: "Whether a majority of the voters is in reach, so that they can decide."}
         without_majority: {$ref: "#/components/schemas/WithoutMajority"}
         members: {$ref: "#/components/schemas/NodeCounts"}
+        actions:
+          type: array
+          description: >-
+            The actions of all nodes: failed rolling restarts and interrupted actions of the last day, then running ones in the
+            order of their turns. `/v1/action` at `node` has the details, and other failures.
+          items:
+            type: object
+            required: [kind, state, node]
+            properties:
+              kind: {enum: [restart, evacuation, rebalance, drain, leave, resize]}
+              state: {enum: [running, failed, interrupted], description: An action is interrupted if its node is gone.}
+              node: {type: string}
+              application: {type: string}
+              started_at: {type: string, format: date-time, description: Only for a rolling restart.}
+              granted_shards: {type: integer, description: The shards that got a new holder since then.}
+            additionalProperties: false
         elsewhere:
           type: array
           maxItems: 8

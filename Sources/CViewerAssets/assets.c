@@ -75,6 +75,24 @@ static const unsigned char history_js[] = {
 static const unsigned char network_js[] = {
 #embed "page/network.js"
 };
+static const unsigned char actions_js[] = {
+#embed "page/actions.js"
+};
+static const unsigned char tab_js[] = {
+#embed "page/tab.js"
+};
+static const unsigned char axis_js[] = {
+#embed "page/axis.js"
+};
+static const unsigned char timeline_js[] = {
+#embed "page/timeline.js"
+};
+static const unsigned char incidents_js[] = {
+#embed "page/incidents.js"
+};
+static const unsigned char incident_list_js[] = {
+#embed "page/incident-list.js"
+};
 
 #define HTML "text/html; charset=utf-8"
 #define CSS "text/css; charset=utf-8"
@@ -107,6 +125,12 @@ static const ViewerAsset assets[] = {
     FILE("shards.js", SCRIPT, shards_js),
     FILE("history.js", SCRIPT, history_js),
     FILE("network.js", SCRIPT, network_js),
+    FILE("actions.js", SCRIPT, actions_js),
+    FILE("tab.js", SCRIPT, tab_js),
+    FILE("axis.js", SCRIPT, axis_js),
+    FILE("timeline.js", SCRIPT, timeline_js),
+    FILE("incidents.js", SCRIPT, incidents_js),
+    FILE("incident-list.js", SCRIPT, incident_list_js),
 };
 
 const ViewerAsset *viewer_assets(size_t *count) {

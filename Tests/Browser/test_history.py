@@ -34,7 +34,7 @@ def test_the_history_of_two_thousand_shards_shows_an_outage_with_its_cause(new_m
     view.page.get_by_label("Shard", exact=True).fill("0")
     expect(view.rows).to_have_count(1)
     view.sees("disconnected from Discord (close code 4000)")
-    expect(view.row("0").locator(".down[title$='disconnected']")).to_be_visible()
+    expect(view.row("0").locator(".down").last).to_be_visible()
     expect(view.row("0").locator(".unknown").first).to_be_visible()
     assert view.accessibility() == []
 

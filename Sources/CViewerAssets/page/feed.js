@@ -12,15 +12,18 @@ const fastPause = 400; // Between two requests, if there was a new event.
 const silenceMax = 12000; // After this silence the stream is dead: it sends something every five seconds.
 const streamPause = 15000; // Before a broken stream is opened again, while requests work.
 const lostPause = 2000; // Between two tries while the node does not answer.
-const overviewAge = 60000; // The oldest overview on pages that need it only for links to other nodes.
+const idlePause = 60000; // Between two requests, if nothing changes.
+const hiddenPause = 15000; // Between two requests of a hidden tab, which needs only its title.
+const pausePerRecord = 6; // A long history is loaded less often: 5,000 records, about 1 MB, every 30 s.
 
 export class Feed {
   overview = null;
+  action = null; // The action that this node leads, or its last one.
   fleet = null;
   cluster = null;
   shards = null; // The pools of all applications.
   nodes = null; // { status, members }, and the former status for rates.
-  history = null; // { availability, events }
+  history = null; // { availability, events }, with the place and time of the request.
   place = { page: "global", options: {} };
   isMissing = false; // The node does not know the fleet or cluster of this place.
   isLive = false; // The stream is open.
@@ -33,6 +36,7 @@ export class Feed {
   #newestEvent = null;
   #cursor = null;
   #overviewAt = 0;
+  #actionAt = 0;
   #askedAt = 0;
   #timer = null;
   #dueAt = Infinity;
@@ -127,7 +131,7 @@ export class Feed {
       this.#isStale = true;
       return;
     }
-    if (document.hidden && this.overview !== null && !this.lost) return;
+    if (this.#isHidden() && !this.lost && Date.now() - this.#askedAt < hiddenPause) return this.#soon(hiddenPause);
     this.#isAsking = true;
     this.#isStale = false;
     this.#askedAt = Date.now();
@@ -155,15 +159,23 @@ export class Feed {
     } finally {
       // Go on even if the drawing failed: the next data may be different.
       if (this.#isStale) this.#soon(0);
-      else if (this.lost || !this.isLive) this.#soon(pause);
-      else this.#soon(overviewAge);
+      else if (this.lost || !this.isLive || this.#overviewAt < this.#askedAt || this.#showsOwnProgress()) this.#soon(pause);
+      else this.#soon(idlePause);
     }
   }
 
+  #isHidden() { return document.hidden && this.overview !== null; }
+
+  // An action advances without a hint.
+  #showsOwnProgress() { return this.place.page === "global" && this.action?.state === "running"; }
+
   async #ask() {
+    if (this.#isHidden()) return this.#askOverview();
     const place = this.place;
     const wanted = [];
-    if (place.page === "global" || Date.now() - this.#overviewAt > overviewAge) wanted.push(this.#askOverview());
+    if (place.page === "global") wanted.push(this.#askOverview().then(() => this.#askAction()));
+    // Other pages need the overview for the tab's title.
+    else if (Date.now() - this.#overviewAt >= slowPause) wanted.push(this.#askOverview());
     if (place.page === "fleet") wanted.push(this.#askFleet(place));
     if (place.page === "cluster") wanted.push(this.#askCluster(place));
     if (place.page === "shards" || place.page === "network") wanted.push(this.#askShards());
@@ -174,8 +186,18 @@ export class Feed {
 
   async #askOverview() {
     this.overview = await get("v1/overview");
-    this.#learn(this.overview);
-    this.#overviewAt = Date.now();
+    // These two pages show the age of their own metrics.
+    if (!["fleet", "cluster"].includes(this.place.page)) this.#learn(this.overview);
+    this.#overviewAt = this.#askedAt;
+  }
+
+  // Most nodes lead no action, and the read limit counts every request.
+  async #askAction() {
+    const { actions = [], node } = this.overview;
+    const isActive = actions.some((it) => it.node === node) || ["running", "failed"].includes(this.action?.state);
+    if (!isActive && Date.now() - this.#actionAt < idlePause) return;
+    this.action = await get("v1/action", true);
+    this.#actionAt = this.#askedAt;
   }
 
   async #askFleet(place) {
@@ -211,11 +233,13 @@ export class Feed {
   }
 
   async #askHistory(place) {
+    const known = this.history;
+    if (known?.place === place && Date.now() - known.at < known.events.events.length * pausePerRecord) return;
     const [ofShards, ofEvents] = historyQueries(place);
     const [availability, events] = await Promise.all([get(`v1/availability?${ofShards}`, true), get(`v1/history?${ofEvents}`, true)]);
     if (this.place !== place) return;
     this.isMissing = availability === null || events === null;
-    this.history = this.isMissing ? null : { availability, events };
+    this.history = this.isMissing ? null : { availability, events, place, at: Date.now() };
   }
 
   async #askNodes() {

@@ -1,5 +1,6 @@
 // The start page: the overall state, the problems, and the fleets.
 
+import { actionSection } from "./actions.js";
 import { bar, cards, cell, condensed, event, fleetLink, graded, legend, sign, stateWords, table, total, worst } from "./parts.js";
 import * as places from "./places.js";
 import { asStates, countsOf, wordsOf } from "./pools.js";
@@ -35,7 +36,8 @@ export function globalPage(feed, again) {
   const { states } = overview.global;
   const { problems } = overview;
   const hasClusters = total(states) > 0;
-  if (overview.bots === "none" && overview.pools.every(isUnused)) return emptyPage(overview);
+  const actions = actionSection(overview, feed.action);
+  if (overview.bots === "none" && overview.pools.every(isUnused)) return emptyPage(overview, actions);
   const pools = overview.pools.filter((it) => it.total_shards !== null);
   const tally = headlineTally(overview, pools);
   // The totals of the clusters do not cover a bot that only takes shards.
@@ -47,7 +49,8 @@ export function globalPage(feed, again) {
       tally ? bar(tally.states, { words: tally.words }) : null,
       h("div", { class: "below" }, tally ? legend(tally.states, { words: tally.words }) : null, facts(overview)),
       margin(overview)),
-    h("section", { key: "wrong", "aria-labelledby": "wrong" },
+    actions,
+    (problems.length > 0 || !actions) && h("section", { key: "wrong", "aria-labelledby": "wrong" },
       h("h2", { id: "wrong" }, problems.length === 0 ? "No problems" : "Problems"),
       problems.length === 0
         ? h("p", { class: "quiet" }, "Nothing needs you.")
@@ -180,11 +183,12 @@ function inWords(states, words = stateWords) {
 const isUnused = ({ counts }) => counts.held + counts.grace + counts.lost === 0;
 
 // The page before the first bot: how to add one.
-function emptyPage(overview) {
+function emptyPage(overview, actions) {
   return [
     h("section", { class: "health empty" },
       h("h1", {}, phrase(overview.headline), "."),
       margin(overview),
+      actions,
       overview.problems.some((it) => it.severity !== "notice") ? problemList(overview.problems) : null,
       h("p", {}, `${plural(overview.members.alive, "node is", "nodes are")} ready. To add a bot that uses `,
         h("code", {}, "argus-dpy"), ", set these variables, on any host that can reach a node:")),

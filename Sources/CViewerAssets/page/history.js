@@ -1,26 +1,29 @@
-// The history page: the availability and a timeline of each shard, and the events and outages of the same time.
+// The history page: the availability and a timeline of each shard, and the incidents of the same time.
 
+import { axis } from "./axis.js";
+import { incidentList } from "./incident-list.js";
 import { cell, sign, table } from "./parts.js";
 import * as places from "./places.js";
+import { stretchWords, timeline } from "./timeline.js";
 import { h } from "./tree.js";
-import { count, duration, exactly, plural } from "./words.js";
+import { count, dayAndTime, duration, plural } from "./words.js";
 
 const windows = { "1h": "Hour", "24h": "Day", "7d": "Week", "30d": "Month" };
 const rowsAtOnce = 50;
-const eventsAtOnce = 200;
-const stateWords = { down: "offline", held: "held, connection not reported", unknown: "not observed" };
-const dayAndTime = new Intl.DateTimeFormat(undefined, {
-  month: "short", day: "numeric", hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23",
-});
+const eventsAtOnce = 5000;
+const shortestMilliseconds = 180000;
 
 const columns = [
   { key: "shard", name: "Shard" },
-  { key: "timeline", name: "Timeline" },
+  { key: "timeline" },
   { key: "day", name: "Day", isFigure: true },
-  { key: "month", name: "Month", isFigure: true },
+  { key: "month", name: "Month", isFigure: true, isRoomy: true },
 ];
 
 const windowOf = (options) => (Object.hasOwn(windows, options.since) ? options.since : "24h");
+const isOutagesOnly = (options) => options.show === "outages";
+// The filter needs this order: shards with outages could be on any page otherwise.
+const isWorstFirst = (options) => options.order !== "shard" || isOutagesOnly(options);
 const whole = (text) => (/^\d{1,4}$/.test(text ?? "") ? Number(text) : null);
 
 // The queries for `v1/availability` and `v1/history` at a place.
@@ -30,12 +33,12 @@ export function historyQueries({ name, options }) {
   if (whole(options.shard) !== null) common.shard = whole(options.shard);
   const offset = "shard" in common ? 0 : whole(options.from) ?? 0;
   return [
-    new URLSearchParams({ ...common, offset, limit: rowsAtOnce, order: options.order === "shard" ? "shard" : "worst" }),
+    new URLSearchParams({ ...common, offset, limit: rowsAtOnce, order: isWorstFirst(options) ? "worst" : "shard" }),
     new URLSearchParams({ ...common, limit: eventsAtOnce }),
   ];
 }
 
-export function historyPage(feed) {
+export function historyPage(feed, again) {
   const { place } = feed;
   if (feed.isMissing) return [h("h1", {}, place.name), h("p", {}, "There is no such application.")];
   if (feed.history === null) return null;
@@ -50,7 +53,7 @@ export function historyPage(feed) {
     hasShards && h("section", { key: "timelines", "aria-labelledby": "timelines" },
       h("h2", { id: "timelines" }, "Shards"), timelines(place, availability)),
     h("section", { key: "events", "aria-labelledby": "events" },
-      h("h2", { id: "events" }, "Events and outages"), eventList(events)),
+      h("h2", { id: "events" }, "Events and outages"), incidentList(events, isOutagesOnly(place.options), again)),
   ];
 }
 
@@ -82,71 +85,43 @@ function tools(place, { applications, application, total_shards: shards }) {
     h("div", { class: "choices", role: "group", "aria-label": "Time" },
       Object.entries(windows).map(([since, name]) => choice(name, changed(place, { since }), since === windowOf(options)))),
     applications.length > 1 && h("div", { class: "choices", role: "group", "aria-label": "Application" },
-      applications.map((name) => choice(name, places.historyAt(name, { since: options.since }), name === application))),
-    shards > 1 && choice("Worst first", changed(place, { order: options.order === "shard" ? "" : "shard" }), options.order !== "shard"),
+      applications.map((name) => choice(name, places.historyAt(name, { since: options.since, show: options.show }), name === application))),
+    choice("Outages only", changed(place, { show: isOutagesOnly(options) ? "" : "outages" }), isOutagesOnly(options)),
+    shards > 1 && !isOutagesOnly(options) && choice("Worst first", changed(place, { order: options.order === "shard" ? "" : "shard" }), options.order !== "shard"),
     shards > 1 && h("input", {
-      type: "search", inputmode: "numeric", placeholder: "Shard", "aria-label": "Shard", size: 6, value: options.shard ?? "",
+      key: "shard", type: "search", inputmode: "numeric", placeholder: "Shard", "aria-label": "Shard", size: 6, value: options.shard ?? "",
       on: { input: (event) => location.replace(changed(place, { shard: event.target.value.trim() })) },
     }));
 }
 
+// The timelines begin with observation, so that a young mesh fills their width.
+function firstObserved({ shards, since, until }) {
+  const starts = shards.map(({ timeline: [first] }) => Date.parse(first?.state === "unknown" && first.start === since ? first.end : since));
+  const start = Math.min(...starts);
+  return start < Date.parse(until) ? Math.min(start, Date.parse(until) - shortestMilliseconds) : Date.parse(since);
+}
+
 function timelines(place, availability) {
-  const { shards, total_shards: total } = availability;
-  if (shards.length === 0) return h("p", { class: "quiet" }, `The pool has shards 0 to ${total - 1}.`);
-  const [since, until] = [Date.parse(availability.since), Date.parse(availability.until)];
+  const total = availability.total_shards;
+  if (availability.shards.length === 0) return h("p", { class: "quiet" }, `The pool has shards 0 to ${total - 1}.`);
+  const shards = availability.shards.filter((it) => !isOutagesOnly(place.options) || it.timeline.some(({ state }) => state === "down"));
+  const [since, until] = [firstObserved(availability), Date.parse(availability.until)];
   const from = whole(place.options.from) ?? 0;
   const turn = (text, to) => h("a", { href: changed(place, { from: to > 0 ? String(to) : "" }) }, text);
+  if (shards.length === 0) return h("p", { class: "quiet" }, from > 0 ? ["No further shard was offline. ", turn("Previous", from - rowsAtOnce)] : "No shard was offline in this time.");
+  const heads = columns.map((it) => ({ ...it, name: it.name ?? axis(since, until) }));
   return [
-    h("ul", { class: "legend" }, h("li", {}, h("i", { class: "swatch" }), "connected"),
-      Object.entries(stateWords).map(([state, words]) => h("li", { key: state }, h("i", { class: `swatch ${state}` }), words))),
-    table("Timelines of the shards", columns, shards.map((it) => h("tr", { key: it.shard_id },
+    h("ul", { class: "legend" },
+      Object.entries(stretchWords).map(([state, words]) => h("li", { key: state }, h("i", { class: `swatch ${state}` }), words))),
+    table("Timelines of the shards", heads, shards.map((it) => h("tr", { key: it.shard_id },
       h("th", { scope: "row" }, h("a", { href: changed(place, { shard: String(it.shard_id) }) }, String(it.shard_id))),
-      cell(columns[1], timeline(it.timeline, since, until)),
+      cell(columns[1], timeline(it, since, until)),
       cell(columns[2], share(it.day)),
       cell(columns[3], share(it.month))))),
     h("p", { class: "pages quiet" },
-      h("span", {}, `From ${dayAndTime.format(since)} until now.`),
+      h("span", {}, `From ${dayAndTime(since)} until now.`),
       whole(place.options.shard) === null && total > rowsAtOnce && [
         h("span", {}, `${count(from + 1)} to ${count(from + shards.length)} of ${plural(total, "shard", "shards")}`),
-        from > 0 && turn("Previous", from - rowsAtOnce), from + rowsAtOnce < total && turn("Next", from + rowsAtOnce)]),
+        from > 0 && turn("Previous", from - rowsAtOnce), shards.length === rowsAtOnce && from + rowsAtOnce < total && turn("Next", from + rowsAtOnce)]),
   ];
-}
-
-function timeline(stretches, since, until) {
-  const percent = (time) => `${(time * 100) / (until - since)}%`;
-  const outages = stretches.filter((it) => it.state === "down").length;
-  return h("div", { class: "timeline", role: "img", "aria-label": outages === 0 ? "no outage" : plural(outages, "outage", "outages") },
-    stretches.map((it) => {
-      const [start, end] = [Date.parse(it.start), Date.parse(it.end)];
-      return h("span", {
-        class: it.state, style: { "--start": percent(start - since), width: percent(end - start) },
-        title: `${exactly(start)}: ${stateWords[it.state]} for ${duration((end - start) / 1000)}${it.cause ? `, ${it.cause}` : ""}`,
-      });
-    }));
-}
-
-const signs = {
-  dead: "down", down: "down", "no majority": "down", "restart failed": "down",
-  stopped: "pending", drained: "pending", retired: "pending", "restart cancelled": "pending",
-};
-
-function signOf({ kind, change, cause, state, seconds }) {
-  if (kind !== "outage") return signs[change] ?? "up";
-  return ["restart", "evacuation", "resize"].includes(cause) && state === "over" && seconds < 20 ? "pending" : "down";
-}
-
-function ending({ state, seconds }) {
-  const length = seconds < 1 ? "less than 1 s" : seconds < 600 ? `${Math.round(seconds)} s` : duration(seconds);
-  return state === "ongoing" ? `Still offline after ${length}.` : state === "over" ? `Over after ${length}.` : `Not observed after ${length}.`;
-}
-
-function eventList({ events, omitted }) {
-  if (events.length === 0) return h("p", { class: "quiet" }, "No events in this time.");
-  return h("ul", { class: "events dated" },
-    [...events].reverse().map((it) => h("li", { key: it.id },
-      h("time", { datetime: it.at, title: exactly(Date.parse(it.at)) }, dayAndTime.format(Date.parse(it.at))),
-      h("span", {}, sign(signOf(it)), it.text,
-        it.kind === "outage" && [". ", h("b", {}, ending(it))]))),
-    omitted > 0 && h("li", { key: "omitted", class: "quiet" }, `${plural(omitted, "earlier event is", "earlier events are")} left out. Choose a shard, or use `,
-      h("code", {}, "member-agent events"), "."));
 }

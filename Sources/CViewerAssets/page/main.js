@@ -6,10 +6,12 @@ import { fleetPage } from "./fleet.js";
 import { globalPage } from "./global.js";
 import { historyPage } from "./history.js";
 import { networkPage } from "./network.js";
-import { fleetLink, numbered, since, tick, worst } from "./parts.js";
+import { fleetLink, numbered, since, tick } from "./parts.js";
 import * as places from "./places.js";
 import { isInUse } from "./pools.js";
 import { shardsPage } from "./shards.js";
+import { markTab } from "./tab.js";
+import { refreshTip } from "./timeline.js";
 import { draw, h } from "./tree.js";
 import { ago, hourAndZone, now } from "./words.js";
 
@@ -31,6 +33,7 @@ function show() {
   at("content").className = `${place.page}${feed.lost ? " lost" : ""}`;
   tick();
   freshen();
+  refreshTip();
   announce();
   settle();
   // How long the last drawing took, for measurements.
@@ -101,20 +104,13 @@ function freshen() {
 
 // Updates the title, the icon and the status for screen readers, when the summary changes.
 function announce() {
-  const states = feed.overview?.global.states;
-  if (!states) return;
-  const lacksMajority = !feed.overview.has_majority && states.down === 0;
-  const state = feed.lost ? "lost" : lacksMajority ? "suspect" : worst(states);
+  if (feed.overview === null) return;
+  markTab(feed);
   const text = feed.lost ? "The node does not answer."
     : `${feed.overview.headline.map((it) => it.text ?? it).join("")}.`;
   if (text === announced) return;
   announced = text;
   at("status").textContent = text;
-  const mark = { down: `(${states.down} down) `, lost: "(no connection) ", suspect: lacksMajority ? "(no majority) " : "(suspect) " }[state] ?? "";
-  document.title = `${mark}Rollcall`;
-  const colour = { up: "%2318794e", pending: "%238a5a00", suspect: "%238a5a00", down: "%23b3261e", lost: "%23666" }[state];
-  const shape = state === "down" || state === "lost" ? "%3Cpath d='M1 3h14l-7 11z'/%3E" : "%3Ccircle cx='8' cy='8' r='7'/%3E";
-  at("icon").href = `data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 16 16' fill='${colour}'%3E${shape}%3C/svg%3E`;
 }
 
 function move() {

@@ -48,6 +48,9 @@ export function duration(seconds) {
   return rest > 0 && unit !== "min" ? `${text} ${rest} ${second[0]}` : text;
 }
 
+// In seconds for up to ten minutes.
+export const outageLength = (seconds) => (seconds < 1 ? "less than 1 s" : seconds < 600 ? `${Math.round(seconds)} s` : duration(seconds));
+
 // The nine metrics in the order of display, each with its name and format.
 export const metrics = [
   { key: "guilds", name: "Guilds", tell: short },
@@ -83,10 +86,14 @@ const clock = new Intl.DateTimeFormat(undefined, {
 });
 const hour = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit" });
 const zoned = new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit", timeZoneName: "short" });
+const dated = new Intl.DateTimeFormat(undefined, {
+  month: "short", day: "numeric", hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23",
+});
 
 // The exact time, for the tooltip of a rough one.
 export const exactly = (time) => clock.format(time);
 export const timeOfDay = (time) => hour.format(time);
+export const dayAndTime = (time) => dated.format(time);
 export const hourAndZone = (time) => zoned.format(time);
 
 // Why a cluster is down, in words, by the node's `down_reason`.
