@@ -1,4 +1,4 @@
-"""Takes pictures of each page, light and dark: of a small mesh with some failures, and of one with 500 clusters.
+"""Takes pictures of each page, light and dark: of a small mesh with failures, of one with 500 clusters, and of a bad night.
 
 The nodes are real, and the clusters' metrics are drawn from a seed. scripts/screenshots runs this program.
 """
@@ -13,6 +13,7 @@ from pathlib import Path
 
 from crowd import Bot, Crowd
 from mesh import Mesh
+from night import play
 from pages import CHROMIUM, View
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 from sessions import Sessions
@@ -93,7 +94,7 @@ def shoot(browser: Browser, mesh: Mesh, into: Path, name: str, places: dict[str,
 def take(page: Page, place: str, file: Path, whole: bool) -> None:
     page.evaluate("place => { location.hash = place }", place)
     # Waits for the new page, because the old one is still shown.
-    expect(page.locator(f"main.{place.split('/')[1] or 'global'} h1")).to_be_visible(timeout=30_000)
+    expect(page.locator(f"main.{place.split('?')[0].split('/')[1] or 'global'} h1")).to_be_visible(timeout=30_000)
     expect(page.locator("#freshness")).to_contain_text("live from", timeout=20_000)
     page.evaluate("document.fonts.ready")
     page.screenshot(path=file, full_page=whole, animations="disabled")
@@ -149,6 +150,14 @@ def large(browser: Browser, into: Path, history: float) -> None:
         shoot(browser, mesh, into, "large-phone", places, **PHONE)
 
 
+def night(browser: Browser, into: Path, _history: float) -> None:
+    with ExitStack() as ending:
+        mesh, _ = play(Path(ending.enter_context(tempfile.TemporaryDirectory())), ending)
+        places = {"global": "#/", "history": "#/history?since=1h"}
+        shoot(browser, mesh, into, "night", places)
+        shoot(browser, mesh, into, "night-phone", places, **PHONE)
+
+
 @contextmanager
 def running(fleets: dict[str, int], history: float, *, every: int):
     """Starts a mesh with its clusters, and always ends them."""
@@ -160,13 +169,13 @@ def running(fleets: dict[str, int], history: float, *, every: int):
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--into", type=Path, required=True)
-    parser.add_argument("--only", choices=["small", "large"])
+    parser.add_argument("--only", choices=["small", "large", "night"])
     parser.add_argument("--history", type=float, default=60, help="seconds of beats before the pictures")
     chosen = parser.parse_args()
     chosen.into.mkdir(parents=True, exist_ok=True)
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=["--no-sandbox"])
-        for name, tell in {"small": small, "large": large}.items():
+        for name, tell in {"small": small, "large": large, "night": night}.items():
             if chosen.only in (None, name):
                 tell(browser, chosen.into, chosen.history)
         browser.close()
