@@ -164,7 +164,7 @@ def stalled_resize(drill: Drill) -> None:
     drill.wait("the cause is named", lambda: drill.names("4010"))
     drill.wait("the resize is a problem", lambda: drill.names("", "resize"), 330)
     drill.run_for(30)
-    assert len(drill.live()) >= 3, "more than one group was stopped"
+    assert len(drill.live_shards()) >= 3, "more than one group was stopped"
 
 
 @row(dark_max=None)
@@ -178,7 +178,7 @@ def crash_loop(drill: Drill) -> None:
     # 5 without back-off, then pauses of 10 s that grow by a fifth: 10 of them take 260 s.
     assert drill.identifies() <= 15, "no back-off"
     drill.fake.control("op9", shard=2)
-    drill.wait("a healthy shard may identify", lambda: (2, 4) in drill.live(), 20)
+    drill.wait("a healthy shard may identify", lambda: (2, 4) in drill.live_shards(), 20)
 
 
 @row(dark_max=85)  # Nobody can confirm that the bot has stopped, so its lease must expire first, which takes 71 s.

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 import subprocess
-from contextlib import ExitStack
 
 import kubernetes_validate
 import pytest
@@ -23,9 +22,8 @@ ARGUS_BOT = ROOT / "examples/argus_bot.py"
 
 
 @pytest.fixture
-def deploy(tmp_path):
-    with ExitStack() as cleanup:
-        yield lambda deployment: Site(deployment, tmp_path, cleanup)
+def deploy(own, tmp_path):
+    return lambda deployment: own(Site(deployment, tmp_path))
 
 
 @pytest.mark.parametrize("version", ["1.29", "1.37"])
@@ -77,12 +75,12 @@ def nomad_replicas(nomad: Nomad, node: Node) -> int:
 
 @needs_root
 @pytest.mark.parametrize("platform", [Kubernetes, Nomad, Compose])
-def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, platform):
+def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, new_fake, platform):
     site = deploy(platform(TOKEN))
     first = site.nodes[0]
-    discord = site.discord(shards=2)
+    discord = site.fake
     bots = {node.name: site.bot(node, DISCORD_BOT, discord) for node in site.nodes}
-    site.bot(first, ARGUS_BOT, site.discord(shards=1))
+    site.bot(first, ARGUS_BOT, new_fake(host="0.0.0.0", shards=1))
 
     patiently("two bots have a shard", lambda: len(site.holders()) == 2)
     patiently("one of them is connected", discord.live)

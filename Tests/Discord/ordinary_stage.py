@@ -30,7 +30,7 @@ class OrdinaryStage(Stage):
 
     def add(self, **environment: str) -> BotProcess:
         """Starts a bot, and returns when it has a shard or waits as a spare."""
-        bot = self.add_bot(program=PROGRAMS / "ordinary_bot.py", CLUSTER_ID=f"bot-{len(self.bots)}", ARGUS_HOST="127.0.0.1",
+        bot = self.add_bot(program=PROGRAMS / "ordinary_bot.py", CLUSTER_ID=self.next_bot_name, ARGUS_HOST="127.0.0.1",
                            ARGUS_PORT=str(free_port()), **environment)
         eventually("the bot asks for a shard", lambda: re.search("Got shard|waits as a spare", bot.tail(100)), within=20)
         return bot
@@ -44,7 +44,7 @@ class OrdinaryStage(Stage):
         assert bot.terminate(45) == 0
         return self.wait_ready(spare)
 
-    def command(self, name: str = "ping", guild: int = 1, kind: str = "message") -> None:
+    def send_command(self, name: str = "ping", guild: int = 1, kind: str = "message") -> None:
         self.fake.control("set", json={"message_prefix": f"!{name} "})
         self.fake.control("send", kind=kind, guild=guild)
         self.fake.control("set", json={"message_prefix": "!ping "})

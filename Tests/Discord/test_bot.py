@@ -21,10 +21,8 @@ LATE = 0.5
 
 
 @pytest.fixture
-def world(tmp_path):
-    stage = Stage(tmp_path, shard_count=1, fake={"heartbeat_ms": 20_000}, max_seconds=MAX_SECONDS, lease_grace=1)
-    yield stage
-    stage.close()
+def world(own, tmp_path):
+    return own(Stage(tmp_path, shard_count=1, fake={"heartbeat_ms": 20_000}, max_seconds=MAX_SECONDS, lease_grace=1))
 
 
 @pytest.mark.parametrize("fault", ["kill", "pause"])

@@ -12,10 +12,10 @@ import requests
 
 import judge
 import shards
-from fakes import TOKEN, Fake
-from mesh import Mesh
+from fakes import Fake
 from gateway import connected
 from planes import AgentPlane, agent_binary, clean_environment
+from stage import Stage
 from waiting import eventually
 
 RESERVE = 20
@@ -57,22 +57,18 @@ async def live(node: AgentPlane, fake: Fake, shard: dict) -> None:
 
 
 @pytest.fixture
-def world(tmp_path):
-    world = World(tmp_path)
-    yield world
-    world.close()
+def world(own, tmp_path):
+    return own(World(tmp_path))
 
 
-class World:
+class World(Stage):
     def __init__(self, directory) -> None:
-        self.fake = Fake(directory / "discord", shards=1 + CRASHING, max_concurrency=1 + CRASHING,
-                         remaining=LEFT, reset_after_ms=DAY_MS)
-        token = directory / "bot-token"
-        token.write_text(TOKEN)
-        self.mesh = Mesh(directory / "fleet", {
-            "shard_secret": shards.SECRET, "bot_token_file": token, "discord_url": f"{self.fake.url}/api/v10"})
-        self.node = self.mesh.add()
+        super().__init__(directory, 0, fake={"shards": 1 + CRASHING, "max_concurrency": 1 + CRASHING, "remaining": LEFT,
+                                             "reset_after_ms": DAY_MS})
+        self.mesh.add(settings=self.discord_settings())
         self.loops = [CrashLoop(self.node, self.fake, f"pod-{i}") for i in range(CRASHING)]
+        for loop in self.loops:
+            self.cleanup.callback(loop.is_over.set)
 
     def count(self, event: str) -> int:
         return sum(each["event"] == event for each in self.fake.events())
@@ -87,15 +83,6 @@ class World:
             env=clean_environment({"ROLLCALL_HTTP": f"{self.node.host}:{self.node.port}",
                                    "ROLLCALL_TOKEN": self.node.token or ""}))
         return pool["identify"]["left"], float(metric), screen.stdout
-
-    def close(self) -> None:
-        for loop in self.loops:
-            loop.is_over.set()
-        self.mesh.close()
-        self.fake.close()
-
-    def logs(self) -> str:
-        return "\n".join([*map(str, self.fake.events()), self.mesh.logs()])
 
 
 def test_crashing_bots_leave_a_reserve_of_identifies_until_the_next_day(world):

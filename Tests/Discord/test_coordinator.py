@@ -59,14 +59,14 @@ def assert_never_lost(beats: list[BeatLog]) -> None:
 
 def test_a_drained_coordinator_hands_over_at_once(world, beats):
     before, identifies = world.sessions(), world.verdict()["identifies"]
-    coordinator, term = world.coordinator()
+    coordinator, term = world.coordinator_and_term()
     drained = time.monotonic()
     shards.drain(world.mesh.nodes[coordinator])
     # A session that is not renewed is lost only when its promise ends.
     throughout("the same sessions", lambda: world.sessions() == before, seconds=world.max_seconds)
     world.note("no beat was answered 204 after the coordinator was drained", outage(beats, drained),
                at_most=HANDOVER_SECONDS_MAX)
-    following, next_term = world.coordinator()
+    following, next_term = world.coordinator_and_term()
     assert following != coordinator and next_term > term
     assert_never_lost(beats)
     assert world.verdict() == clean(identifies)
@@ -76,7 +76,7 @@ def test_a_drained_coordinator_hands_over_at_once(world, beats):
 
 def test_a_paused_coordinator_does_no_harm_when_it_goes_on(world, beats):
     before, identifies = world.sessions(), world.verdict()["identifies"]
-    coordinator, term = world.coordinator()
+    coordinator, term = world.coordinator_and_term()
     kept = world.sessions_elsewhere(coordinator)
 
     def others_run() -> bool:
@@ -85,7 +85,7 @@ def test_a_paused_coordinator_does_no_harm_when_it_goes_on(world, beats):
     world.mesh.nodes[coordinator].pause()
     try:
         throughout("the others run", others_run, seconds=STOPPED_SECONDS)
-        following, next_term = world.coordinator(but=coordinator)
+        following, next_term = world.coordinator_and_term(but=coordinator)
         assert following != coordinator and next_term > term
     finally:
         world.mesh.nodes[coordinator].resume()
@@ -102,10 +102,10 @@ def test_a_paused_coordinator_does_no_harm_when_it_goes_on(world, beats):
 
 def test_only_the_shard_on_the_coordinators_host_moves_when_it_dies(world, beats):
     identifies = world.verdict()["identifies"]
-    coordinator, term = world.coordinator()
+    coordinator, term = world.coordinator_and_term()
     kept = world.sessions_elsewhere(coordinator)
     [shard] = world.sessions().keys() - kept.keys()
-    world.add_bot((coordinator + 1) % HOSTS).start()
+    world.new_bot_on((coordinator + 1) % HOSTS).start()
     killed = world.kill_host(coordinator)
 
     def took() -> float:
@@ -115,7 +115,7 @@ def test_only_the_shard_on_the_coordinators_host_moves_when_it_dies(world, beats
     world.note("the shard of the coordinator's host had a bot again after", took(), at_most=world.takeover_seconds_max)
     world.note("no beat was answered 204 after the coordinator's host died", outage(beats, killed, but=coordinator),
                at_most=OUTAGE_SECONDS_MAX)
-    following, next_term = world.coordinator(but=coordinator)
+    following, next_term = world.coordinator_and_term(but=coordinator)
     assert following != coordinator and next_term > term
     # Without renewals the promises of all other bots would have ended by now.
     assert kept.items() <= world.sessions().items()

@@ -12,7 +12,6 @@ import pytest
 import judge
 from fakes import DISCORD_BOT, PROGRAMS, BotProcess
 from planes import ROOT, agent_binary
-from shards import SECRET
 from stage import Stage
 from waiting import eventually
 
@@ -28,24 +27,19 @@ def has_discord_js() -> bool:
 
 
 @pytest.fixture
-def stage(tmp_path, monkeypatch):
+def stage(own, tmp_path, monkeypatch):
     if not has_discord_js():
         pytest.skip("needs discord.js in NODE_PATH")
     (tmp_path / "rollcall-discord.js").symlink_to(ROOT / "clients" / "discord.js")
     monkeypatch.setenv("NODE_PATH", str(tmp_path), prepend=os.pathsep)
-    stage = Stage(tmp_path, shard_count=SHARDS, fake={"shards": SHARDS, "guilds": 9, "heartbeat_ms": 20_000},
-                  max_concurrency=1, max_seconds=MAX_SECONDS, lease_grace=1)
-    yield stage
-    stage.close()
+    return own(Stage(tmp_path, shard_count=SHARDS, fake={"shards": SHARDS, "guilds": 9, "heartbeat_ms": 20_000},
+                     max_concurrency=1, max_seconds=MAX_SECONDS, lease_grace=1))
 
 
 def start(stage: Stage, program: str, *prefix: str) -> BotProcess:
     node = stage.mesh.nodes[0]
-    bot = BotProcess(f"bot-{len(stage.bots)}", stage.directory, stage.fake.url,
-                     {"ROLLCALL_HTTP": f"{node.host}:{node.port}", "ROLLCALL_URL": node.url, "SECRET_KEY": SECRET})
-    bot.command = [*prefix, "node", "--require", str(PROGRAMS / "towards_fake.js"), str(DISCORD_BOT.parent / program)]
-    stage.bots.append(bot)
-    return bot.start()
+    command = ["node", "--require", str(PROGRAMS / "towards_fake.js"), str(DISCORD_BOT.parent / program)]
+    return stage.add_bot(prefix=prefix, command=command, ROLLCALL_HTTP=f"{node.host}:{node.port}")
 
 
 @pytest.mark.long

@@ -6,27 +6,20 @@ import pytest
 
 import judge
 from fakes import DISCORD_BOT, BotProcess
-from planes import agent_binary
 from shards import SECRET
-from stage import Stage
+from stage import Stage, under_exec
 
 
 @pytest.fixture
-def world(tmp_path):
-    stage = Stage(tmp_path, shard_count=6, fake={"shards": 6, "max_concurrency": 2}, max_concurrency=2)
-    yield stage
-    stage.close()
+def world(own, tmp_path):
+    return own(Stage(tmp_path, shard_count=6, fake={"shards": 6, "max_concurrency": 2}, max_concurrency=2))
 
 
 def start(world: Stage, shard_count: int) -> BotProcess:
     """Starts the example bot with `shard_count` shards."""
     node = world.mesh.nodes[0]
-    world.bots.append(BotProcess(
-        f"bot-{len(world.bots)}", world.directory, world.fake.url,
-        {"ROLLCALL_HTTP": f"{node.host}:{node.port}", "SECRET_KEY": SECRET},
-        program=DISCORD_BOT.parent / "sharded_bot.py",
-        prefix=[agent_binary(), "exec", f"--shards={shard_count}", "--"]))
-    return world.bots[-1].start()
+    return world.new_bot(None, DISCORD_BOT.parent / "sharded_bot.py", prefix=under_exec(f"--shards={shard_count}"),
+                         ROLLCALL_HTTP=f"{node.host}:{node.port}", SECRET_KEY=SECRET).start()
 
 
 @pytest.mark.parametrize("shard_count", [3, 1])

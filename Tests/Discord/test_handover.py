@@ -20,10 +20,8 @@ EVENTS_A_SECOND = 200
 
 
 @pytest.fixture
-def stage(tmp_path):
-    stage = Stage(tmp_path, shard_count=1, fake={"guilds": 3, "heartbeat_ms": 20_000})
-    yield stage
-    stage.close()
+def stage(own, tmp_path):
+    return own(Stage(tmp_path, shard_count=1, fake={"guilds": 3, "heartbeat_ms": 20_000}))
 
 
 def test_a_bot_that_took_over_a_session_still_reports_its_guild_count(stage):
@@ -48,39 +46,32 @@ def test_a_bot_identifies_if_discord_has_ended_the_session(stage):
     assert judge.identifies(stage.fake.events()) == 2 and judge.wasted(stage.fake.events()) == []
 
 
-def test_a_rolling_restart_costs_no_identify_and_loses_no_event(tmp_path):
+def test_a_rolling_restart_costs_no_identify_and_loses_no_event(own, tmp_path):
     """Ten bots on five hosts are restarted one after the other, under 200 messages a second."""
-    world = World(tmp_path, max_seconds=30, lease_grace=5, shards=BOTS, guilds=GUILDS)
-    try:
-        world.build()
-        for host in range(BOTS - len(world.bots)):
-            world.add_bot(host)
-        for bot in world.bots:
-            bot.command[-1] = str(PROGRAMS / "counting_bot.py")
-            bot.environment |= {"PYTHONPATH": str(PROGRAMS.parents[1] / "examples"), "ROLLCALL_HANDOVER": "1",
-                                "HANDLED": str(tmp_path / f"handled-{bot.name}")}
-            bot.start()
-        eventually("all shards have bots", lambda: len(world.fake.live()) == BOTS, within=90, every=0.5)
-        sessions = world.sessions()
-        world.fake.control("talk", rate=EVENTS_A_SECOND)
-        begin = time.monotonic()
-        for bot in world.bots:
-            assert bot.terminate() == 0
-            bot.start()
-            eventually(f"{bot.name} is back", lambda: world.sessions() == sessions, within=30, every=0.1)
-        seconds = time.monotonic() - begin
-        time.sleep(2)
-        world.fake.control("talk", rate=0)
+    world = own(World(tmp_path, max_seconds=30, lease_grace=5, shards=BOTS, guilds=GUILDS))
+    world.program = PROGRAMS / "counting_bot.py"
+    world.build()
+    for host in range(BOTS - len(world.bots)):
+        world.new_bot_on(host)
+    for bot in world.bots:
+        bot.environment |= {"ROLLCALL_HANDOVER": "1", "HANDLED": str(tmp_path / f"handled-{bot.name}")}
+        bot.start()
+    eventually("all shards have bots", lambda: len(world.fake.live()) == BOTS, within=90, every=0.5)
+    sessions = world.sessions()
+    world.fake.control("talk", rate=EVENTS_A_SECOND)
+    begin = time.monotonic()
+    for bot in world.bots:
+        assert bot.terminate() == 0
+        bot.start()
+        eventually(f"{bot.name} is back", lambda: world.sessions() == sessions, within=30, every=0.1)
+    seconds = time.monotonic() - begin
+    time.sleep(2)
+    world.fake.control("talk", rate=0)
 
-        sent = [event for event in world.fake.events() if event["event"] == "message"]
-        assert len(sent) > EVENTS_A_SECOND * seconds * 0.8 and all(event["sessions"] == 1 for event in sent)
-        wanted = Counter(event["id"] for event in sent)
-        eventually("each message was handled", lambda: handled(tmp_path).keys() >= wanted.keys(), within=10)
-        assert handled(tmp_path) == wanted, "some were handled twice"
-        assert world.verdict() == {"overlap_ms": 0, "wasted": 0, "closer_than_5_s": 0, "identifies": BOTS}
-        print(f"{len(sent)} messages, {HOSTS} hosts, {BOTS} restarts in {seconds:.0f} s")
-    except BaseException:
-        print(world.logs())
-        raise
-    finally:
-        world.close()
+    sent = [event for event in world.fake.events() if event["event"] == "message"]
+    assert len(sent) > EVENTS_A_SECOND * seconds * 0.8 and all(event["sessions"] == 1 for event in sent)
+    wanted = Counter(event["id"] for event in sent)
+    eventually("each message was handled", lambda: handled(tmp_path).keys() >= wanted.keys(), within=10)
+    assert handled(tmp_path) == wanted, "some were handled twice"
+    assert world.verdict() == {"overlap_ms": 0, "wasted": 0, "closer_than_5_s": 0, "identifies": BOTS}
+    print(f"{len(sent)} messages, {HOSTS} hosts, {BOTS} restarts in {seconds:.0f} s")

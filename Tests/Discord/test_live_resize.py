@@ -30,12 +30,13 @@ class LiveStage(Stage):
         super().__init__(directory, 3, shard_count=count, max_seconds=15, lease_grace=2,
                          fake={"max_concurrency": count, "guilds": GUILDS, "skew_ms": SKEW_MS})
 
-    def begin(self, count: int) -> None:
+    def begin(self, count: int) -> LiveStage:
         """Starts a bot for each shard, as many spare ones, and the messages."""
         self.add_counting_bots(count)
         self.wait_pool(count, within=60)
         self.add_counting_bots(count)
         self.fake.control("talk", rate=MESSAGES_A_SECOND)
+        return self
 
     def add_counting_bots(self, count: int) -> None:
         for _ in range(count):
@@ -58,16 +59,8 @@ class LiveStage(Stage):
 
 
 @pytest.fixture
-def open_stage(tmp_path):
-    stages: list[LiveStage] = []
-
-    def open_(count: int) -> LiveStage:
-        stages.append(LiveStage(tmp_path, count))
-        stages[0].begin(count)
-        return stages[0]
-    yield open_
-    for stage in stages:
-        stage.close()
+def open_stage(own, tmp_path):
+    return lambda count: own(LiveStage(tmp_path, count)).begin(count)
 
 
 def test_a_live_resize_costs_one_identify_a_shard_and_loses_no_event(open_stage):

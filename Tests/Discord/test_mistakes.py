@@ -20,16 +20,11 @@ LATE = 1.0
 
 
 @pytest.fixture
-def new_stage(tmp_path):
-    stages: list[Stage] = []
-
+def new_stage(own, tmp_path):
     def make(nodes: int, shard_count: int, **settings: str) -> Stage:
-        stages.append(Stage(tmp_path, nodes, shard_count=shard_count, fake={"max_concurrency": shard_count},
-                            max_seconds=MAX_SECONDS, lease_grace=2, **settings))
-        return stages[-1]
-    yield make
-    for stage in stages:
-        stage.close()
+        return own(Stage(tmp_path, nodes, shard_count=shard_count, fake={"max_concurrency": shard_count},
+                         max_seconds=MAX_SECONDS, lease_grace=2, **settings))
+    return make
 
 
 def sessions(stage: Stage) -> set[str]:

@@ -15,10 +15,8 @@ from waiting import eventually, throughout
 
 
 @pytest.fixture
-def world(request, tmp_path):
-    stage = OrdinaryStage(tmp_path, **getattr(request, "param", {}))
-    yield stage
-    stage.close()
+def world(own, request, tmp_path):
+    return own(OrdinaryStage(tmp_path, **getattr(request, "param", {})))
 
 
 def staged(**settings):
@@ -38,12 +36,12 @@ def test_a_process_runs_several_shards_and_close_ends_it(world):
     bot = world.add(ROLLCALL_SHARDS_PER_PROCESS="3", ROLLCALL_INSTANCE="one")
     eventually("it has all guilds and members", lambda: printed(bot, "on_ready")[-1] == "8 24")
     for guild, kind in enumerate(["direct_message", "message", "message", "interaction"]):
-        world.command("private" if guild == 0 else "ping", guild, kind)
+        world.send_command("private" if guild == 0 else "ping", guild, kind)
     world.check_answers()
     world.check_one_life(bot)
     eventually("each shard reports its own guilds",
                lambda: [shard["guild_count"] for shard in shards.board(world.mesh.nodes[0]).values()] == [4, 4])
-    world.command("shutdown")
+    world.send_command("shutdown")
     assert bot.process.wait(30) == 0 and "Traceback" not in bot.tail(1000)
     assert {shards.take(world.mesh.nodes[0], within=3)["shard_id"] for _ in range(2)} == {0, 1}
     assert [event["code"] for event in world.events("close")] == [1000, 1000]
@@ -53,7 +51,7 @@ def test_a_process_runs_several_shards_and_close_ends_it(world):
 def test_a_handover_fetches_only_the_guilds_that_events_need(world):
     bot = world.hand_over(world.wait_ready(world.add(ROLLCALL_HANDOVER="1")))
     for guild, kind in [(1, "message"), (1, "message"), (2, "thread_message"), (3, "interaction")]:
-        world.command("ping", guild, kind)
+        world.send_command("ping", guild, kind)
     world.check_answers()
     world.check_one_life(bot)
     assert sorted(event["guild"] for event in world.events("guild_read")) == [1] * 3 + [2] * 4 + [3] * 3
@@ -63,9 +61,9 @@ def test_a_handover_fetches_only_the_guilds_that_events_need(world):
 @staged(fake={"guild_status": 400})
 def test_a_bot_that_cannot_fetch_a_guild_identifies_and_then_handles_its_events(world):
     bot = world.hand_over(world.wait_ready(world.add(ROLLCALL_HANDOVER="1")))
-    world.command("private")
+    world.send_command("private")
     since = time.monotonic()
-    world.command("ping")
+    world.send_command("ping")
     world.check_answers(since)
     assert printed(bot, "failed") == ["PrivateMessageOnly"] and len(world.answers()) == 1
     assert len(world.events("identify")) == 2 and judge.overlap_ms(world.fake.events()) == 0
@@ -76,7 +74,7 @@ def test_a_spare_replaces_a_killed_bot_whose_forked_worker_lives_on(world):
     for _ in range(2):
         spare, since = world.add(), time.monotonic()
         assert printed(spare, "setup_hook") and not printed(spare, "on_ready")
-        world.command("fork")
+        world.send_command("fork")
         world.check_answers(since)
         assert printed(bot, "worker") == ["without a lease"] * 2
         eventually("the next identify is allowed", lambda: time.monotonic() > world.events("identify")[-1]["at"] + 6)
@@ -85,7 +83,7 @@ def test_a_spare_replaces_a_killed_bot_whose_forked_worker_lives_on(world):
         bot.process.kill()
         try:
             eventually("the spare is ready long before the lease expires", lambda spare=spare: printed(spare, "on_ready"))
-            world.command()
+            world.send_command()
             world.check_answers(since)
         finally:
             os.killpg(bot.process.pid, signal.SIGKILL)
@@ -98,24 +96,24 @@ def test_a_spare_replaces_a_killed_bot_whose_forked_worker_lives_on(world):
 @staged(nodes=3, profile="lan", fake={"guilds": 1000})
 def test_it_lives_through_lost_leases_handovers_and_live_resizes(world):
     bot = world.wait_ready(world.add(ROLLCALL_HANDOVER="1", ROLLCALL_INSTANCE="first"))
-    world.command("menu")
+    world.send_command("menu")
     world.check_answers()
     for times in (2, 3):
         assert shards.connect(world.mesh.nodes[0], "first").status_code == 200  # This ends the bot's lease.
         world.wait_ready(bot, times)
-        world.command(kind="button")
+        world.send_command(kind="button")
         world.check_answers()
         world.check_one_life(bot)
     world.fake.control("talk", rate=5)
     for _ in range(2):
         bot = world.hand_over(bot)
-        world.command(guild=999, kind="interaction")
+        world.send_command(guild=999, kind="interaction")
         throughout("no identify", lambda: len(world.events("identify")) == 3, seconds=20, every=1)
-    world.command("menu", guild=4)
+    world.send_command("menu", guild=4)
     spares = [world.add(ROLLCALL_INSTANCE=f"spare-{number}") for number in range(3)]
     for count in (2, 4):
         resize(world, count)
-        world.command(guild=4, kind="button")
+        world.send_command(guild=4, kind="button")
     world.fake.control("talk", rate=0)
     print(world.check_answers(), "commands;", len(world.events("guild_read")), "requests for guilds")
     for each in (bot, *spares):
@@ -157,9 +155,9 @@ def test_a_short_lease_survives_a_blocked_loop(world):
     bot = world.wait_ready(world.add())
     world.add()
     for times in (1, 2):
-        world.command("block 15")
+        world.send_command("block 15")
         eventually("the loop is blocked", lambda times=times: len(printed(bot, "blocked")) == times)
-        world.command()
+        world.send_command()
         world.check_answers()
     assert len(world.events("identify")) == 1 and "has lapsed" in bot.tail(1000)
 
@@ -188,7 +186,7 @@ def test_it_resumes_after_op_7_and_reconnects_on_request(world):
     bot = world.wait_ready(world.add())
     for times in (2, 3):
         world.fake.control("op7", shard=0)
-        world.command("reconnect")
+        world.send_command("reconnect")
         world.wait_ready(bot, times)
     world.check_answers()
     world.check_one_life(bot)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -17,11 +16,10 @@ MOVE_AFTER = 5
 
 
 @pytest.fixture
-def world(tmp_path: Path) -> Iterator[Drill]:
-    drill = Drill(tmp_path)
+def world(own, tmp_path: Path) -> Drill:
+    drill = own(Drill(tmp_path))
     drill.restarts_bots = False
-    yield drill
-    drill.close()
+    return drill
 
 
 def test_a_shard_moves_from_a_refused_bot_to_a_spare_and_back_when_the_spare_hangs(world: Drill) -> None:

@@ -280,7 +280,7 @@ def test_a_spare_bot_stops_at_sigterm():
     asyncio.run(asyncio.wait_for(stop(), 30))
 
 
-def test_a_bot_with_commands(tmp_path):
+def test_a_bot_with_commands(own, tmp_path):
     program = tmp_path / "bot.py"
     program.write_text("""\
 import discord, rollcall_discord
@@ -296,12 +296,9 @@ async def seven(context):
 
 rollcall_discord.run(lambda: Bot("", intents=discord.Intents.default()))
 """)
-    stage = Stage(tmp_path, shard_count=1, fake={"guilds": 1})
-    try:
-        bot = stage.add_bot(program=program)
-        stage.wait_lives(1)
-        stage.fake.control("talk", rate=20)
-        eventually("the command ran", lambda: "command 7 on shard 0" in bot.tail(1000))
-        assert bot.terminate() == 0
-    finally:
-        stage.close()
+    stage = own(Stage(tmp_path, shard_count=1, fake={"guilds": 1}))
+    bot = stage.add_bot(program=program)
+    stage.wait_lives(1)
+    stage.fake.control("talk", rate=20)
+    eventually("the command ran", lambda: "command 7 on shard 0" in bot.tail(1000))
+    assert bot.terminate() == 0

@@ -32,10 +32,8 @@ def wait_first_move(world: Stage) -> None:
 
 
 @pytest.fixture
-def world(tmp_path):
-    stage = Stage(tmp_path, 3, shard_count=4, fake={"max_concurrency": 4}, max_seconds=15, lease_grace=2)
-    yield stage
-    stage.close()
+def world(own, tmp_path):
+    return own(Stage(tmp_path, 3, shard_count=4, fake={"max_concurrency": 4}, max_seconds=15, lease_grace=2))
 
 
 def test_a_pool_grows_from_four_to_eight_shards_and_back(world):

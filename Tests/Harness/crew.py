@@ -10,10 +10,9 @@ from typing import Any
 
 import requests
 import shards
-from fakes import BotProcess
-from library_pool import ADAPTERS, LIBRARY_BOTS, TOKEN, interpreter
-from planes import ROOT, agent_binary
-from stage import Stage
+from library_pool import ADAPTERS, LIBRARY_BOTS, TOKEN, bot_command, interpreter
+from planes import ROOT
+from stage import Stage, under_exec
 from waiting import eventually
 
 PACKAGE = "rollcall_discord"
@@ -21,6 +20,7 @@ PACKAGE = "rollcall_discord"
 
 class Crew(Stage):
     def __init__(self, directory: Path, library: str, hosts: int, count: int, guilds: int = 12, **settings: Any) -> None:
+        interpreter(library)  # Skips the test before anything starts.
         self.library, self.notes = library, directory / "notes"
         directory.mkdir()
         self.notes.touch()
@@ -28,17 +28,15 @@ class Crew(Stage):
         super().__init__(directory, hosts, shard_count=count, fake=fake | {"strict": True}, **settings)
 
     def start(self, host: int, processes: int = 1, program: str = "", **environment: str) -> None:
-        environment = {
-            "ROLLCALL_URL": self.mesh.nodes[host].url, "SECRET_KEY": shards.SECRET, "DISCORD_TOKEN": TOKEN,
-            "PYTHONPATH": f"{ADAPTERS}:{ROOT}/clients/python", "TOGETHER": str(self.notes)} | environment
-        for _ in range(processes if self.library == PACKAGE else 1):
-            bot = BotProcess(f"bot-{len(self.bots)}", self.directory, self.fake.url, environment,
-                             program=LIBRARY_BOTS / "together_parts.py")
-            if self.library != PACKAGE:
-                file = program or ("echo_bot.js" if self.library == "discord.js" else "echo_bot.py")
-                bot.command = [str(agent_binary()), "exec", f"--processes={processes}", "--instance", bot.name, "--",
-                               interpreter(self.library), str(LIBRARY_BOTS / file), self.library, "plain"]
-            self.bots.append(bot.start())
+        environment = {"DISCORD_TOKEN": TOKEN, "PYTHONPATH": f"{ADAPTERS}:{ROOT}/clients/python",
+                       "TOGETHER": str(self.notes)} | environment
+        node = self.mesh.nodes[host]
+        if self.library == PACKAGE:
+            for _ in range(processes):
+                self.add_bot(node, LIBRARY_BOTS / "together_parts.py", **environment)
+        else:
+            self.add_bot(node, prefix=under_exec(f"--processes={processes}", "--instance", self.next_bot_name),
+                         command=bot_command(self.library, program=program), **environment)
 
     def ask(self, name: str, args: Any = None, host: int = -1, **fields: Any) -> dict[str, Any]:
         return requests.post(f"{self.mesh.nodes[host].url}/call", json={"name": name, "args": args} | fields,

@@ -14,24 +14,22 @@ import judge
 import planes
 import shards
 from distances import Distances
-from fakes import PROGRAMS, TOKEN, BotProcess, Fake
-from mesh import Mesh
+from fakes import PROGRAMS, BotProcess
 from replies import Replies
+from stage import Stage, under_exec
 
 DARK_SECONDS = 2.0
 """The surfaces are asked once a message has waited this long."""
 RESTART_SECONDS = 5.0
 
 
-class Drill:
+class Drill(Stage):
     """It measures, and restarts bots that have ended, only during `wait` and `run_for`."""
 
     def __init__(self, directory: Path, on_launched: Callable[[], None] = lambda: None) -> None:
-        self.directory, self._on_launched = directory, on_launched
-        self.mesh = Mesh(directory / "fleet")
-        self.fake = Fake(directory / "discord", host="0.0.0.0", heartbeat_ms=41_250)
+        super().__init__(directory, 0, fake={"host": "0.0.0.0", "heartbeat_ms": 41_250})
+        self._on_launched = on_launched
         self.distances: Distances | None = None
-        self.bots: list[BotProcess] = []
         self.restarts_bots = True
         self.bot_environment: dict[str, str] = {}
         self.events: list[judge.Event] = []
@@ -43,7 +41,7 @@ class Drill:
         self._wrong_since: dict[str, float] | None = None
         self._sampled_at = 0.0
         self._ended_at: dict[str, float] = {}
-        self._log = self.fake.log.open()
+        self._log = self.own(self.fake.log.open())
         self._partial_line = ""
 
     def start(self, shard_count: int = 4, *, spares: int = 2, kind: str = "package", nodes: int = 3, guilds: int = 0,
@@ -60,10 +58,9 @@ class Drill:
                               "shard_secret": shards.SECRET, "max_shards": shard_count,
                               "max_concurrency": concurrency} | settings
         if with_token:
-            (self.directory / "bot-token").write_text(TOKEN)
-            self.mesh.settings |= {"bot_token_file": self.directory / "bot-token", "discord_url": f"{self.fake.url}/api/v10"}
+            self.mesh.settings |= self.discord_settings()
         if regions:
-            self.distances = Distances(self.mesh, regions)
+            self.distances = self.own(Distances(self.mesh, regions))
             self.mesh.launch()
         else:
             self.mesh.grow(nodes).wait_voters(nodes - 1 + nodes % 2)
@@ -80,30 +77,15 @@ class Drill:
     def add_bots(self, count: int, *, at: int | None = None, named: bool = True) -> None:
         for i in range(len(self.bots), len(self.bots) + count):
             name, node = f"bot-{i}", self.mesh.nodes[(i if at is None else at) % len(self.mesh.nodes)]
-            environment = {
-                "KIND": self.kind, "FAULT": str(self.directory / f"{name}.fault"), "SECRET_KEY": shards.SECRET,
-                "ROLLCALL_URL": node.url, "ROLLCALL_HTTP": f"{node.host}:{node.port}"} | self.bot_environment
+            environment = {"KIND": self.kind, "FAULT": str(self.directory / f"{name}.fault"),
+                           "ROLLCALL_HTTP": f"{node.host}:{node.port}"} | self.bot_environment
             if named:
                 environment["ROLLCALL_INSTANCE"] = name
             if self.kind == "argus":
                 environment |= {"CLUSTER_ID": name, "ARGUS_PORT": str(planes.free_port()), "ARGUS_FLEET_URL": node.url,
                                 "ARGUS_FLEET_TOKEN": planes.TOKEN, "ARGUS_FLEET_STATE_DIR": str(self.directory / name)}
-            self.bots.append(BotProcess(
-                name, self.directory, self.fake.seen_from(f"127.0.1.{i + 1}"), environment,
-                program=PROGRAMS / "answering_bot.py",
-                prefix=[str(planes.agent_binary()), "exec", "--"] if self.kind == "exec" else []).start())
-
-    def close(self) -> None:
-        for bot in self.bots:
-            bot.kill()
-        self.mesh.close()
-        if self.distances:
-            self.distances.close()
-        self.fake.close()
-        self._log.close()
-
-    def logs(self) -> str:
-        return "\n".join([*(bot.tail() for bot in self.bots), *map(str, self.events), self.mesh.logs()])
+            self.add_bot(node, PROGRAMS / "answering_bot.py", discord=self.fake.seen_from(f"127.0.1.{i + 1}"),
+                         prefix=under_exec() if self.kind == "exec" else [], **environment)
 
     # Faults
 
@@ -122,7 +104,7 @@ class Drill:
         """Resizes the pool, and waits until the nodes say that it is done."""
         said = shards.resize(self.node, count, *flags)
         assert said.returncode == 0, said.stderr
-        self.wait(f"the resize to {count} ends", lambda: sum(size == count for _, size in self.live()) == count
+        self.wait(f"the resize to {count} ends", lambda: sum(size == count for _, size in self.live_shards()) == count
                   and self.pool()["resize"] is None, 180 + 15 * count)
 
     def operate(self, node: planes.AgentPlane, *command: str,
@@ -141,13 +123,6 @@ class Drill:
         return bot.log.read_text(errors="replace").count("The program has started")
 
     # What the nodes say
-
-    @property
-    def node(self) -> planes.AgentPlane:
-        return next(node for node in self.mesh.nodes if node.is_running)
-
-    def pool(self) -> Any:
-        return self.node.native("/v1/shards")["applications"][0]
 
     def is_up(self) -> bool:
         return self.node.native("/v1/overview")["bots"] == "up"
@@ -172,7 +147,7 @@ class Drill:
 
     # Time
 
-    def live(self) -> list[tuple[int, int]]:
+    def live_shards(self) -> list[tuple[int, int]]:
         return sorted((life.shard, life.shards) for life in judge.lives(self.events) if life.end > time.monotonic())
 
     def identifies(self) -> int:
@@ -193,7 +168,8 @@ class Drill:
             self._step()
 
     def wait_pool(self, count: int, within: float = 120) -> None:
-        self.wait(f"{count} shards have sessions", lambda: self.live() == [(i, count) for i in range(count)], within)
+        whole = [(shard, count) for shard in range(count)]
+        self.wait(f"{count} shards have sessions", lambda: self.live_shards() == whole, within)
 
     def wait_replies(self, within: float = 120) -> None:
         since = time.monotonic()

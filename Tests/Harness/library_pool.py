@@ -17,9 +17,9 @@ from pathlib import Path
 import judge
 import pytest
 from fakes import BotProcess
-from planes import ROOT, agent_binary
+from planes import ROOT
 from shards import SECRET
-from stage import Stage
+from stage import Stage, under_exec
 from waiting import eventually
 
 LIBRARY_BOTS = ROOT / "Tests" / "Libraries"
@@ -29,6 +29,7 @@ PYTHON_LIBRARIES = ["discord.py", "py-cord", "disnake", "nextcord", "hikari", "i
 GUILDS_A_SHARD = 2
 TOKEN = "MTIz.fake"
 """hikari reads an id from the first part."""
+ADAPTER_VARIABLES = {"DISCORD_TOKEN": TOKEN, "PYTHONPATH": str(ADAPTERS)}
 
 
 def interpreter(library: str) -> str:
@@ -40,6 +41,12 @@ def interpreter(library: str) -> str:
     return sys.executable if library == "discord.py" else str(ENVIRONMENTS / library / "bin" / "python")
 
 
+def bot_command(library: str, kind: str = "plain", program: str | Path | None = None) -> list[str]:
+    """Runs the echo bot, or another program, with a `plain` or `sharded` client of this library."""
+    file = program or ("echo_bot.js" if library == "discord.js" else "echo_bot.py")
+    return [interpreter(library), str(LIBRARY_BOTS / file), library, kind]
+
+
 class Pool(Stage):
     def __init__(self, directory: Path, shard_count: int, max_concurrency: int) -> None:
         self.shard_count = shard_count
@@ -48,21 +55,16 @@ class Pool(Stage):
                 "global_limit": 1000, "token": TOKEN, "strict": True}
         super().__init__(directory, shard_count=shard_count, fake=fake, max_concurrency=max_concurrency, max_seconds=600,
                          move_after=0)
-        self.node = self.mesh.nodes[0]
 
     def start(self, library: str, *, shards: int = 1, wrapper: tuple[str, ...] = (), **environment: str) -> BotProcess:
-        bot = BotProcess(f"{library}-{len(self.bots)}", self.directory, self.fake.url, {
-            "ROLLCALL_HTTP": f"{self.node.host}:{self.node.port}", "SECRET_KEY": SECRET, "PYTHONPATH": str(ADAPTERS),
-            "DISCORD_TOKEN": TOKEN, "BLOCK": str(self.directory / "block")} | environment)
-        program = LIBRARY_BOTS / ("echo_bot.js" if library == "discord.js" else "echo_bot.py")
-        bot.command = [str(agent_binary()), "exec", f"--shards={shards}", "--", *wrapper, interpreter(library), str(program),
-                       library, "plain" if shards == 1 else "sharded"]
-        self.bots.append(bot)
-        return bot.start()
+        environment = ADAPTER_VARIABLES | {"ROLLCALL_HTTP": f"{self.node.host}:{self.node.port}", "SECRET_KEY": SECRET,
+                                           "BLOCK": str(self.directory / "block")} | environment
+        return self.new_bot(None, name=f"{library}-{len(self.bots)}", prefix=[*under_exec(f"--shards={shards}"), *wrapper],
+                            command=bot_command(library, "plain" if shards == 1 else "sharded"), **environment).start()
 
     def wait_state(self, state: str, close_code: int | None = None) -> None:
         def check() -> bool:
-            shown = self.node.native("/v1/shards")["applications"][0]["shard_states"]
+            shown = self.pool()["shard_states"]
             assert [(each["state"], each["close_code"]) for each in shown] == [(state, close_code)] * self.shard_count, shown
             return True
         eventually(f"all shards are {state}", check, within=40, every=0.2)

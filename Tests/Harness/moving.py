@@ -2,18 +2,15 @@
 
 from __future__ import annotations
 
-import subprocess
 import time
 from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
 import judge
-import shards
 from crew import Crew
-from fakes import BotProcess
-from library_pool import ADAPTERS, LIBRARY_BOTS, TOKEN, interpreter
-from planes import agent_binary
+from library_pool import ADAPTER_VARIABLES, bot_command
+from stage import under_exec
 from waiting import eventually
 
 MEMBERS = 20
@@ -44,22 +41,18 @@ class Moving(Crew):
         else:
             self.deploy()
         for host, node in enumerate(self.mesh.nodes):
-            bot = BotProcess(f"host-{host}", directory, self.fake.url, {
-                "ROLLCALL_URL": node.url, "SECRET_KEY": shards.SECRET, "DISCORD_TOKEN": TOKEN, "PYTHONPATH": str(ADAPTERS),
-                "MOVING": str(self.notes)})
-            bot.command = [str(agent_binary()), "exec", f"--processes={processes}", f"--shards={shards_each}",
-                           "--instance", bot.name, "--", "sh", str(self.version)]
-            self.bots.append(bot.start())
+            prefix = under_exec(f"--processes={processes}", f"--shards={shards_each}", "--instance", f"host-{host}")
+            self.add_bot(node, name=f"host-{host}", prefix=prefix, command=["sh", str(self.version)],
+                         MOVING=str(self.notes), **ADAPTER_VARIABLES)
 
     def deploy(self, prefix: str = "", program: Path | None = None) -> None:
         """Puts a version on the disk."""
-        program = program or LIBRARY_BOTS / ("echo_bot.js" if self.library == "discord.js" else "echo_bot.py")
-        self.version.write_text(f"{prefix} exec {interpreter(self.library)} {program} {self.library} sharded\n")
+        self.version.write_text(f"{prefix} exec {' '.join(bot_command(self.library, 'sharded', program))}\n")
 
     def wait_calm(self, count: int) -> None:
         """Until each shard has one session, and its members."""
         def is_calm() -> bool:
-            pool = self.mesh.nodes[0].native("/v1/shards")["applications"][0]
+            pool = self.pool()
             return pool["states"]["connected"] == count and not pool["resize"] and "loading_guilds" not in pool
         eventually("all shards are connected", is_calm, within=180, every=0.5)
         self.wait_pool(count, within=60)
@@ -68,15 +61,8 @@ class Moving(Crew):
         self._since = time.monotonic()
         self.fake.control("talk", rate=rate, kind=kind)
 
-    def command(self, *arguments: str, host: int = 0, code: int = 0) -> str:
-        done = subprocess.run([agent_binary(), *arguments, "--state-dir", self.mesh.nodes[host].state_dir],
-                              capture_output=True, text=True, timeout=900)
-        print(f"$ member-agent {' '.join(arguments)}\n{done.stdout}{done.stderr}", end="")
-        assert done.returncode == code, done.stdout + done.stderr
-        return done.stdout + done.stderr
-
     def shards_by_host(self) -> list[int]:
-        rows = self.mesh.nodes[0].native("/v1/shards")["applications"][0]["rows"]
+        rows = self.pool()["rows"]
         return [sum(row[2] == node.name for row in rows) for node in self.mesh.nodes]
 
     def noted(self, word: str) -> list[str]:

@@ -44,6 +44,8 @@ def free_net() -> int:
 class CutMesh(Mesh):
     """A mesh on a bridge, from which nodes can be removed."""
 
+    tag = ""
+
     def build(self, count: int, of_host: Callable[[int], dict[str, Any]] = lambda i: {}) -> CutMesh:
         """Starts this many nodes, all of them voters. `of_host(i)` adds settings for a node."""
         self.wire(count, of_host)
@@ -125,6 +127,8 @@ class CutMesh(Mesh):
 
     def close(self) -> None:
         super().close()
+        if not self.tag:
+            return
         for i in range(self.wired):
             for link in (f"{self.tag}g{i}", f"{self.tag}h{i}"):
                 subprocess.run(["ip", "link", "del", link], capture_output=True)

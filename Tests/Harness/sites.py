@@ -10,43 +10,38 @@ import pytest
 from containers import Node, hosts
 from deploy_files import Deployment, Kubernetes, Nomad
 from fakes import BotProcess, Fake
-from mesh import Mesh
 from networks import available
 from planes import clean_environment
+from stage import Stage
 from waiting import eventually, throughout
 
 needs_root = pytest.mark.skipif(not available(), reason="needs root and network namespaces")
 
 
-class Site:
+class Site(Stage):
     """The hosts of a deploy file, with their nodes running."""
 
-    def __init__(self, deployment: Deployment, directory: Path, cleanup: ExitStack) -> None:
-        self.deployment, self.directory, self.cleanup = deployment, directory, cleanup
-        self.nodes = deployment.nodes(cleanup.enter_context(hosts(deployment.addresses, deployment.gateway)), directory)
-        self.mesh = Mesh(directory)
-        self.mesh.nodes = list(self.nodes)
-        cleanup.callback(self.mesh.close)
-        # pytest shows it if the test fails.
-        cleanup.callback(lambda: print(self.mesh.logs()))
-        for node in self.nodes:
-            node.settings["token"] = deployment.read_token
-            node.launch()
-
-    def discord(self, shards: int) -> Fake:
-        fake = Fake(self.directory / f"discord-{shards}", host="0.0.0.0", shards=shards)
-        self.cleanup.callback(fake.close)
-        return fake
+    def __init__(self, deployment: Deployment, directory: Path) -> None:
+        self.deployment = deployment
+        with ExitStack() as cleanup:
+            # This moves the test into the hosts' network, where the fake Discord has to run too.
+            machines = cleanup.enter_context(hosts(deployment.addresses, deployment.gateway))
+            super().__init__(directory, 0, fake={"host": "0.0.0.0", "shards": 2})
+            cleanup.enter_context(self.cleanup)
+            self.nodes = deployment.nodes(machines, directory)
+            self.mesh.nodes = list(self.nodes)
+            for node in self.nodes:
+                node.settings["token"] = deployment.read_token
+                node.launch()
+            self.cleanup = cleanup.pop_all()
 
     def bot(self, node: Node, program: Path, discord: Fake) -> BotProcess:
         url = discord.seen_from(self.deployment.gateway)
-        bot = BotProcess(f"{program.stem}-{node.name}", self.directory, url, {}, program=program,
-                         prefix=[*node.machine.prefix, "env", f"--chdir={node.directory}"])
+        bot = self.new_bot(node, program, name=f"{program.stem}-{node.name}",
+                           prefix=[*node.machine.prefix, "env", f"--chdir={node.directory}"])
         bot.environment = clean_environment({"FAKE_DISCORD": url, "DISCORD_TOKEN": "", "no_proxy": "*"})
         bot.environment.pop("CLUSTER_ID", None)
         bot.environment |= self.deployment.bot_variables(node.machine)
-        self.cleanup.callback(lambda: print(f"===== {bot.name}\n{bot.tail()}"))
-        self.cleanup.callback(bot.kill)
         return bot.start()
 
     def holders(self) -> dict[int, str]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
@@ -11,9 +10,9 @@ from typing import Any
 import pytest
 
 import judge
-from fakes import TOKEN, BotProcess, Fake
+from fakes import DISCORD_BOT, BotProcess
 from networks import CutMesh
-from shards import SECRET
+from stage import Stage
 from waiting import eventually
 
 HOSTS = 5
@@ -24,44 +23,34 @@ def clean(identifies: int) -> dict[str, float | int]:
     return {"overlap_ms": 0, "wasted": 0, "closer_than_5_s": 0, "identifies": identifies}
 
 
-class World:
+class World(Stage):
     """The hosts with their bots. `bots[i]` runs on host i. The spare one follows them, and runs on the last host."""
+
+    mesh: CutMesh
+    program = DISCORD_BOT
 
     def __init__(self, directory: Path, *, max_seconds: int, lease_grace: int, shards: int = HOSTS,
                  **fake: int) -> None:
         self.max_seconds, self.lease_grace = max_seconds, lease_grace
         self.takeover_seconds_max = max_seconds + 20
         self.notes: list[str] = []
-        self.fake = Fake(directory / "discord", host="0.0.0.0", shards=shards, max_concurrency=2, **fake)
-        self.mesh = CutMesh(directory / "fleet", {
-            "bootstrap_expect": HOSTS, "ttl_factor": 60, "shard_secret": SECRET, "max_seconds": max_seconds,
-            "lease_grace": lease_grace})
-        self.bots: list[BotProcess] = []
-        self.hosts: list[int] = []
-        """The host of each bot."""
-        self.directory = directory
+        super().__init__(directory, 0, fake={"host": "0.0.0.0", "shards": shards, "max_concurrency": 2} | fake, mesh=CutMesh,
+                         bootstrap_expect=HOSTS, ttl_factor=60, max_seconds=max_seconds, lease_grace=lease_grace)
 
     def build(self) -> World:
-        (self.directory / "bot-token").write_text(TOKEN)
         self.mesh.build(HOSTS, self.settings)
         for i in [*range(HOSTS), HOSTS - 1]:
-            self.add_bot(i)
+            self.new_bot_on(i)
         return self
 
     def settings(self, host: int) -> dict[str, Any]:
         """What this node has besides the settings of the mesh. Discord gives the size of the pool and the buckets."""
-        return {"bot_token_file": self.directory / "bot-token",
-                "discord_url": f"{self.fake.seen_from(self.mesh.us(host))}/api/v10"}
+        return self.discord_settings(self.mesh.us(host))
 
-    def add_bot(self, host: int) -> BotProcess:
+    def new_bot_on(self, host: int) -> BotProcess:
         """Adds a bot on this host. It is not started yet."""
-        name = f"bot-{len(self.bots)}"
-        self.hosts.append(host)
-        self.bots.append(BotProcess(
-            name, self.directory, self.fake.seen_from(self.mesh.us(host)),
-            {"ROLLCALL_URL": self.mesh.nodes[host].url, "SECRET_KEY": SECRET, "ROLLCALL_INSTANCE": name},
-            prefix=["ip", "netns", "exec", self.mesh.space(host)]))
-        return self.bots[-1]
+        return self.new_bot(self.mesh.nodes[host], self.program, discord=self.fake.seen_from(self.mesh.us(host)),
+                            prefix=["ip", "netns", "exec", self.mesh.space(host)], ROLLCALL_INSTANCE=self.next_bot_name)
 
     def host_of(self, life: judge.Life) -> int:
         return next(i for i, node in enumerate(self.mesh.nodes) if node.host == life.remote)
@@ -74,7 +63,7 @@ class World:
         """The same, for the bots on all other hosts."""
         return {shard: life.session for shard, life in self.fake.live().items() if self.host_of(life) != host}
 
-    def coordinator(self, *, but: int | None = None) -> tuple[int, int]:
+    def coordinator_and_term(self, *, but: int | None = None) -> tuple[int, int]:
         """The host of the coordinator, and its term. The node `but` is not asked.
 
         A node may still name the former coordinator, so the highest term counts.
@@ -100,15 +89,6 @@ class World:
         self.mesh.wait_whole()
         eventually("it reaches a majority", lambda: self.mesh.nodes[i].status()["has_majority"], within=30)
 
-    def kill_host(self, i: int) -> float:
-        """Kills the agent and the bots of a host. Returns the time."""
-        at = time.monotonic()
-        self.mesh.nodes[i].kill()
-        for host, bot in zip(self.hosts, self.bots):
-            if host == i:
-                bot.kill()
-        return at
-
     def verdict(self) -> dict[str, float | int]:
         """The results of `judge.py` that must hold at any time, whatever happens to nodes."""
         events = self.fake.events()
@@ -128,16 +108,6 @@ class World:
                 f"two sessions were live on one shard for {said['overlap_ms']:.0f} ms (at most 0)",
                 f"the closest identifies of a bucket: {judge.smallest_distance(events):.3f} s (at least 5)",
                 f"identifies: {said['identifies']}, of them wasted: {said['wasted']} (at most 0)"]
-
-    def close(self) -> None:
-        for bot in self.bots:
-            bot.kill()
-        self.mesh.close()
-        self.fake.close()
-
-    def logs(self) -> str:
-        bot_logs = [f"===== {bot.name}\n{bot.tail()}" for bot in self.bots]
-        return "\n".join([*bot_logs, "===== discord", *map(str, self.fake.events()[-40:]), self.mesh.logs()])
 
 
 @contextmanager

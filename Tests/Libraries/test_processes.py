@@ -13,18 +13,13 @@ import judge
 import pytest
 import requests
 import shards
-from fakes import BotProcess, Fake
-from library_pool import ADAPTERS, LIBRARY_BOTS, PYTHON_LIBRARIES, TOKEN, interpreter
+from fakes import Fake
+from library_pool import ADAPTER_VARIABLES, PYTHON_LIBRARIES, TOKEN, bot_command
 from planes import agent_binary, free_port
-from stage import Stage
+from stage import Stage, under_exec
 from waiting import eventually, throughout
 
 long = pytest.mark.long
-
-
-def program_of(library: str) -> list[str]:
-    file = "echo_bot.js" if library == "discord.js" else "echo_bot.py"
-    return [interpreter(library), str(LIBRARY_BOTS / file), library, "plain"]
 
 
 def all_answer(fake: Fake, guilds: int) -> None:
@@ -38,18 +33,18 @@ def all_answer(fake: Fake, guilds: int) -> None:
         event["content"] for event in fake.events(since) if event["event"] == "reply"), within=20)
 
 
-class Start:
+class Start(Stage):
     """`member-agent start`, with nothing but the token and the addresses of this test."""
 
     def __init__(self, directory, library: str, count: int) -> None:
-        self.fake = Fake(directory, shards=count, guilds=2 * count, max_concurrency=count, token=TOKEN,
-                         strict=True, heartbeat_ms=2000, global_limit=1000)
+        command = [str(agent_binary()), "start", "--region", "asia", "--", *bot_command(library)]
+        super().__init__(directory, 0, fake={"shards": count, "guilds": 2 * count, "max_concurrency": count, "token": TOKEN,
+                                             "strict": True, "heartbeat_ms": 2000, "global_limit": 1000})
         self.url = f"http://127.0.0.1:{free_port()}"
-        self.bot = BotProcess("start", directory, self.fake.url, {
-            "DISCORD_TOKEN": TOKEN, "PYTHONPATH": str(ADAPTERS), "ROLLCALL_STATE_DIR": str(directory / "state"),
-            "ROLLCALL_DISCORD_URL": f"{self.fake.url}/api/v10", "ROLLCALL_HTTP": self.url.removeprefix("http://"),
-            "ROLLCALL_GOSSIP": "127.0.0.1:0", "ROLLCALL_READ_LIMIT": "0"})
-        self.bot.command = [str(agent_binary()), "start", "--region", "asia", "--", *program_of(library)]
+        self.bot = self.new_bot(
+            None, name="start", command=command, ROLLCALL_STATE_DIR=str(directory / "state"),
+            ROLLCALL_DISCORD_URL=f"{self.fake.url}/api/v10", ROLLCALL_HTTP=self.url.removeprefix("http://"),
+            ROLLCALL_GOSSIP="127.0.0.1:0", ROLLCALL_READ_LIMIT="0", **ADAPTER_VARIABLES)
 
     def clusters(self) -> dict[str, dict]:
         fleets = requests.get(f"{self.url}/api/fleet/view", timeout=5).json()["fleets"]
@@ -60,17 +55,8 @@ class Start:
 
 
 @pytest.fixture
-def start(tmp_path):
-    made = []
-
-    def make(library: str, count: int) -> Start:
-        made.append(Start(tmp_path, library, count))
-        return made[-1]
-    yield make
-    for each in made:
-        each.bot.kill()
-        each.fake.close()
-        print(each.bot.tail(60))
+def start(own, tmp_path):
+    return lambda library, count: own(Start(tmp_path, library, count))
 
 
 @pytest.mark.parametrize(("library", "count"), [
@@ -124,46 +110,40 @@ def test_start_outlives_its_node_and_takes_it_along_when_killed(start):
 
 @long
 @pytest.mark.parametrize("library", ["discord.py", "discord.js"])
-def test_three_hosts_lose_one_and_double_their_shards_twice(tmp_path, library):
-    command = program_of(library)
-    stage = Stage(tmp_path, 3, shard_count=3, max_concurrency=3,
-                  fake={"shards": 3, "guilds": 24, "max_concurrency": 3, "token": TOKEN, "global_limit": 1000})
-    try:
-        for index, node in enumerate(stage.mesh.nodes):
-            bot = BotProcess(f"host{index}", tmp_path, stage.fake.url, {
-                "ROLLCALL_URL": node.url, "SECRET_KEY": shards.SECRET, "PYTHONPATH": str(ADAPTERS), "DISCORD_TOKEN": TOKEN})
-            bot.command = [str(agent_binary()), "exec", "--processes", "auto", "--instance", bot.name, "--", *command]
-            stage.bots.append(bot.start())
-        asked = stage.mesh.nodes[2]
+def test_three_hosts_lose_one_and_double_their_shards_twice(own, tmp_path, library):
+    command = bot_command(library)
+    stage = own(Stage(tmp_path, 3, shard_count=3, max_concurrency=3,
+                      fake={"shards": 3, "guilds": 24, "max_concurrency": 3, "token": TOKEN, "global_limit": 1000}))
+    for index, node in enumerate(stage.mesh.nodes):
+        stage.add_bot(node, name=f"host{index}", prefix=under_exec("--processes", "auto", "--instance", f"host{index}"),
+                      command=command, **ADAPTER_VARIABLES)
+    asked = stage.mesh.nodes[2]
 
-        def settle(count: int) -> list[int]:
-            stage.wait_pool(count, within=240)
-            eventually("the bot is up", lambda: asked.native("/v1/overview")["bots"] == "up", within=60)
-            all_answer(stage.fake, 24)
-            held = re.findall(r"connected .* node-(\d)", shards.operate(asked, "shards").stdout)
-            return [held.count(str(host)) for host in range(3)]
-        assert settle(3) == [1, 1, 1]
-        died_at = time.monotonic()
-        stage.kill_host(0)
-        eventually("its shard is dark", lambda: len(stage.live()) == 2)
-        assert sorted(settle(3)) == [0, 1, 2]
-        print(f"{library}: all answer {time.monotonic() - died_at:.0f} s after the death of a host")
-        stage.start_host(0)
-        stage.mesh.wait_whole()
-        for count in (6, 12):
-            since = time.monotonic()
-            resized = shards.operate(asked, "resize", str(count))
-            assert resized.returncode == 0, resized.stderr
-            loads = settle(count)
-            gap = max(judge.longest_gap(stage.fake.events(), guild, since, time.monotonic()) for guild in range(24))
-            print(f"{library}: {count} shards as {loads}, longest gap {gap:.1f} s")
-            assert max(loads) - min(loads) <= 2
-            eventually("the resize is over", lambda: not asked.native("/v1/shards")["applications"][0]["resize"])
-        eventually("no problem is left", lambda: shards.operate(asked, "doctor").returncode == 0, within=30)
-        assert judge.overlap_ms(stage.fake.events()) == 0 and judge.wasted(stage.fake.events()) == []
-    finally:
-        print("\n".join(bot.tail(15) for bot in stage.bots))
-        stage.close()
+    def settle(count: int) -> list[int]:
+        stage.wait_pool(count, within=240)
+        eventually("the bot is up", lambda: asked.native("/v1/overview")["bots"] == "up", within=60)
+        all_answer(stage.fake, 24)
+        held = re.findall(r"connected .* node-(\d)", shards.operate(asked, "shards").stdout)
+        return [held.count(str(host)) for host in range(3)]
+    assert settle(3) == [1, 1, 1]
+    died_at = time.monotonic()
+    stage.kill_host(0)
+    eventually("its shard is dark", lambda: len(stage.live()) == 2)
+    assert sorted(settle(3)) == [0, 1, 2]
+    print(f"{library}: all answer {time.monotonic() - died_at:.0f} s after the death of a host")
+    stage.start_host(0)
+    stage.mesh.wait_whole()
+    for count in (6, 12):
+        since = time.monotonic()
+        resized = shards.operate(asked, "resize", str(count))
+        assert resized.returncode == 0, resized.stderr
+        loads = settle(count)
+        gap = max(judge.longest_gap(stage.fake.events(), guild, since, time.monotonic()) for guild in range(24))
+        print(f"{library}: {count} shards as {loads}, longest gap {gap:.1f} s")
+        assert max(loads) - min(loads) <= 2
+        eventually("the resize is over", lambda: not asked.native("/v1/shards")["applications"][0]["resize"])
+    eventually("no problem is left", lambda: shards.operate(asked, "doctor").returncode == 0, within=30)
+    assert judge.overlap_ms(stage.fake.events()) == 0 and judge.wasted(stage.fake.events()) == []
 
 
 @long

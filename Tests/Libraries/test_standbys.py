@@ -6,7 +6,7 @@ import signal
 import time
 
 import pytest
-from library_pool import PYTHON_LIBRARIES, interpreter
+from library_pool import PYTHON_LIBRARIES
 from moving import Moving
 from waiting import eventually
 
@@ -15,19 +15,12 @@ MAIN = ["discord.py", "discord.js"]
 
 
 @pytest.fixture
-def new_bots(tmp_path):
-    made = []
-
-    def make(library: str, *arguments, **settings) -> Moving:
-        interpreter(library)
-        made.append(Moving(tmp_path / "bots", library, *arguments, **settings))
-        made[-1].wait_calm(made[-1].count)
-        return made[-1]
-    yield make
-    for bots in made:
-        bots.close()
-        for bot in bots.bots:
-            print(f"== {bot.name}\n{bot.tail(60)}")
+def new_bots(own, tmp_path):
+    def make(*arguments, **settings) -> Moving:
+        bots = own(Moving(tmp_path / "bots", *arguments, **settings))
+        bots.wait_calm(bots.count)
+        return bots
+    return make
 
 
 def check_exact(bots: Moving) -> None:

@@ -13,7 +13,6 @@ import time
 import pytest
 import shards
 from crew import PACKAGE, Crew
-from fakes import BotProcess
 from library_pool import LIBRARY_BOTS, PYTHON_LIBRARIES, TOKEN, interpreter
 from planes import agent_binary
 from waiting import eventually
@@ -28,18 +27,9 @@ def marked(libraries: list[str], short: tuple[str, ...] = ()) -> list:
 
 
 @pytest.fixture
-def new_crew(tmp_path):
-    made = []
-
-    def make(library: str, hosts: int, count: int, **more) -> Crew:
-        interpreter(library)
-        made.append(Crew(tmp_path / str(len(made)), library, hosts, count, **more))
-        return made[-1]
-    yield make
-    for crew in made:
-        crew.close()
-        for bot in crew.bots:
-            print(f"== {bot.name}\n{bot.tail()}")
+def new_crew(own, tmp_path):
+    numbers = itertools.count()
+    return lambda *arguments, **settings: own(Crew(tmp_path / str(next(numbers)), *arguments, **settings))
 
 
 @pytest.mark.parametrize("library", marked(ALL, short=("discord.py", PACKAGE)))
@@ -147,9 +137,8 @@ def test_client_shard_gives_what_it_gives_under_sharding_manager(new_crew):
         crew.fake.control("send", kind="message", guild=0)
         return eventually("it has tried all", lambda: crew.said("outcomes"), within=30)[0]
     managed = new_crew("discord.js", 1, 3)
-    managed.bots.append(BotProcess("manager", managed.directory, managed.fake.url, {"DISCORD_TOKEN": TOKEN}))
-    managed.bots[0].command = [interpreter("discord.js"), str(LIBRARY_BOTS / "shard_bot.js"), "manager"]
-    managed.bots[0].start()
+    managed.new_bot(None, name="manager", DISCORD_TOKEN=TOKEN,
+                    command=[interpreter("discord.js"), str(LIBRARY_BOTS / "shard_bot.js"), "manager"]).start()
     crew = new_crew("discord.js", 3, 3)
     for host in range(3):
         crew.start(host, program="shard_bot.js")

@@ -22,18 +22,14 @@ HOST_LATE = 10.0
 
 class Company(World):
     def __init__(self, directory: Path, pictures: Path | None = None) -> None:
-        self.camera = Camera(pictures) if pictures else None
         super().__init__(directory, max_seconds=MAX_SECONDS, lease_grace=2)
-        self.webhook = Webhook()
+        self.camera = self.own(Camera(pictures)) if pictures else None
+        self.webhook = self.own(Webhook())
         self.watch = Watch(self.mesh.nodes, self.fake.events, HOSTS)
+        self.cleanup.callback(self.watch.stop)
         # Secrets are in files, so that they can be changed while all runs.
         self.token = self.secret("token", self.mesh.settings.pop("token"))
         self.shard_secret = self.secret("shard-secret", self.mesh.settings.pop("shard_secret"))
-
-    def secret(self, name: str, text: str) -> Path:
-        path = self.directory / name
-        path.write_text(text)
-        return path
 
     def settings(self, host: int) -> dict:
         return super().settings(host) | {
@@ -110,10 +106,3 @@ class Company(World):
         """Checks that the webhook is told nothing."""
         before = len(self.webhook.notices)
         throughout("nothing is told", lambda: self.webhook.notices[before:] == [], seconds=seconds)
-
-    def close(self) -> None:
-        self.watch.stop()
-        super().close()
-        self.webhook.close()
-        if self.camera:
-            self.camera.close()

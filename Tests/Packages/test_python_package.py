@@ -9,15 +9,14 @@ from pathlib import Path
 
 import pytest
 
-import shards
-from fakes import DISCORD_BOT, BotProcess
+from fakes import DISCORD_BOT
 from planes import ROOT
 from stage import Stage
 from waiting import eventually
 
 
 @pytest.mark.parametrize("source", ["wheel", "git"])
-def test_the_installed_package_runs_a_bot(tmp_path, monkeypatch, source):
+def test_the_installed_package_runs_a_bot(own, tmp_path, monkeypatch, source):
     monkeypatch.delenv("PYTHONPATH", raising=False)
     python = tmp_path / "venv/bin/python"
 
@@ -32,14 +31,9 @@ def test_the_installed_package_runs_a_bot(tmp_path, monkeypatch, source):
     installed = Path(run(python, "-c", "import rollcall_discord; print(rollcall_discord.__file__)"))
     assert installed.is_relative_to(tmp_path) and installed.with_name("py.typed").exists()
 
-    stage = Stage(tmp_path, shard_count=1, fake={"guilds": 3})
-    try:
-        bot = BotProcess("bot", tmp_path, stage.fake.url,
-                         {"ROLLCALL_URL": stage.mesh.nodes[0].url, "SECRET_KEY": shards.SECRET},
-                         program=Path(shutil.copy(DISCORD_BOT, tmp_path)))
-        bot.command[0] = str(python)
-        stage.bots.append(bot.start())
-        eventually("the bot is ready", lambda: "Ready, with 3 guilds" in bot.tail(), within=20)
-        assert bot.terminate() == 0
-    finally:
-        stage.close()
+    stage = own(Stage(tmp_path, shard_count=1, fake={"guilds": 3}))
+    bot = stage.new_bot(stage.node, Path(shutil.copy(DISCORD_BOT, tmp_path)))
+    bot.command[0] = str(python)
+    bot.start()
+    eventually("the bot is ready", lambda: "Ready, with 3 guilds" in bot.tail(), within=20)
+    assert bot.terminate() == 0

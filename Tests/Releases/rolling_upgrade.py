@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -19,9 +18,8 @@ NEW = Release(agent_binary(), ROOT / "clients" / "python")
 
 
 @pytest.fixture
-def rollout(tmp_path, record_property):
-    with closing(Rollout(tmp_path, record_property)) as made:
-        yield made
+def rollout(own, tmp_path, record_property):
+    return own(Rollout(tmp_path, record_property))
 
 
 def level(node: Node, key: str = "feature_level") -> int:

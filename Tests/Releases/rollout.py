@@ -13,10 +13,10 @@ from typing import Any
 import judge
 import shards
 from background import Heartbeats, Receiver
-from fakes import BotProcess, Fake, handled
-from mesh import Mesh
+from fakes import handled
 from planes import ROOT, TOKEN, AgentPlane
 from showcase import number
+from stage import Stage
 from waiting import eventually, throughout
 
 HOSTS = 5
@@ -48,18 +48,17 @@ class Node(AgentPlane):
         return super().environment() | {"ROLLCALL_ROLLBACK_WINDOW": str(ROLLBACK_WINDOW_SECONDS)}
 
 
-class Rollout:
+class Rollout(Stage):
     """The nodes, a bot at each, the fake Discord and a webhook. `note` gets the name and the value of each figure."""
 
     def __init__(self, directory: Path, note: Callable[[str, Any], None]) -> None:
-        self.directory, self.note = directory, note
-        self.fake = Fake(directory / "discord", shards=HOSTS, max_concurrency=HOSTS, guilds=40, heartbeat_ms=41_250)
-        self.webhook = Receiver()
-        self.heartbeats = Heartbeats(seconds=15)
-        self.mesh = Mesh(directory / "fleet")
+        super().__init__(directory, 0,
+                         fake={"shards": HOSTS, "max_concurrency": HOSTS, "guilds": 40, "heartbeat_ms": 41_250})
+        self.note = note
+        self.webhook = self.own(Receiver())
+        self.heartbeats = self.own(Heartbeats(seconds=15))
         self.nodes = self.mesh.nodes
         self.failover: str | None = None
-        self.bots: list[BotProcess] = []
         self.numbers: dict[str, tuple[str, int]] = {}
 
     def start(self, nodes: Release, clients: Release) -> None:
@@ -159,16 +158,6 @@ class Rollout:
         self.note("outages in the history", len(self._history(self.nodes[0], "outage") - outages))
         self._check_alarms_work(alarms)
 
-    def logs(self) -> str:
-        events = [str(event) for event in self.fake.events() if event["event"] != "message"]
-        return "\n".join([*(f"===== {bot.name}\n{bot.tail()}" for bot in self.bots), *events, self.mesh.logs()])
-
-    def close(self) -> None:
-        for bot in self.bots:
-            bot.kill()
-        for part in (self.heartbeats, self.mesh, self.fake, self.webhook):
-            part.close()
-
     def _end_load(self, begin: float) -> dict[str, int]:
         """Compares what Discord sent with what the bots handled."""
         self.fake.control("talk", rate=0)
@@ -204,11 +193,8 @@ class Rollout:
         self.heartbeats.add(lambda: node.beat(identity))
 
     def _start_bot(self, node: Node, release: Release, *, uses_exec: bool) -> None:
-        name = f"bot-{len(self.bots)}"
-        environment = {"ROLLCALL_URL": node.url, "ROLLCALL_HTTP": f"{node.host}:{node.port}", "SECRET_KEY": shards.SECRET,
-                       "PYTHONPATH": f"{release.package}:{release.package.with_name('adapters')}",
-                       "HANDLED": str(self.directory / f"handled-{name}")}
         program = ROOT / "Tests" / ("Releases/counting_exec_bot.py" if uses_exec else "Discord/counting_bot.py")
         prefix = [str(release.agent), "exec", "--"] if uses_exec else []
-        bot = BotProcess(name, self.directory, self.fake.url, environment, program=program, prefix=prefix)
-        self.bots.append(bot.start())
+        self.add_bot(node, program, prefix=prefix, ROLLCALL_HTTP=f"{node.host}:{node.port}",
+                     PYTHONPATH=f"{release.package}:{release.package.with_name('adapters')}",
+                     HANDLED=str(self.directory / f"handled-{self.next_bot_name}"))

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import Any
 
@@ -18,9 +17,9 @@ import interface
 import shards
 from background import Heartbeats, Receiver, follow_events
 from bots import SampleBot
-from fakes import TOKEN, Fake
 from mesh import Mesh
 from planes import AgentPlane
+from stage import Stage
 from waiting import eventually
 
 GUILDS = 1234
@@ -41,18 +40,17 @@ def number(node: AgentPlane, identity: str, fleet: str = "asia") -> int:
     return eventually(f"{identity} has a number", settled, within=30, every=0.2)
 
 
-class Showcase:
+class Showcase(Stage):
     """`main` sees all kinds of trouble, `founder` waits for other nodes, and `rival` has met another mesh.
 
     `operated` has bots that report their connection, and an operator's actions behind it.
     """
 
     def __init__(self, directory: Path) -> None:
-        self.directory = directory
-        self.cleanup = ExitStack()
+        super().__init__(directory, 0, fake={"shards": 4, "max_concurrency": 4})
         self.meshes: list[Mesh] = []
-        self.webhook, self.discord_webhook = self._own(Receiver()), self._own(Receiver())
-        self.heartbeats = self._own(Heartbeats(seconds=0.5))
+        self.webhook, self.discord_webhook = self.own(Receiver()), self.own(Receiver())
+        self.heartbeats = self.own(Heartbeats(seconds=0.5))
         self.events: list[tuple[str, Any]] = []
         self.operated: AgentPlane | None = None
         self.lines = set(interface.of_command_line())
@@ -96,9 +94,6 @@ class Showcase:
     def logs(self) -> str:
         return "\n".join(mesh.logs() for mesh in self.meshes)
 
-    def close(self) -> None:
-        self.cleanup.close()
-
     @staticmethod
     def _read(node: AgentPlane, targets: list[str]) -> Iterator[str]:
         for target in targets:
@@ -108,12 +103,10 @@ class Showcase:
 
     def _stage_troubles(self) -> None:
         """Shard 0 is held, shard 1 is lost with its node, and shards 2 and 3 are free."""
-        fake = self._own(Fake(self.directory / "discord", shards=4, max_concurrency=4))
         mesh = self._mesh(ttl_factor=10)
-        main = self.main = mesh.add("main", region="asia", settings={
-            "bot_token_file": self._secret("bot-token", TOKEN), "discord_url": f"{fake.url}/api/v10",
+        main = self.main = mesh.add("main", region="asia", settings=self.discord_settings() | {
             "webhook_url": self.webhook.url, "webhook_content": "count={count} node={node}\n{news}",
-            "discord_webhook_url_file": self._secret("webhook", self.discord_webhook.url)})
+            "discord_webhook_url_file": self.secret("webhook", self.discord_webhook.url)})
         follow_events(main, self.events)
         self._run_cluster(main, "healthy", SampleBot("healthy", commands=2))
         limping = SampleBot("limping", shards=2, first_shard=2)
@@ -204,8 +197,8 @@ class Showcase:
     def _read_certificate(self) -> None:
         authority = trustme.CA()
         issued = authority.issue_cert("127.0.0.1")
-        node = self._mesh(tls_certificate_file=self._secret("certificate", issued.cert_chain_pems[0].bytes().decode()),
-                          tls_key_file=self._secret("key", issued.private_key_pem.bytes().decode())).add(start=False)
+        node = self._mesh(tls_certificate_file=self.secret("certificate", issued.cert_chain_pems[0].bytes().decode()),
+                          tls_key_file=self.secret("key", issued.private_key_pem.bytes().decode())).add(start=False)
         node.launch()
         url = f"https://{node.host}:{node.port}/v1/status?token={node.token}"
         with authority.cert_pem.tempfile() as trusted:
@@ -265,14 +258,5 @@ class Showcase:
 
     def _mesh(self, **settings: Any) -> Mesh:
         lasting = {"shard_secret": shards.SECRET, "max_seconds": 600, "ttl_factor": 600}
-        self.meshes.append(self._own(Mesh(self.directory / f"mesh-{len(self.meshes)}", lasting | settings)))
+        self.meshes.append(self.own(Mesh(self.directory / f"mesh-{len(self.meshes)}", lasting | settings)))
         return self.meshes[-1]
-
-    def _secret(self, name: str, text: str) -> Path:
-        path = self.directory / name
-        path.touch(mode=0o600)
-        path.write_text(text)
-        return path
-
-    def _own(self, resource: Any) -> Any:
-        return self.cleanup.enter_context(closing(resource))
