@@ -17,16 +17,16 @@ LINE = '        red = Red(cli_flags=cli_flags, description="Red V3", dm_help=Non
 
 
 @pytest.mark.long
-def test_red_goes_through_two_restarts_and_two_failovers(tmp_path):
+def test_red_goes_through_two_restarts_and_two_failovers(own, tmp_path):
     if not (mains := list(ENVIRONMENTS.glob("red/lib/*/site-packages/redbot/__main__.py"))):
         pytest.skip("Red needs Python 3.11 or older")
-    before, _, after = mains[0].read_text().partition(LINE)
-    assert after
+    before, _, after = mains[0].read_text().rpartition(LINE)  # The first one is for flags that start no bot.
+    assert before
     (main := tmp_path / "main.py").write_text(
         f"{before}        red = __import__('rollcall_adapters').attach({LINE.partition('= ')[2].strip()})\n{after}")
     command = (f"echo $$ started red >>$MOVING; HOME={tmp_path} TMPDIR={tmp_path} exec {ENVIRONMENTS}/red/bin/python "
                f"{PROGRAMS}/towards_fake.py {main} --no-instance --no-prompt --token $DISCORD_TOKEN --prefix '!'")
-    bots = Moving(tmp_path / "bots", "discord.py", 1, 2, 2, command=command)
+    bots = own(Moving(tmp_path / "bots", "discord.py", 1, 2, 2, command=command))
 
     def counts(since: float) -> tuple[int, int]:
         events = bots.fake.events(since)
@@ -37,24 +37,21 @@ def test_red_goes_through_two_restarts_and_two_failovers(tmp_path):
         eventually("all are answered", lambda: len(set(counts(since))) == 1)
         time.sleep(2)
         assert counts(since)[0] == counts(since)[1] > 10
-    try:
+
+    bots.wait_calm(2)
+    bots.fake.control("set", json={"message_prefix": "!ping "})
+    since = time.monotonic()
+    bots.talk(5)
+    for _ in range(2):
+        assert "Standbys will take over" in bots.command("restart", "--all")
+    bots.wait_calm(2)
+    check_each_is_answered(since)
+    for _ in range(2):
+        killed = time.monotonic()
+        os.kill(int(re.findall(r"^\d+", bots.notes.read_text(), re.MULTILINE)[-1]), signal.SIGKILL)
+        eventually("the next one is there", lambda at=killed: sum(life.begin > at for life in bots.live()) == 2, within=60)
         bots.wait_calm(2)
-        bots.fake.control("set", json={"message_prefix": "!ping "})
         since = time.monotonic()
-        bots.talk(5)
-        for _ in range(2):
-            assert "Standbys will take over" in bots.command("restart", "--all")
-        bots.wait_calm(2)
+        bots.talk(10)
+        time.sleep(3)
         check_each_is_answered(since)
-        for _ in range(2):
-            killed = time.monotonic()
-            os.kill(int(re.findall(r"^\d+", bots.notes.read_text(), re.MULTILINE)[-1]), signal.SIGKILL)
-            eventually("the next one runs", lambda at=killed: sum(life.begin > at for life in bots.live()) == 2, within=60)
-            bots.wait_calm(2)
-            since = time.monotonic()
-            bots.talk(10)
-            time.sleep(3)
-            check_each_is_answered(since)
-    finally:
-        bots.close()
-        print(bots.bots[0].tail(60))
