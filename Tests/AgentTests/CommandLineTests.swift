@@ -27,7 +27,7 @@ struct CommandLineTests {
     @Test("Without a subcommand, run is used")
     func defaultCommand() throws {
         let command = try MemberAgent.parseAsRoot(["--name", "n"])
-        #expect((command as? RunCommand)?.options.name == "n")
+        #expect((command as? RunCommand)?.options.values[.name] == "n")
     }
 
     @Test(
@@ -59,12 +59,11 @@ struct CommandLineTests {
 
     @Test("Every flag of run reaches its setting")
     func flagsReachSettings() throws {
-        let switches: Set<Setting> = [.insecure, .requireLease, .noVote, .protectStatus]
         var line: [String] = []
         var values: [Setting: String] = [:]
         for setting in Setting.allCases where setting.hasFlag {
-            let value = switches.contains(setting) ? "true" : "value of \(setting.flag)"
-            line += switches.contains(setting) ? [setting.flag] : [setting.flag, value]
+            let value = setting.isSwitch ? "true" : "value of \(setting.flag)"
+            line += setting.isSwitch ? [setting.flag] : [setting.flag, value]
             values[setting] = value
         }
         let command = try #require(try MemberAgent.parseAsRoot(line) as? RunCommand)

@@ -1,3 +1,6 @@
+import ViewerHTTP
+import Membership
+import GossipCore
 import FoundationEssentials
 import Testing
 
@@ -62,14 +65,14 @@ struct SettingsTests {
         #expect(settings.stateDirectory == "/home/bot/.local/state/rollcall")
         #expect(settings.region == "default")
         #expect(settings.profile == .lan)
-        #expect(settings.heartbeatInterval == 15)
-        #expect(settings.ttlFactor == 3)
-        #expect(settings.maxClusters == 5_000)
-        #expect(settings.access.registerLimit == 60)
-        #expect(settings.access.beatLimit == 60)
-        #expect(settings.access.readLimit == 120)
+        #expect(settings.roster.heartbeatInterval == .seconds(15))
+        #expect(settings.roster.ttlFactor == 3)
+        #expect(settings.roster.clustersMax == 5_000)
+        #expect(settings.modules.http.registerLimit == 60)
+        #expect(settings.modules.http.beatLimit == 60)
+        #expect(settings.modules.http.readLimit == 120)
         #expect(settings.access.viewerTokens.isEmpty)
-        #expect(settings.namespace == "discord")
+        #expect(settings.modules.http.namespace == "discord")
         #expect(settings.bootstrapExpect == 1)
     }
 
@@ -80,7 +83,7 @@ struct SettingsTests {
         let settings = try settings(flags: [.name: "by-flag"], environment: environment, file: file)
         #expect(settings.name == "by-flag")
         #expect(settings.region == "by-environment")
-        #expect(settings.namespace == "by-file")
+        #expect(settings.modules.http.namespace == "by-file")
     }
 
     @Test("Argus's variables are read if our own are not set")

@@ -1,3 +1,4 @@
+import ViewerHTTP
 import GossipCore
 import Membership
 import Sharding
@@ -30,8 +31,8 @@ struct ShardSettingsTests {
         let shards = try settings().shards
         #expect(shards.applications.map(\.plan) == [ShardApplication()])
         #expect(shards.applications[0].secrets.isEmpty)
-        #expect(shards.terms == ShardTerms())
-        #expect(!shards.protectsStatus)
+        #expect(try settings([:]).roster.shardTerms == ShardTerms())
+        #expect(try !settings([:]).modules.http.protectsStatus)
         #expect(shards.discord.appending("/gateway/bot").path == "/api/v10/gateway/bot")
         #expect(shards.discord.host == "discord.com" && shards.discord.port == 443)
     }
@@ -42,12 +43,11 @@ struct ShardSettingsTests {
         let settings = try settings(theirs)
         #expect(settings.shards.applications[0].secrets == [Secret("s")])
         #expect(settings.shards.applications[0].plan == ShardApplication(shards: 5, hasToken: true))
-        #expect(settings.shards.terms.promise == .seconds(12))
         #expect(settings.roster.shardTerms.promise == .seconds(12))
         #expect(settings.roster.applications == [ShardApplication(shards: 5, hasToken: true)])
         let both = theirs.merging(["ROLLCALL_MAX_SECONDS": "20", "ROLLCALL_SHARD_SECRET": "a,b"]) { $1 }
-        #expect(try self.settings(both).shards.maxSeconds == 20)
-        #expect(try self.settings(["ROLLCALL_WITHOUT_MAJORITY": "run"]).shards.terms.runsWithoutMajority)
+        #expect(try self.settings(both).roster.shardTerms.promise == .seconds(20))
+        #expect(try self.settings(["ROLLCALL_WITHOUT_MAJORITY": "run"]).roster.shardTerms.runsWithoutMajority)
         #expect(try self.settings(both).shards.applications[0].secrets == [Secret("a"), Secret("b")])
     }
 

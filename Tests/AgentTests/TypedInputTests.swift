@@ -1,3 +1,4 @@
+import Sharding
 import ArgumentParser
 import GossipCore
 import Membership
@@ -39,7 +40,7 @@ struct TypedInputTests {
     func variables(form: String) throws {
         let plain = ["MAX_SECONDS": "30", "ROLLCALL_TOKEN": "a,b", "BOT_TOKEN": "t", "ARGUS_FLEET_PORT": "7"]
         let read = try settings(plain.mapValues { form.replacing("X", with: $0) })
-        #expect(read.shards.maxSeconds == 30 && read.http.port == 7)
+        #expect(read.roster.shardTerms.promise == .seconds(30) && read.http.port == 7)
         #expect(read.access.viewerTokens.prefix(2) == ["a", "b"])
         #expect(read.shards.applications[0].botToken?.secret.text == "t")
         let key = form.replacing("X", with: String(repeating: "A", count: 43) + "=")
@@ -52,7 +53,7 @@ struct TypedInputTests {
             config:
                 "# a\n{ // b\n\"region\": \"a//\\u00e9\", /* c\n*/ \"max_clusters\": 1e2,\n\"region\": \"x\",}"
         )
-        #expect(read.region == "a//\u{E9}" && read.maxClusters == 100)
+        #expect(read.region == "a//\u{E9}" && read.roster.clustersMax == 100)
         #expect(read.warnings.contains { $0.hasSuffix("line 5) has no effect; line 3 already sets it") })
     }
 
@@ -89,7 +90,8 @@ struct TypedInputTests {
             MAX_SECONDS=9"
             """
         let read = try settings(["ARGUS_FLEET_GROUP": "own"], envFile: file, config: #"{"name": "n"}"#)
-        #expect(read.region == "own" && read.name == "a#1-b" && read.shards.maxSeconds == 60)
+        #expect(
+            read.region == "own" && read.name == "a#1-b" && read.roster.shardTerms.promise == .seconds(60))
         #expect(read.shards.applications[0].secrets == [Secret("${x}")] && read.warnings.isEmpty)
     }
 

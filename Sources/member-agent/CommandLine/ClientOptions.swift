@@ -68,7 +68,7 @@ struct ClientOptions: ParsableArguments {
         var client =
             localAccess(at: endpoint, reader, environment).map { NodeClient($0, at: endpoint, token: token) }
             ?? NodeClient(
-                endpoint: endpoint ?? Endpoint(host: "127.0.0.1", port: 9190),
+                endpoint: endpoint ?? .default(of: .http),
                 token: token ?? access.readTokens.first,
                 security: asked?.isSecure ?? false ? .checked : .none)
         client.verbatimTokens = reader.verbatimTokens

@@ -16,7 +16,7 @@ struct DemoCommand: AsyncParsableCommand {
         help: .init(
             "HTTP address of the first node. If the port is in use, another one is chosen.",
             valueName: "host:port"))
-    var http = "127.0.0.1:9190"
+    var http = Setting.http.defaultText
 
     @Option(
         help: .init(

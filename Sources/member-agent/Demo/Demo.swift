@@ -51,7 +51,8 @@ enum Demo {
         for (index, region) in regions.enumerated() {
             var log = Logger(label: "member-agent")
             log[metadataKey: "node"] = "node-\(region)"
-            var settings = RunSettings.demo(region: region, directory: state.path, key: key, log: settings)
+            var settings = try RunSettings.demo(
+                region: region, directory: state.path, key: key, log: settings)
             if let first = agents.first {
                 settings.join = [Endpoint(host: "127.0.0.1", port: first.gossipAddress.port)]
                 settings.bootstrapExpect = 0
@@ -105,24 +106,22 @@ enum Demo {
 extension RunSettings {
     /// The settings of a demo node. The system chooses its ports.
     fileprivate static func demo(region: String, directory: String, key: String, log: LogSettings)
-        -> RunSettings
+        throws(Failure) -> RunSettings
     {
-        var settings = RunSettings(
-            name: "node-\(region)", region: region, gossip: Endpoint(host: "127.0.0.1", port: 0),
-            advertise: nil,
-            http: Endpoint(host: "127.0.0.1", port: 0), join: [], bootstrapExpect: 1, mayVote: true,
-            groupKey: .text(key, name: "the demo's key"), stateDirectory: directory + "/" + region,
-            profile: .local,
-            access: AccessSettings(
-                ingestTokens: [], viewerTokens: [], registerLimit: 0, beatLimit: 0, readLimit: 0,
-                corsOrigins: [], isInsecure: false),
-            heartbeatInterval: Demo.heartbeatInterval, ttlFactor: 3, maxClusters: 100, requireLease: false,
-            namespace: "discord", log: log, warnings: [])
-        settings.shards.applications[0].shards = Demo.shards
-        settings.shards.applications[0].buckets = 16
-        // Less than the pause of a bot, so that its shards become free.
-        settings.shards.maxSeconds = 20
-        settings.shards.leaseGrace = 5
+        let values: [Setting: String] = [
+            .region: region, .gossip: "127.0.0.1:0", .http: "127.0.0.1:0", .groupKey: key,
+            .stateDir: directory + "/" + region, .profile: "local", .registerLimit: "0", .beatLimit: "0",
+            .readLimit: "0",
+            .heartbeatInterval: "\(Demo.heartbeatInterval)", .maxClusters: "100",
+            .maxShards: "\(Demo.shards)",
+            .maxConcurrency: "16",
+            // Less than the pause of a bot, so that its shards become free.
+            .maxSeconds: "20", .leaseGrace: "5",
+        ]
+        var settings = try RunSettings(
+            SettingsReader(flags: [:], environment: [:], fileValues: values),
+            host: Host(name: "node-\(region)"))
+        settings.log = log
         return settings
     }
 }

@@ -53,17 +53,15 @@ extension Agent {
     /// The settings for the HTTP server.
     func viewerConfiguration(_ settings: RunSettings) -> ViewerConfiguration {
         let access = settings.access
-        var configuration = ViewerConfiguration(
-            host: httpAddress.ip, port: Int(httpAddress.port), version: MemberAgent.version,
-            ingestTokens: access.ingestTokens + access.workerTokens, viewerTokens: access.viewerTokens)
+        var configuration = settings.modules.http
+        (configuration.host, configuration.port) = (httpAddress.ip, Int(httpAddress.port))
+        configuration.ingestTokens = access.ingestTokens + access.workerTokens
+        configuration.viewerTokens = access.viewerTokens
         configuration.readTokens = access.readTokens
         // Without any token everybody has access.
         if !access.viewerTokens.isEmpty { configuration.viewerTokens.append(localAccess.token) }
         if !access.ingestTokens.isEmpty { configuration.ingestTokens.append(localAccess.token) }
         configuration.hostToken = localAccess.token
-        configuration.registerLimit = access.registerLimit
-        configuration.beatLimit = access.beatLimit
-        configuration.readLimit = access.readLimit
         configuration.corsOrigins = access.corsOrigins
         configuration.allowedHosts = access.allowedHosts
         configuration.trustedProxies = access.trustedProxies
@@ -71,11 +69,9 @@ extension Agent {
         configuration.shardSecrets = settings.shards.applications.flatMap { application in
             application.secrets.map { (secret: $0.text, application: application.plan.id) }
         }
-        configuration.protectsStatus = settings.shards.protectsStatus
-        configuration.runsWithoutMajority = settings.shards.terms.runsWithoutMajority
+        configuration.runsWithoutMajority = settings.shards.withoutMajority == .run
         configuration.offersShortLeases = settings.shards.failover == .fast
-        configuration.namespace = settings.namespace
-        configuration.heartbeatInterval = settings.heartbeatInterval
+        configuration.heartbeatInterval = settings.modules.roster.heartbeatInterval.seconds
         configuration.founder = settings.founder?.description
         return configuration
     }

@@ -1,3 +1,4 @@
+import Sharding
 import BuildInfo
 import GossipCore
 import GossipRuntime
@@ -115,17 +116,10 @@ struct Agent: Sendable {
 extension RunSettings {
     /// The settings for the roster.
     var roster: Settings {
-        var settings = Settings()
-        settings.heartbeatInterval = .seconds(heartbeatInterval)
-        settings.ttlFactor = ttlFactor
-        settings.clustersMax = maxClusters
-        settings.retentionDays = retentionDays
-        settings.rollbackWindow = .seconds(rollbackWindow)
-        settings.requireLease = requireLease
+        var settings = modules.roster
         settings.applications = shards.applications.map(\.plan)
-        settings.shardTerms = shards.terms
+        settings.shardTerms.runsWithoutMajority = shards.withoutMajority == .run
         settings.growHours = shards.growHours
-        settings.moveAfter = .seconds(shards.moveAfter)
         settings.mainRegion = mainRegion
         settings.founder = founder?.description
         settings.newMeshCommand = newMeshCommand

@@ -2,8 +2,10 @@ import GossipRuntime
 
 /// Which series in Prometheus belong to the bots of this mesh, and which label names their clusters.
 struct PrometheusSeries: Sendable {
+    static let usualLabel = "cluster"
+
     let namespace: String
-    private(set) var clusterLabel = "cluster"
+    private(set) var clusterLabel = usualLabel
     /// In PromQL, such as `namespace="production"`.
     private(set) var matchers: [String] = []
 

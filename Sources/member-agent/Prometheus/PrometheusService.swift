@@ -26,7 +26,7 @@ struct PrometheusService: Service {
         (client.authorityFile, client.answerBytesMax) = (settings.authorityFile, Self.answerBytesMax)
         (self.settings, self.client, self.log) = (settings, client, log)
         gossip = agent.gossip
-        period = Instant.Span.seconds(agent.settings.heartbeatInterval).asPrometheusPeriod
+        period = agent.settings.modules.roster.heartbeatInterval.asPrometheusPeriod
     }
 
     func run() async throws {

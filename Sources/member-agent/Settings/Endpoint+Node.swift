@@ -1,6 +1,13 @@
 import GossipRuntime
 
 extension Endpoint {
+    static func `default`(of setting: Setting) -> Endpoint {
+        guard let endpoint = Endpoint(setting.defaultText) else {
+            preconditionFailure("\(setting.key) has no default address")
+        }
+        return endpoint
+    }
+
     /// Reads where a command finds a node: HOST:PORT, or a URL without a path.
     static func ofNode(_ text: some StringProtocol) -> (endpoint: Endpoint, isSecure: Bool)? {
         var rest = TypedText.value(String(text))[...]

@@ -1,3 +1,5 @@
+import Sharding
+import Membership
 import GossipCore
 import GossipRuntime
 import Logging
@@ -21,38 +23,34 @@ extension RunSettings {
 
     init(_ reader: SettingsReader, host: Host) throws(Failure) {
         let nameBytesMax = Limits.nameBytesMax
-        name = try reader.text(.name, default: host.name, bytesMax: nameBytesMax)
-        region = try reader.text(.region, default: "default", bytesMax: nameBytesMax)
+        name = reader[.name] == nil ? host.name : try reader.text(.name, bytesMax: nameBytesMax)
+        region = try reader.text(.region, bytesMax: nameBytesMax)
         if reader[.mainRegion] != nil {
-            mainRegion = try reader.text(.mainRegion, default: "", bytesMax: nameBytesMax)
+            mainRegion = try reader.text(.mainRegion, bytesMax: nameBytesMax)
         }
-        gossip = try reader.endpoint(.gossip) ?? Endpoint(host: "127.0.0.1", port: 9189)
+        gossip = try reader.endpoint(.gossip) ?? .default(of: .gossip)
         advertise = try reader.endpoint(.advertise)
         let argus = ArgusSettings(reader)
-        http = try argus.http(otherwise: reader.endpoint(.http) ?? Endpoint(host: "127.0.0.1", port: 9190))
+        http = try argus.http(otherwise: reader.endpoint(.http) ?? .default(of: .http))
         argusStateFile = argus.stateFile
         join = try reader.endpoints(.join)
-        bootstrapExpect =
-            join.isEmpty || reader[.bootstrapExpect] != nil
-            ? try reader.integer(.bootstrapExpect, default: 1, in: 0...1_000) : nil
+        bootstrapExpect = join.isEmpty ? 1 : nil
+        if let value = reader[.bootstrapExpect] {
+            bootstrapExpect = try reader.integer(.bootstrapExpect, value)
+        }
         lineage = try reader.lineage(.lineage)
         mayVote = try !reader.bool(.noVote)
         groupKey = try Self.groupKey(reader)
         stateDirectory = try Self.stateDirectory(reader, host: host)
-        profile = try reader.choice(.profile, default: Profile.lan)
-        heartbeatInterval = try reader.number(.heartbeatInterval, default: 15, in: 0.1...86_400)
-        ttlFactor = try reader.number(.ttlFactor, default: 3, in: 1...1_000)
-        maxClusters = try reader.integer(.maxClusters, default: 5_000, in: 0...20_000)
-        retentionDays = try reader.integer(.retentionDays, default: 30, in: 0...36_500)
-        rollbackWindow = try reader.integer(.rollbackWindow, default: 600, in: 0...2_592_000)
-        requireLease = try reader.bool(.requireLease)
-        namespace = try reader.text(.namespace, default: "discord", bytesMax: 64)
+        profile = try reader.choice(.profile)
+        modules = try ModuleSettings(reader)
+        modules.http.namespace = try reader.text(.namespace, bytesMax: 64)
         log = LogSettings(
-            format: try reader.choice(.logFormat, default: .text),
-            level: try reader.choice(.logLevel, default: .info))
-        prometheus = try PrometheusSettings(reader, namespace: namespace)
+            format: try reader.choice(.logFormat),
+            level: try reader.choice(.logLevel))
+        prometheus = try PrometheusSettings(reader, namespace: modules.http.namespace)
         access = try AccessSettings(reader)
-        shards = try ShardSettings(reader)
+        shards = try ShardSettings(reader, lease: modules.roster.shardTerms.promise)
         notices = try NoticeSettings(reader)
         warnings = Self.warnings(reader) + shards.warnings(reader) + notices.warnings(reader)
         secretFiles = Setting.allCases.filter {
@@ -83,7 +81,7 @@ extension RunSettings {
         let usual = reader[.stateDir]?.text ?? host.stateDirectory
         if let path = ArgusSettings(reader).stateDirectory(otherwise: usual) { return path }
         if reader[.stateDir] != nil {
-            let path = try reader.text(.stateDir, default: "")
+            let path = try reader.text(.stateDir)
             return path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
         }
         guard let path = host.stateDirectory else {
@@ -94,11 +92,7 @@ extension RunSettings {
 
     private static func warnings(_ reader: SettingsReader) -> [String] {
         var warnings = Variables.warnings(reader) + ArgusSettings(reader).warnings + reader.tokenWarnings
-        let secret: [Setting] = [
-            .token, .ingestToken, .viewerToken, .workerToken, .readToken, .shardSecret, .applications,
-            .webhookURL,
-        ]
-        for setting in secret where reader[setting]?.source == .flag {
+        for setting in Setting.allCases where reader[setting]?.source == .flag && setting.file != nil {
             warnings.append(
                 "the secret in \(setting.flag) is visible to every user of this host in the process list; "
                     + "use \(setting.variables[0]) or --\(setting.rawValue)-file")
@@ -114,9 +108,6 @@ extension AccessSettings {
         viewerTokens = try reader.secrets(.viewerToken, file: .viewerTokenFile) ?? shared ?? []
         workerTokens = try reader.secrets(.workerToken, file: .workerTokenFile) ?? []
         readTokens = try reader.secrets(.readToken, file: .readTokenFile) ?? []
-        registerLimit = try reader.integer(.registerLimit, default: 60, in: 0...1_000_000)
-        beatLimit = try reader.integer(.beatLimit, default: 60, in: 0...1_000_000)
-        readLimit = try reader.integer(.readLimit, default: 120, in: 0...1_000_000)
         // Browsers send an origin without a final slash.
         corsOrigins = SettingsReader.parts(reader[.corsOrigins]?.text ?? "").map { $0.trimming { $0 == "/" } }
         allowedHosts = reader[.allowedHosts].map { SettingsReader.parts($0.text) } ?? []

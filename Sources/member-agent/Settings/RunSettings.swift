@@ -28,19 +28,10 @@ struct RunSettings: Sendable {
     var argusStateFile: String?
     var profile: Profile
     var access: AccessSettings
-    /// Seconds.
-    var heartbeatInterval: Double
-    var ttlFactor: Double
-    var maxClusters: Int
-    /// 0: clusters that are down are kept for ever.
-    var retentionDays = 30
-    /// Seconds from the end of an upgrade until the mesh raises its feature level.
-    var rollbackWindow = 600
-    var requireLease: Bool
-    var shards = ShardSettings()
-    var notices = NoticeSettings()
+    var modules: ModuleSettings
+    var shards: ShardSettings
+    var notices: NoticeSettings
     var prometheus: PrometheusSettings?
-    var namespace: String
     var log: LogSettings
     /// The path of the configuration file, and whether `init` wrote it.
     var configuration: (path: String, isFromInit: Bool)?
@@ -91,10 +82,6 @@ struct AccessSettings: Hashable, Sendable {
     var workerTokens: [String] = []
     /// Accepted beside the viewer tokens, for reads only.
     var readTokens: [String] = []
-    /// Limits are per minute; 0 for no limit.
-    var registerLimit: Int
-    var beatLimit: Int
-    var readLimit: Int
     var corsOrigins: [String]
     var allowedHosts: [String] = []
     var trustedProxies = TrustedProxies()

@@ -3,8 +3,8 @@ import GossipRuntime
 
 /// Typed reads. Errors name the flag, variable or key at fault.
 extension SettingsReader {
-    func text(_ setting: Setting, default fallback: String, bytesMax: Int = 4_096) throws(Failure) -> String {
-        guard let value = self[setting] else { return fallback }
+    func text(_ setting: Setting, bytesMax: Int = 4_096) throws(Failure) -> String {
+        guard let value = self[setting] else { return setting.defaultText }
         guard !value.text.isEmpty else { throw wrong(setting, value, "must not be empty") }
         guard value.text.utf8.count <= bytesMax else {
             throw wrong(setting, value, "must not be longer than \(bytesMax) bytes")
@@ -49,25 +49,16 @@ extension SettingsReader {
         return endpoints
     }
 
-    func integer(_ setting: Setting, default fallback: Int, in range: ClosedRange<Int>) throws(Failure) -> Int
-    {
-        guard let value = self[setting] else { return fallback }
-        guard let number = Int(TypedText.value(value.text)), range.contains(number) else {
-            throw wrong(
-                setting, value,
-                "must be a whole number from \(range.lowerBound) to \(range.upperBound), not '\(value.text)'")
+    func integer(_ setting: Setting, _ value: Value) throws(Failure) -> Int {
+        guard let number = Int(TypedText.value(value.text)), setting.allows(Double(number)) else {
+            throw wrong(setting, value, "must be a whole number from \(setting.limits), not '\(value.text)'")
         }
         return number
     }
 
-    func number(
-        _ setting: Setting, default fallback: Double, in range: ClosedRange<Double>
-    ) throws(Failure) -> Double {
-        guard let value = self[setting] else { return fallback }
-        guard let number = Double(TypedText.value(value.text)), range.contains(number) else {
-            throw wrong(
-                setting, value,
-                "must be a number from \(range.lowerBound) to \(range.upperBound), not '\(value.text)'")
+    func number(_ setting: Setting, _ value: Value) throws(Failure) -> Double {
+        guard let number = Double(TypedText.value(value.text)), setting.allows(number) else {
+            throw wrong(setting, value, "must be a number from \(setting.limits), not '\(value.text)'")
         }
         return number
     }
@@ -90,13 +81,10 @@ extension SettingsReader {
         }
     }
 
-    func choice<Choice: RawRepresentable & CaseIterable>(
-        _ setting: Setting, default fallback: Choice
-    ) throws(Failure) -> Choice where Choice.RawValue == String {
-        guard let value = self[setting] else { return fallback }
+    func choice<Choice: RawRepresentable<String>>(_ setting: Setting) throws(Failure) -> Choice {
+        let value = self[setting] ?? Value(text: setting.defaultText, source: .flag)
         guard let choice = Choice(rawValue: TypedText.value(value.text).lowercased()) else {
-            let names = Choice.allCases.map(\.rawValue).joined(separator: ", ")
-            throw wrong(setting, value, "must be one of \(names), not '\(value.text)'")
+            throw wrong(setting, value, "must be one of \(setting.limits), not '\(value.text)'")
         }
         return choice
     }

@@ -4,21 +4,14 @@ import Membership
 import Sharding
 
 extension ShardSettings {
-    /// A shorter lease could end while its session moves to another node. With a longer one the shards of a dead host
-    /// would be offline for more than an hour.
-    static let maxSecondsRange = 5.0...3_600
-    /// A bot needs at least a second to close its connection, measured by its own clock.
-    static let leaseGraceRange = 1.0...600
     static let applicationsMax = 64
     static let nameBytesMax = 64
 
-    init(_ reader: SettingsReader) throws(Failure) {
+    init(_ reader: SettingsReader, lease: Instant.Span) throws(Failure) {
         applications = try Self.applications(reader)
-        maxSeconds = try reader.number(.maxSeconds, default: 60, in: Self.maxSecondsRange)
-        leaseGrace = try reader.number(.leaseGrace, default: 10, in: Self.leaseGraceRange)
-        withoutMajority = try reader.choice(.withoutMajority, default: .stop)
-        failover = try reader.choice(.failover, default: .standard)
-        if failover == .fast, maxSeconds <= ShortLease.promise.seconds, let value = reader[.maxSeconds] {
+        withoutMajority = try reader.choice(.withoutMajority)
+        failover = try reader.choice(.failover)
+        if failover == .fast, lease <= ShortLease.promise, let value = reader[.maxSeconds] {
             throw reader.wrong(
                 .maxSeconds, value, "must be above 10 with --failover fast, which gives leases of 10 seconds")
         }
@@ -39,14 +32,12 @@ extension ShardSettings {
             }
             growHours = hours
         }
-        moveAfter = try reader.integer(.moveAfter, default: 30, in: 0...86_400)
-        protectsStatus = try reader.bool(.protectStatus)
         discord = try reader.webAddress(.discordURL, mayHaveQuery: false) ?? .discord
-        let shards = try Self.numbers(.maxShards, of: applications, in: 1...PoolSize.shardsMax, reader)
-        let buckets = try Self.numbers(.maxConcurrency, of: applications, in: 1...PoolSize.bucketsMax, reader)
-        let growsTo = try Self.numbers(.growTo, of: applications, in: 1...PoolSize.shardsMax, reader)
+        let shards = try Self.numbers(.maxShards, of: applications, reader)
+        let buckets = try Self.numbers(.maxConcurrency, of: applications, reader)
+        let growsTo = try Self.numbers(.growTo, of: applications, reader)
         let identifies = try Self.numbers(
-            .identifiesPerDay, of: applications, in: ShardApplication.identifiesRange, reader)
+            .identifiesPerDay, of: applications, reader)
         for index in applications.indices {
             applications[index].identifies = identifies[applications[index].name]
             applications[index].growsTo = growsTo[applications[index].name]
@@ -171,8 +162,7 @@ extension ShardSettings {
 
     /// Reads a list of numbers: `N` for the default application, `NAME=N` for another.
     private static func numbers(
-        _ setting: Setting, of applications: [Application], in range: ClosedRange<Int>,
-        _ reader: SettingsReader
+        _ setting: Setting, of applications: [Application], _ reader: SettingsReader
     ) throws(Failure) -> [String: Int] {
         guard let value = reader[setting] else { return [:] }
         var numbers: [String: Int] = [:]
@@ -180,10 +170,10 @@ extension ShardSettings {
             let sign = part.lastIndex(of: "=")
             let name = sign.map { String(part[..<$0]) } ?? ShardApplication.defaultName
             let digits = sign.map { String(part[part.index(after: $0)...]) } ?? part
-            guard let number = Int(digits), range.contains(number) else {
+            guard let number = Int(digits), setting.allows(Double(number)) else {
                 throw reader.wrong(
                     setting, value,
-                    "must be N or NAME=N with a whole number from \(range.lowerBound) to \(range.upperBound), "
+                    "must be N or NAME=N with a whole number from \(setting.limits), "
                         + "not '\(part)'")
             }
             guard applications.contains(where: { $0.name == name }) else {

@@ -6,20 +6,13 @@ import Sharding
 /// The settings of the shard pools (docs/shards.md).
 struct ShardSettings: Sendable {
     /// The default application first, then those of `--application` by name.
-    var applications = [Application(name: ShardApplication.defaultName)]
-    /// Seconds.
-    var maxSeconds = 60.0
-    var leaseGrace = 10.0
-    var withoutMajority = WithoutMajority.stop
-    var failover = FailoverMode.standard
+    var applications: [Application]
+    var withoutMajority: WithoutMajority
+    var failover: FailoverMode
     /// nil for an abstract name.
     var lifelineSocket: String?
     var growHours: HoursOfDay?
-    /// Seconds; 0 for never.
-    var moveAfter = 30
-    /// Whether `/status` requires a secret.
-    var protectsStatus = false
-    var discord = WebAddress.discord
+    var discord: WebAddress
 
     /// A Discord application with its own shard pool and secrets.
     struct Application: Sendable {
@@ -59,14 +52,6 @@ struct ShardSettings: Sendable {
         var secret: Secret
         /// The variable that set it, for errors.
         var origin: String
-    }
-
-    var terms: ShardTerms {
-        var terms = ShardTerms()
-        terms.promise = .seconds(maxSeconds)
-        terms.grace = .seconds(leaseGrace)
-        terms.runsWithoutMajority = withoutMajority == .run
-        return terms
     }
 
     func warnings(_ reader: SettingsReader) -> [String] {

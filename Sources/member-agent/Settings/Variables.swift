@@ -27,7 +27,7 @@ enum Variables {
                 guard let text = environment[name] else { continue }
                 if setting.namesFile || setting == .stateDir {
                     found[name] = path(text)
-                } else if Setting(rawValue: setting.rawValue + "-file") != nil {
+                } else if setting.file != nil {
                     // `SecretText` needs a secret as it was written.
                     found[name] = text.trimming { $0 == "\r" }
                 } else {

@@ -52,7 +52,7 @@ struct HostNode {
     /// Whether a node answers at the address in the configuration, whatever its state directory is.
     static func answers(at setup: HostSetup) async -> Bool {
         guard let settings = try? setup.settings(),
-            let (http, _) = Endpoint.ofNode(settings[.http] ?? "127.0.0.1:9190")
+            let (http, _) = Endpoint.ofNode(settings[.http] ?? Setting.http.defaultText)
         else { return false }
         let client = NodeClient(
             endpoint: http.onThisHost, token: nil,

@@ -147,7 +147,7 @@ struct HostSetup {
         guard first.exists else {
             throw .usage("This host has no node yet. Run `init` without --instance first.")
         }
-        let usual = [Setting.gossip: "127.0.0.1:9189", .http: "127.0.0.1:9190"]
+        let usual = [Setting.gossip: Setting.gossip.defaultText, .http: Setting.http.defaultText]
         var settings = try first.settings().merging(usual) { own, _ in own }
         let port = try freePort()
         for (setting, port) in [(Setting.gossip, port), (.http, port + 1), (.advertise, port)] {
@@ -303,7 +303,7 @@ struct HostSetup {
     /// Where bots on this host reach the node. With a certificate, the bot needs a name in that.
     func botURL() throws(Failure) -> String {
         let settings = try settings()
-        let address = settings[.http] ?? "127.0.0.1:9190"
+        let address = settings[.http] ?? Setting.http.defaultText
         let endpoint = Endpoint(address)
         if settings[.tlsCertificateFile] != nil {
             return "https://NAME-IN-THE-CERTIFICATE:\(endpoint?.port ?? 9190)"
