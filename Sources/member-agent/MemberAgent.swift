@@ -29,19 +29,33 @@ struct MemberAgent: ParsableCommand {
             Exit codes: 0 done, 1 failed, 2 wrong usage or configuration.
             """,
         version: version,
-        subcommands: [
-            RunCommand.self, StartCommand.self, InitCommand.self, KeygenCommand.self, VersionCommand.self,
-            StatusCommand.self,
-            MembersCommand.self,
-            ViewCommand.self,
-            ShardsCommand.self, EventsCommand.self, RestartCommand.self, DrainCommand.self,
-            RebalanceCommand.self, LeaveCommand.self,
-            ForgetCommand.self,
-            ForgetClusterCommand.self, ResizeCommand.self, RotateKeyCommand.self, AdmitCommand.self,
-            ExecCommand.self, IdentifyCommand.self, NotifyCommand.self, CallCommand.self,
-            AdoptCommand.self,
-            RecoverVotersCommand.self,
-            DoctorCommand.self, TestWebhooksCommand.self, ImportNumbersCommand.self, DemoCommand.self,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Daily",
+                subcommands: [
+                    StatusCommand.self, DoctorCommand.self, ViewCommand.self, ShardsCommand.self,
+                    MembersCommand.self, EventsCommand.self, RestartCommand.self, ResizeCommand.self,
+                    DrainCommand.self, RebalanceCommand.self,
+                ]),
+            CommandGroup(
+                name: "Bot",
+                subcommands: [
+                    StartCommand.self, ExecCommand.self, CallCommand.self, IdentifyCommand.self,
+                    NotifyCommand.self,
+                ]),
+            CommandGroup(
+                name: "Setup",
+                subcommands: [
+                    InitCommand.self, RunCommand.self, CheckConfigCommand.self, KeygenCommand.self,
+                    AdmitCommand.self, RotateKeyCommand.self, TestWebhooksCommand.self,
+                    ImportNumbersCommand.self, DemoCommand.self, VersionCommand.self,
+                ]),
+            CommandGroup(
+                name: "Removal and repair",
+                subcommands: [
+                    LeaveCommand.self, ForgetCommand.self, ForgetClusterCommand.self, AdoptCommand.self,
+                    RecoverVotersCommand.self,
+                ]),
         ],
         defaultSubcommand: RunCommand.self)
 

@@ -133,7 +133,7 @@ struct KeyTests {
             "\($0)".contains("ROLLCALL_GROUP_KEY_FILE")
         }
         try source.prepare(state, isJoining: false)
-        #expect(try source.keys(in: state).count == 1)
+        #expect(try source.keys(in: state.path).count == 1)
         #expect(FileAccess.mode(state.groupKeyPath) == 0o600)
         let text = try FileAccess.read(state.groupKeyPath)
         try source.prepare(state, isJoining: true)

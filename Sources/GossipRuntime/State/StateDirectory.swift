@@ -17,7 +17,8 @@ package final class StateDirectory: Sendable {
     private let lock: Mutex<FileDescriptor?>
 
     package var nodeKeyPath: String { path + "/node.key" }
-    package var groupKeyPath: String { path + "/gossip.key" }
+    package var groupKeyPath: String { Self.groupKeyPath(in: path) }
+    package static func groupKeyPath(in path: String) -> String { path + "/gossip.key" }
     package var databasePath: String { path + "/state.sqlite" }
     /// Has the address of the node of which this directory is a copy.
     private var originalPath: String { path + "/copy-of" }

@@ -9,7 +9,8 @@ enum UnknownCommand {
         "version": "`--version`",
         "reload": "`systemctl reload rollcall`, which sends SIGHUP",
         "restart": "`systemctl restart rollcall`",
-        "check": "`doctor`", "health": "`doctor`", "info": "`status`",
+        "check": "`doctor` or `check-config`", "validate": "`check-config`", "health": "`doctor`",
+        "info": "`status`",
         "list": "`members`", "ls": "`members`", "nodes": "`members`", "ps": "`members`",
         "bots": "`view`", "clusters": "`view`", "scale": "`resize`", "remove": "`forget`", "rm": "`forget`",
     ]
