@@ -70,4 +70,18 @@ package enum Answer: Sendable, Equatable {
     case admission(Admission)
     /// To `RosterInput.prepareStop`: false if stopping this node would cost the others their majority.
     case mayStop(Bool)
+
+    /// The payload, whose type the client of the request knows.
+    package var value: Any {
+        switch self {
+        case .register(let value): value
+        case .heartbeat(let value): value
+        case .forget(let value): value
+        case .shard(let value): value
+        case .look(let value): value
+        case .rotation(let value): value
+        case .admission(let value): value
+        case .mayStop(let value): value
+        }
+    }
 }

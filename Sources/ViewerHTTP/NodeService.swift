@@ -6,7 +6,10 @@ package import Sharding
 ///
 /// An answer is nil if the node stops before it has one. The client then gets 503 and can retry.
 package protocol NodeService: Sendable {
-    func register(_ registration: Registration) async -> Answer.Register?
+    /// Hands a request to the roster, and waits for its answer.
+    func answer(to request: @escaping RosterRequest) async -> Answer?
+    /// Hands the roster an input that has no answer. Called on an event loop, so it must not block.
+    func tell(_ input: RosterInput)
     /// Waits a few seconds if the node is importing numbers, which a registration could take away.
     /// - Returns: false if the import is still running.
     func waitForImport() async -> Bool
@@ -14,25 +17,8 @@ package protocol NodeService: Sendable {
     /// block.
     /// - Returns: false if the node must decide, or if too many heartbeats are waiting. Then call `heartbeat`.
     func takeHeartbeat(_ beat: HeartbeatBody) -> Bool
-    func heartbeat(_ beat: HeartbeatBody) async -> Answer.Heartbeat?
-    func forget(name: String) async -> Answer.Forget?
-    func forget(cluster identity: String) async -> Answer.Forget?
-    /// Hands over the node's vote: always if it stops for good, otherwise if the majority needs it.
-    /// - Returns: false if stopping the node would cost the others their majority.
-    func prepareStop(isForGood: Bool) async -> Bool?
     /// Lets the node leave the mesh. The agent stops afterwards.
     func leave() async
-    /// Answers a request of a bot. An identify may take 45 s.
-    func shard(_ request: ShardRequest) async -> ShardAnswer?
-    /// Changes the group key of the mesh.
-    /// - Parameter names: of nodes that do not get the new one.
-    func rotateKey(without names: [String]) async -> Answer.Rotation?
-    /// Lets only the present voters and these nodes become voters.
-    func admit(_ names: [String]) async -> Answer.Admission?
-    /// Lets this node become a voter, because a join code invited it.
-    func beAdmitted(_ proof: [UInt8]) async -> Answer.Admission?
-    /// Stops giving out shards on this node; another voter coordinates its pools. Its bots keep running.
-    func drain() async
     /// Sends a test message to each webhook of this node, and waits for the answers.
     func testWebhooks() async -> [WebhookTest]
     /// Records that somebody reads metrics, and the history of a subject if there is one. Called for each read on an event
@@ -41,8 +27,6 @@ package protocol NodeService: Sendable {
     func look(at subject: HistorySubject?) -> Bool
     /// Waits for the metrics, at most a second.
     func gatherMetrics(for subject: HistorySubject?) async
-    /// Tells the node which clients sent no valid token in the last minutes. Called on an event loop, so it must not block.
-    func takeRefusals(_ refusals: [Findings.Refusal])
     /// The newest picture and its judgement, without waiting for the gossip loop.
     var assessment: Assessment { get }
     /// Where the changes between its assessments are recorded. A server reads it once.
@@ -69,6 +53,37 @@ extension NodeService {
 }
 
 extension NodeService {
-    /// A service without voters may stop at any time.
-    package func prepareStop(isForGood: Bool) async -> Bool? { true }
+    /// - Parameter type: the payload of the `Answer` to this request.
+    package func ask<Value>(_ type: Value.Type, _ request: @escaping RosterRequest) async -> Value? {
+        guard let answer = await answer(to: request) else { return nil }
+        guard let value = answer.value as? Value else {
+            preconditionFailure("the roster sent an answer of the wrong type")
+        }
+        return value
+    }
+
+    // The requests that have several callers.
+
+    package func register(_ registration: Registration) async -> Answer.Register? {
+        await ask(Answer.Register.self) {
+            .register($0.id, registration, secret: LeaseSecret(random: $0.random(LeaseSecret.byteCount)))
+        }
+    }
+
+    package func heartbeat(_ beat: HeartbeatBody) async -> Answer.Heartbeat? {
+        await ask(Answer.Heartbeat.self) { .heartbeat($0.id, beat) }
+    }
+
+    /// An identify may take 45 s.
+    package func shard(_ request: ShardRequest) async -> ShardAnswer? {
+        await ask(ShardAnswer.self) {
+            .shard($0.id, request, fresh: SessionID($0.wall, random: $0.random(SessionID.randomByteCount)))
+        }
+    }
+
+    /// Hands over the node's vote: always if it stops for good, otherwise if the majority needs it.
+    /// - Returns: false if stopping the node would cost the others their majority.
+    package func prepareStop(isForGood: Bool) async -> Bool? {
+        await ask(Bool.self) { .prepareStop($0.id, isForGood: isForGood) }
+    }
 }

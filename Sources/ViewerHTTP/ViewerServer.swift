@@ -1,3 +1,4 @@
+import Membership
 package import NIOCore
 import NIOExtras
 import NIOPosix
@@ -42,7 +43,7 @@ package struct ViewerServer: Service {
         let report = eventLoopGroup.next().scheduleRepeatedTask(
             initialDelay: Refusals.period, delay: Refusals.period
         ) { _ in
-            service.takeRefusals(refusals.recent(at: Clocks.nanoseconds()))
+            service.tell(.refusals(refusals.recent(at: Clocks.nanoseconds())))
         }
         defer { report.cancel() }
         let connections = ServerQuiescingHelper(group: eventLoopGroup)

@@ -55,7 +55,7 @@ struct AgentTests {
             #expect(lease.utf8.count == 43)
             #expect(await service.heartbeat(beat("bot")) == .accepted)
             #expect(await service.heartbeat(beat("nobody")) == .unknownIdentity)
-            #expect(await service.forget(name: "nobody") == .notFound)
+            #expect(await service.ask(Answer.Forget.self) { .forget($0.id, name: "nobody") } == .notFound)
             return agent.id
         }
         try await withAgent(settings) { agent, service in

@@ -121,7 +121,7 @@ struct BeatTests {
             #expect(await service.register(registration("late")) == nil)
             #expect(!service.takeHeartbeat(beat("bot")))
             #expect(await service.heartbeat(beat("bot")) == nil)
-            #expect(await service.forget(name: "x") == nil)
+            #expect(await service.ask(Answer.Forget.self) { .forget($0.id, name: "x") } == nil)
         }
     }
 }

@@ -49,8 +49,8 @@ struct DiscordTests {
         var letters: [Letter] = []
         while true {
             mailbox.take(emptied: &letters)
-            if case .discord(_, let info)? = letters.first { return info }
-            if case .tokenRefused? = letters.first { return nil }
+            if case .input(.discord(_, let info))? = letters.first { return info }
+            if case .input(.tokenRefused)? = letters.first { return nil }
             try await Task.sleep(for: .milliseconds(2))
         }
     }

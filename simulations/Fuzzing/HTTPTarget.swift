@@ -158,62 +158,21 @@ private final class MeshService: NodeService {
 
     init(_ mesh: Mesh) { self.mesh = Mutex(mesh) }
 
-    private func ask(_ make: (RequestID, [UInt8]) -> RosterInput) -> Answer? {
-        mesh.withLock { $0.ask(0, make) }
+    func answer(to request: @escaping RosterRequest) async -> Answer? {
+        mesh.withLock { mesh in
+            mesh.ask(0) { [wall = mesh.wall] id, secret in
+                request(RequestContext(id: id, wall: wall) { Array(secret.prefix($0)) })
+            }
+        }
     }
 
-    func register(_ registration: Registration) async -> Answer.Register? {
-        let answer = ask { id, secret in .register(id, registration, secret: LeaseSecret(random: secret)) }
-        return if case .register(let answer)? = answer { answer } else { nil }
-    }
+    func tell(_ input: RosterInput) { mesh.withLock { $0.handle(input, at: 0) } }
 
     func takeHeartbeat(_ beat: HeartbeatBody) -> Bool { false }
 
-    func heartbeat(_ beat: HeartbeatBody) async -> Answer.Heartbeat? {
-        if case .heartbeat(let answer)? = ask({ id, _ in .heartbeat(id, beat) }) { answer } else { nil }
-    }
-
-    func forget(name: String) async -> Answer.Forget? {
-        if case .forget(let answer)? = ask({ id, _ in .forget(id, name: name) }) { answer } else { nil }
-    }
-
-    func forget(cluster identity: String) async -> Answer.Forget? {
-        if case .forget(let answer)? = ask({ id, _ in .forgetCluster(id, identity: identity) }) {
-            answer
-        } else {
-            nil
-        }
-    }
-
-    func shard(_ request: ShardRequest) async -> ShardAnswer? { mesh.withLock { $0.ask(0, request) } }
-
-    func rotateKey(without names: [String]) async -> Answer.Rotation? {
-        let answer = ask { id, secret in
-            guard let key = GroupKey(bytes: secret) else { preconditionFailure("32 bytes are a key") }
-            return .rotateKey(id, key, without: names)
-        }
-        return if case .rotation(let answer)? = answer { answer } else { nil }
-    }
-
-    func admit(_ names: [String]) async -> Answer.Admission? {
-        let answer = ask { id, _ in .admit(id, names: names) }
-        return if case .admission(let answer)? = answer { answer } else { nil }
-    }
-
-    func beAdmitted(_ proof: [UInt8]) async -> Answer.Admission? {
-        let answer = ask { id, _ in .beAdmitted(id, proof: proof) }
-        return if case .admission(let answer)? = answer { answer } else { nil }
-    }
-
     func look(at subject: HistorySubject?) -> Bool { false }
 
-    func gatherMetrics(for subject: HistorySubject?) async { _ = ask { id, _ in .look(id, subject) } }
-
-    func takeRefusals(_ refusals: [Findings.Refusal]) {
-        mesh.withLock { $0.handle(.refusals(refusals), at: 0) }
-    }
-
-    func drain() async { mesh.withLock { $0.handle(.drain, at: 0) } }
+    func gatherMetrics(for subject: HistorySubject?) async { _ = await answer { .look($0.id, subject) } }
 
     func leave() async { mesh.withLock { $0.handle(.leave, at: 0) } }
 

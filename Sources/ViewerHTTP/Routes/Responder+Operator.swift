@@ -20,7 +20,7 @@ extension Responder {
     func drain(_ call: Call, _ loop: any EventLoop) -> Answering {
         if ActionQuery(call.target).isAction { return start(.drain, call, loop) }
         return later(loop) { [service] in
-            await service.drain()
+            service.tell(.drain)
             let isNeeded = await service.prepareStop(isForGood: false) == false
             return isNeeded && call.target.first("strict") == "true"
                 ? Self.voteIsNeeded(call.target.path) : .noContent
@@ -39,7 +39,7 @@ extension Responder {
     func forget(_ call: Call, _ loop: any EventLoop) -> Answering {
         guard let name = Route.forgottenName(in: call.target.path) else { return .now(.noContent) }
         return later(loop) { [service] in
-            switch await service.forget(name: name) {
+            switch await service.ask(Answer.Forget.self, { .forget($0.id, name: name) }) {
             case .forgotten: .noContent
             case .notFound: .failure(.notFound, "no such member", path: call.target.path)
             case .stillAlive:
@@ -54,7 +54,7 @@ extension Responder {
     func forgetCluster(_ call: Call, _ loop: any EventLoop) -> Answering {
         guard let identity = Route.forgottenCluster(in: call.target.path) else { return .now(.noContent) }
         return later(loop) { [service] in
-            switch await service.forget(cluster: identity) {
+            switch await service.ask(Answer.Forget.self, { .forgetCluster($0.id, identity: identity) }) {
             case .forgotten: .noContent
             case .notFound: .failure(.notFound, "no such cluster", path: call.target.path)
             case .stillAlive:
@@ -69,7 +69,13 @@ extension Responder {
     func rotateKey(_ call: Call, _ loop: any EventLoop) -> Answering {
         let path = call.target.path
         return later(loop) { [service] in
-            switch await service.rotateKey(without: call.target.all("without")) {
+            let answer = await service.ask(Answer.Rotation.self) {
+                guard let key = GroupKey(bytes: $0.random(GroupKey.byteCount)) else {
+                    preconditionFailure("the size is right")
+                }
+                return .rotateKey($0.id, key, without: call.target.all("without"))
+            }
+            switch answer {
             case .begun(let key):
                 var document = JSONWriter(capacity: 32)
                 document.object { $0.field("group_key", key.description) }
@@ -109,12 +115,13 @@ extension Responder {
     func admit(_ call: Call, _ loop: any EventLoop) -> Answering {
         let path = call.target.path
         return later(loop) { [service] in
-            let answer =
+            let answer = await service.ask(Answer.Admission.self) {
                 if let proof = call.target.first("proof") {
-                    await service.beAdmitted(PercentEncoding.bytes(proof))
+                    .beAdmitted($0.id, proof: PercentEncoding.bytes(proof))
                 } else {
-                    await service.admit(call.target.all("name"))
+                    .admit($0.id, names: call.target.all("name"))
                 }
+            }
             switch answer {
             case .done: return .noContent
             case .isMeeting:

@@ -74,7 +74,9 @@ final class ArgusImport: Sendable {
         try checkConflicts(node.picture)
         for slot in numbers.slots {
             let number = try await reserve(slot, node)
-            if slot.identity == nil { _ = await node.forget(cluster: slot.holder) }
+            if slot.identity == nil {
+                _ = await node.ask(Answer.Forget.self, { .forgetCluster($0.id, identity: slot.holder) })
+            }
             guard number == slot.number else { throw slot.conflict }
         }
     }

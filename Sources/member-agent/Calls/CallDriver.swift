@@ -148,7 +148,7 @@ final class CallDriver: CallService, @unchecked Sendable {
         case .dial(let node): loop.execute { self.dial(node) }
         case .reply(let id, let answer):
             requests.removeValue(forKey: id)?.succeed((answer.status, answer.document))
-        case .report(let nodes): gossip.mailbox.post(.uncalled(nodes))
+        case .report(let nodes): gossip.mailbox.tell(.uncalled(nodes))
         }
     }
 

@@ -49,7 +49,7 @@ final class DiscordAsker: Sendable {
     /// Asks about an application. Each call posts one answer to the mailbox, unless a request is already in progress.
     func ask(_ id: ApplicationID, now: Instant = Clocks.monotonic()) {
         guard let application = applications[id], let token = application.botToken else {
-            mailbox.post(.discord(id, nil))
+            mailbox.tell(.discord(id, nil))
             return
         }
         enum Step { case ask, wait, nothing }
@@ -113,7 +113,7 @@ final class DiscordAsker: Sendable {
     }
 
     private func post(_ info: GatewayInfo?, about id: ApplicationID) {
-        mailbox.post(states.withLock { $0[id]?.isRefused } == true ? .tokenRefused(id) : .discord(id, info))
+        mailbox.tell(states.withLock { $0[id]?.isRefused } == true ? .tokenRefused(id) : .discord(id, info))
     }
 
     private func logReply(

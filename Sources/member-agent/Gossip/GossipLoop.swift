@@ -77,7 +77,7 @@ final class GossipLoop: Sendable {
                     do {
                         try RotatedKeys.write(keyring, in: directory)
                         keys.keyring.withLock { $0 = keyring }
-                        mailbox.post(.keyring(keyring))
+                        mailbox.tell(.keyring(keyring))
                     } catch {
                         log.error("cannot store the new group key", metadata: ["reason": "\(error)"])
                     }

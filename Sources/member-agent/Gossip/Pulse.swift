@@ -64,6 +64,6 @@ final class Pulse: Sendable {
             defer { (state.beatAt, state.diskDelay) = (.now(), delay) }
             return state.diskDelay
         }
-        if delay != former { mailbox.post(.diskDelay(delay)) }
+        if delay != former { mailbox.tell(.diskDelay(delay)) }
     }
 }

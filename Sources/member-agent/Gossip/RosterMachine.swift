@@ -27,7 +27,9 @@ final class RosterMachine: StateMachine {
     private var roster: Roster
     private var judge: Judge
     private var outbox = RosterOutbox()
-    private var requests = OpenRequests()
+    /// Those that the roster has not answered yet. Only a heartbeat has a cluster.
+    private var requests: [RequestID: (reply: Reply?, cluster: ClusterIdentity?)] = [:]
+    private var lastRequest: UInt64 = 0
     /// Answers that wait for the next picture, so that a client that then reads the view sees its own change.
     private var answersAwaitingPicture: [() -> Void] = []
     private var reminder: Scheduled<Void>?
@@ -90,86 +92,38 @@ final class RosterMachine: StateMachine {
     func cancelRequests() {
         reminder?.cancel()
         sendAnswersAwaitingPicture()
-        requests.cancelAll()
+        cancelOpenRequests()
     }
 
     private func read(_ letter: Letter) {
         switch letter {
-        case .register(let registration, let reply):
-            let secret = LeaseSecret(random: SecureRandom.bytes(LeaseSecret.byteCount))
-            handle(.register(requests.open(for: .register(reply)), registration, secret: secret))
-        case .heartbeat(let heartbeat, let reply):
-            let request = requests.open(for: .heartbeat(ClusterIdentity(heartbeat.identity), reply))
-            handle(.heartbeat(request, heartbeat))
-        case .forget(let name, let reply):
-            handle(.forget(requests.open(for: .forget(reply)), name: name))
-        case .forgetCluster(let identity, let reply):
-            handle(.forgetCluster(requests.open(for: .forget(reply)), identity: identity))
-        case .shard(let request, let reply):
-            let fresh = SessionID(Clocks.wall(), random: SecureRandom.bytes(SessionID.randomByteCount))
-            handle(.shard(requests.open(for: .shard(reply)), request, fresh: fresh))
-        case .look(let subject, let reply):
-            handle(.look(requests.open(for: .look(reply)), subject))
-        case .discord(let application, let info):
-            handle(.discord(application, info))
-        case .tokenRefused(let application):
-            handle(.tokenRefused(application))
-        case .scraped(let values):
-            handle(.scraped(values))
-        case .prometheus(let status):
-            handle(.prometheus(status))
-        case .refusals(let refusals):
-            reporter.report(refusals)
-            handle(.refusals(refusals))
-        case .weakSecrets(let secrets):
-            handle(.weakSecrets(secrets))
-        case .diskError(let error):
-            if let error {
-                log.error(
-                    "cannot write to the state directory; registrations fail until this works again",
-                    metadata: ["reason": "\(error)"])
-            } else {
-                log.notice("writing to the state directory works again")
-            }
-            handle(.diskError(error))
-        case .diskDelay(let delay):
-            handle(.diskDelay(delay))
-        case .certificate(let validity):
-            handle(.certificate(validity))
-        case .advertise(let gossip):
-            handle(.advertise(gossip, http: services.http.advertised(beside: gossip)))
-        case .webhookFailures(let failures, let hasOther):
-            handle(.webhookFailures(failures, hasOther: hasOther))
-        case .uncalled(let nodes):
-            handle(.uncalled(nodes))
-        case .drain:
-            handle(.drain)
-        case .undrain:
-            handle(.undrain)
-        case .leadRestart(let application, let state):
-            handle(.leadRestart(application, state))
-        case .ticket(let ticket):
-            handle(.ticket(ticket))
-        case .clusterIdle(let identity, let isIdle):
-            handle(.clusterIdle(identity: identity, isIdle))
-        case .history(let target, let message):
-            handle(.history(to: target, message))
-        case .prepareStop(let isForGood, let reply):
-            handle(.prepareStop(requests.open(for: .stop(reply)), isForGood: isForGood))
-        case .keyring(let keyring):
-            handle(.keyring(keyring))
-        case .rotateKey(let names, let reply):
-            handle(.rotateKey(requests.open(for: .rotation(reply)), .random(), without: names))
-        case .admit(let names, let reply):
-            handle(.admit(requests.open(for: .admission(reply)), names: names))
-        case .beAdmitted(let proof, let reply):
-            handle(.beAdmitted(requests.open(for: .admission(reply)), proof: proof))
+        case .input(let input):
+            report(input)
+            handle(input)
+        case .request(let request, let reply):
+            lastRequest += 1
+            let id = RequestID(lastRequest)
+            let input = request(RequestContext(id: id, wall: Clocks.wall(), random: SecureRandom.bytes))
+            let cluster: ClusterIdentity? =
+                if case .heartbeat(_, let beat) = input { ClusterIdentity(beat.identity) } else { nil }
+            requests[id] = (reply, cluster)
+            handle(input)
         case .persisted(let tokens):
             for token in tokens { handle(.gossip(.persisted(token))) }
-        case .seeds(let addresses, let isFirstSeed):
-            handle(.gossip(.command(.seeds(addresses, isFirstSeed: isFirstSeed))))
-        case .leave:
-            handle(.leave)
+        case .advertise(let gossip):
+            handle(.advertise(gossip, http: services.http.advertised(beside: gossip)))
+        }
+    }
+
+    private func report(_ input: RosterInput) {
+        switch input {
+        case .refusals(let refusals): reporter.report(refusals)
+        case .diskError(let error?):
+            log.error(
+                "cannot write to the state directory; registrations fail until this works again",
+                metadata: ["reason": "\(error)"])
+        case .diskError(nil): log.notice("writing to the state directory works again")
+        default: break
         }
     }
 
@@ -189,7 +143,7 @@ final class RosterMachine: StateMachine {
             case .keyring(let keyring): services.keepKeys(keyring)
             case .history(let sender, let message): services.historyMessages.yield((sender, message))
             case .startedOver:
-                requests.cancelAll()
+                cancelOpenRequests()
                 services.known.removeAll()
             case .cloned(let address, isLater: true): ending = .failure(.copy(of: "\(address)"))
             case .left: ending = .success(())
@@ -200,37 +154,27 @@ final class RosterMachine: StateMachine {
     }
 
     private func deliver(_ answer: Answer, to request: RequestID) {
-        guard let client = requests.close(request) else { return }
-        switch (client, answer) {
-        case (.heartbeat(let identity, let reply), .heartbeat(let answer)):
-            if let identity {
-                // If leases are required, the roster must check each heartbeat.
-                if answer == .accepted, reply != nil, !roster.settings.requireLease {
-                    services.known.insert(identity)
-                } else if answer != .accepted {
-                    services.known.remove(identity)
-                }
+        guard let (reply, cluster) = requests.removeValue(forKey: request) else { return }
+        if let cluster {
+            // If leases are required, the roster must check each heartbeat.
+            if answer != .heartbeat(.accepted) {
+                services.known.remove(cluster)
+            } else if reply != nil, !roster.settings.requireLease {
+                services.known.insert(cluster)
             }
-            reply?.resume(returning: answer)
-        case (.register(let reply), .register(let answer)):
-            // Only a reservation has no lease. An import makes thousands in a row, and reads no view.
-            if case .numbered(_, lease: "") = answer { return reply.resume(returning: answer) }
-            answersAwaitingPicture.append { reply.resume(returning: answer) }
-        case (.shard(let reply), .shard(let answer)):
-            reply.resume(returning: answer)
-        case (.look(let reply), .look(let answer)):
-            if let reply { answersAwaitingPicture.append { reply.resume(returning: answer) } }
-        case (.rotation(let reply), .rotation(let answer)):
-            reply.resume(returning: answer)
-        case (.admission(let reply), .admission(let answer)):
-            answersAwaitingPicture.append { reply.resume(returning: answer) }
-        case (.stop(let reply), .mayStop(let answer)):
-            answersAwaitingPicture.append { reply.resume(returning: answer) }
-        case (.forget(let reply), .forget(let answer)):
-            answersAwaitingPicture.append { reply.resume(returning: answer) }
-        default:
-            preconditionFailure("the roster sent an answer of the wrong type")
         }
+        guard let reply else { return }
+        switch answer {
+        // Only a reservation has no lease. An import makes thousands in a row, and reads no view.
+        case .heartbeat, .shard, .rotation, .register(.numbered(_, lease: "")):
+            reply.resume(returning: answer)
+        default: answersAwaitingPicture.append { reply.resume(returning: answer) }
+        }
+    }
+
+    private func cancelOpenRequests() {
+        for request in requests.values { request.reply?.resume(returning: nil) }
+        requests.removeAll()
     }
 }
 

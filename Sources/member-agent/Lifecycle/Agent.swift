@@ -79,8 +79,8 @@ struct Agent: Sendable {
             let gossip = try await GossipLoop(
                 plan, channel: channel, store: writer, directory: directory.path, loops: loops, web: web,
                 log: log)
-            gossip.mailbox.post(.weakSecrets(exposure.weakSecrets(settings)))
-            certificate?.reportValidity { [mailbox = gossip.mailbox] in mailbox.post(.certificate($0)) }
+            gossip.mailbox.tell(.weakSecrets(exposure.weakSecrets(settings)))
+            certificate?.reportValidity { [mailbox = gossip.mailbox] in mailbox.tell(.certificate($0)) }
             log.notice(
                 "gossip is up",
                 metadata: [

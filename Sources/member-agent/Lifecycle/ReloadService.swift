@@ -1,3 +1,4 @@
+import Membership
 import GossipCore
 import GossipRuntime
 import Logging
@@ -49,10 +50,10 @@ struct ReloadService: Service {
         // A rotation may be under way. On the thread that writes its steps, none can come in between.
         disk.submit { _ in
             if let keyring = try? settings.groupKey.keyring(in: directory) {
-                gossip.mailbox.post(.keyring(keyring))
+                gossip.mailbox.tell(.keyring(keyring))
             }
         }
-        agent.gossip.mailbox.post(.weakSecrets(agent.exposure.weakSecrets(settings)))
+        agent.gossip.mailbox.tell(.weakSecrets(agent.exposure.weakSecrets(settings)))
         let changed = settings.differences(from: former).map(\.title)
         log.notice(
             changed.isEmpty

@@ -100,7 +100,7 @@ struct NoticeService: Service {
         let failures = couriers.compactMap(\.failure)
         if failures != state.failures {
             let hasOther = !failures.isEmpty && failures.count < couriers.count
-            gossip.mailbox.post(.webhookFailures(failures, hasOther: hasOther))
+            gossip.mailbox.tell(.webhookFailures(failures, hasOther: hasOther))
         }
         state.failures = failures
     }

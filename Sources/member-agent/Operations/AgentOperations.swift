@@ -25,7 +25,7 @@ actor AgentOperations: OperationsService {
     nonisolated func history() async -> (book: Logbook, isComplete: Bool) { await historyService.read() }
 
     nonisolated func mark(cluster identity: String, isIdle: Bool) {
-        node.gossip.mailbox.post(.clusterIdle(identity: identity, isIdle))
+        node.gossip.mailbox.tell(.clusterIdle(identity: identity, isIdle))
     }
 
     func start(_ goal: Rollout.Goal, _ options: Rollout.Options) async throws(Rollout.Refusal) -> Action {
@@ -63,7 +63,7 @@ actor AgentOperations: OperationsService {
 
     func undrain() {
         if action?.rollout.goal == .evacuate || action?.rollout.goal == .drain { cancelAction() }
-        node.gossip.mailbox.post(.undrain)
+        node.gossip.mailbox.tell(.undrain)
     }
 
     private func drive(_ serial: Int) async {
@@ -92,10 +92,10 @@ actor AgentOperations: OperationsService {
     private func carryOut(_ order: Rollout.Order, _ serial: Int) {
         let mailbox = node.gossip.mailbox
         switch order {
-        case .ticket(let ticket): mailbox.post(.ticket(ticket))
-        case .leadRestart(let application, let state): mailbox.post(.leadRestart(application, state))
-        case .drain: mailbox.post(.drain)
-        case .undrain: mailbox.post(.undrain)
+        case .ticket(let ticket): mailbox.tell(.ticket(ticket))
+        case .leadRestart(let application, let state): mailbox.tell(.leadRestart(application, state))
+        case .drain: mailbox.tell(.drain)
+        case .undrain: mailbox.tell(.undrain)
         case .ask(let request):
             Task { if let answer = await node.shard(request) { update(serial) { $0.take(answer) } } }
         case .prepareStop(let isForGood):

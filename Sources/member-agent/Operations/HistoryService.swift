@@ -97,7 +97,7 @@ actor HistoryService: Service {
     }
 
     private func send(_ messages: [HistorySync.Message]?) {
-        for message in messages ?? [] { gossip.mailbox.post(.history(to: message.to, message.bytes)) }
+        for message in messages ?? [] { gossip.mailbox.tell(.history(to: message.to, message.bytes)) }
     }
 
     private func load() async {

@@ -48,7 +48,7 @@ struct PrometheusService: Service {
             dueAt = Clocks.monotonic() + period
             guard picture.prometheusReader?.node.id == picture.status.own.id else {
                 supplied = []
-                gossip.mailbox.post(.prometheus(PrometheusStatus()))
+                gossip.mailbox.tell(.prometheus(PrometheusStatus()))
                 continue
             }
             var reason: String?
@@ -71,7 +71,7 @@ struct PrometheusService: Service {
                     metadata: ["address": "\(settings.address)", "reason": "\(reason ?? status.failure)"])
             }
             lastFailure = status.failure
-            gossip.mailbox.post(.prometheus(status))
+            gossip.mailbox.tell(.prometheus(status))
             let withdrawn = supplied.subtracting(reports.keys)
             supplied = Set(reports.keys)
             for cluster in withdrawn {
@@ -106,7 +106,7 @@ struct PrometheusService: Service {
 
     private func post(_ reports: [(identity: String, report: ClusterReport)]) async throws {
         for start in stride(from: 0, to: reports.count, by: Self.batchSize) {
-            gossip.mailbox.post(.scraped(Array(reports[start...].prefix(Self.batchSize))))
+            gossip.mailbox.tell(.scraped(Array(reports[start...].prefix(Self.batchSize))))
             try await Task.sleep(for: Self.batchPause)
         }
     }

@@ -61,9 +61,40 @@ final class FakeNode: NodeService {
         }
     }
 
-    func register(_ registration: Registration) async -> Answer.Register? {
-        heardSoFar.withLock { $0.registrations.append(registration) }
-        return answers.withLock { $0.register }
+    func answer(to request: @escaping RosterRequest) async -> Answer? {
+        let input = request(
+            RequestContext(id: RequestID(1), wall: picture.generatedAt) { Array(repeating: 1, count: $0) })
+        if case .shard = input { await shardWait.withLock { $0 }() }
+        tell(input)
+        let answers = answers.withLock { $0 }
+        return switch input {
+        case .register: answers.register.map(Answer.register)
+        case .heartbeat: answers.heartbeat.map(Answer.heartbeat)
+        case .forget, .forgetCluster: answers.forget.map(Answer.forget)
+        case .rotateKey: answers.rotation.map(Answer.rotation)
+        case .admit, .beAdmitted: answers.admission.map(Answer.admission)
+        case .shard: answers.shard.map(Answer.shard)
+        case .prepareStop: .mayStop(true)
+        default: nil
+        }
+    }
+
+    func tell(_ input: RosterInput) {
+        heardSoFar.withLock { heard in
+            switch input {
+            case .register(_, let registration, _): heard.registrations.append(registration)
+            case .heartbeat(_, let beat): heard.beats.append(beat)
+            case .forget(_, let name): heard.forgotten.append(name)
+            case .forgetCluster(_, let identity): heard.forgotten.append("cluster " + identity)
+            case .rotateKey(_, _, let names): heard.rotations.append(names)
+            case .admit(_, let names): heard.admitted.append(names)
+            case .beAdmitted(_, let proof): heard.proofs.append(proof)
+            case .shard(_, let request, _): heard.shards.append(request)
+            case .refusals(let refusals): heard.refusals = refusals
+            case .drain: heard.drains += 1
+            default: break
+            }
+        }
     }
 
     func takeHeartbeat(_ beat: HeartbeatBody) -> Bool {
@@ -72,45 +103,8 @@ final class FakeNode: NodeService {
         return true
     }
 
-    func heartbeat(_ beat: HeartbeatBody) async -> Answer.Heartbeat? {
-        heardSoFar.withLock { $0.beats.append(beat) }
-        return answers.withLock { $0.heartbeat }
-    }
-
-    func forget(name: String) async -> Answer.Forget? {
-        heardSoFar.withLock { $0.forgotten.append(name) }
-        return answers.withLock { $0.forget }
-    }
-
-    func forget(cluster identity: String) async -> Answer.Forget? {
-        heardSoFar.withLock { $0.forgotten.append("cluster " + identity) }
-        return answers.withLock { $0.forget }
-    }
-
-    func rotateKey(without names: [String]) async -> Answer.Rotation? {
-        heardSoFar.withLock { $0.rotations.append(names) }
-        return answers.withLock { $0.rotation }
-    }
-
-    func admit(_ names: [String]) async -> Answer.Admission? {
-        heardSoFar.withLock { $0.admitted.append(names) }
-        return answers.withLock { $0.admission }
-    }
-
-    func beAdmitted(_ proof: [UInt8]) async -> Answer.Admission? {
-        heardSoFar.withLock { $0.proofs.append(proof) }
-        return answers.withLock { $0.admission }
-    }
-
     /// Runs before a bot gets its answer.
     func beforeShard(_ wait: @escaping @Sendable () async -> Void) { shardWait.withLock { $0 = wait } }
-
-    func shard(_ request: ShardRequest) async -> ShardAnswer? {
-        let wait = shardWait.withLock { $0 }
-        await wait()
-        heardSoFar.withLock { $0.shards.append(request) }
-        return answers.withLock { $0.shard }
-    }
 
     func look(at subject: HistorySubject?) -> Bool {
         heardSoFar.withLock { $0.looks.append(subject) }
@@ -121,10 +115,6 @@ final class FakeNode: NodeService {
         heardSoFar.withLock { $0.gathered.append(subject) }
         answers.withLock { $0.hasMetrics = true }
     }
-
-    func takeRefusals(_ refusals: [Findings.Refusal]) { heardSoFar.withLock { $0.refusals = refusals } }
-
-    func drain() async { heardSoFar.withLock { $0.drains += 1 } }
 
     func leave() async { heardSoFar.withLock { $0.leaves += 1 } }
 }
