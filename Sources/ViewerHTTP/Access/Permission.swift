@@ -15,21 +15,6 @@ enum Permission: Sendable {
 }
 
 extension Route {
-    /// The switch has no `default`, so that a new route does not compile until it has a permission.
-    var permission: Permission {
-        switch self {
-        case .health, .ready, .joined, .asset: .open
-        case .connect, .beat, .disconnect, .handover, .identify, .place, .calls, .call, .totals, .shardStatus:
-            .shards
-        case .register, .heartbeat: .ingest
-        case .view, .cluster, .targets, .config, .status, .members, .fleets, .overview, .fleet, .oneCluster,
-            .shards, .scale, .events, .history, .availability, .action, .checkAction, .metrics, .page:
-            .read
-        case .leave, .drain, .forget, .forgetCluster, .resize, .testWebhooks: .operate
-        case .rotateKey, .admit, .restart, .rebalance, .evacuate, .undrain, .cancelAction: .host
-        }
-    }
-
     var isOfBots: Bool { permission == .shards }
     var isOpen: Bool { permission == .open }
 

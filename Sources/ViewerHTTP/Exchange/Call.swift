@@ -11,4 +11,7 @@ struct Call: Sendable {
     var remoteKey: UInt64
     /// The application of the bot, on the routes of bots.
     var application: ApplicationID?
+
+    /// The node, cluster or application in the path.
+    var name: String? { route.name(in: target.path) }
 }

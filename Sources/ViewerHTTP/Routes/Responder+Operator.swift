@@ -37,7 +37,7 @@ extension Responder {
     }
 
     func forget(_ call: Call, _ loop: any EventLoop) -> Answering {
-        guard let name = Route.forgottenName(in: call.target.path) else { return .now(.noContent) }
+        guard let name = call.name else { return .now(.noContent) }
         return later(loop) { [service] in
             switch await service.ask(Answer.Forget.self, { .forget($0.id, name: name) }) {
             case .forgotten: .noContent
@@ -52,7 +52,7 @@ extension Responder {
     }
 
     func forgetCluster(_ call: Call, _ loop: any EventLoop) -> Answering {
-        guard let identity = Route.forgottenCluster(in: call.target.path) else { return .now(.noContent) }
+        guard let identity = call.name else { return .now(.noContent) }
         return later(loop) { [service] in
             switch await service.ask(Answer.Forget.self, { .forgetCluster($0.id, identity: identity) }) {
             case .forgotten: .noContent
@@ -154,7 +154,7 @@ extension Responder {
     /// with `&live=true` if none may stop.
     func resize(_ call: Call, _ loop: any EventLoop) -> Answering {
         let path = call.target.path
-        guard let name = Route.resizedName(in: path),
+        guard let name = call.name,
             let pool = service.picture.pools.first(where: { $0.name == name })
         else { return .now(.failure(.notFound, "this node has no such application", path: path)) }
         let query = ActionQuery(call.target)

@@ -59,55 +59,6 @@ struct Responder: Sendable {
         return .admitted(Call(route: route, head: head, target: target, remoteKey: remoteKey))
     }
 
-    func answer(_ call: Call, body: ByteBuffer, on loop: any EventLoop) -> Answering {
-        switch call.route {
-        case .beat: beat(call, body, loop)
-        case .connect: connect(call, loop)
-        case .disconnect: disconnect(call, loop)
-        case .handover: handOver(call, body, loop)
-        case .identify: identify(call, body, loop)
-        case .place: place(call, body, loop)
-        case .calls, .call, .totals: calls(call, body, loop)
-        case .shardStatus: looking(call, loop) { shardStatus(call, loop) }
-        case .heartbeat: heartbeat(call, body, loop)
-        case .register: register(call, body, loop)
-        case .view: looking(call, loop) { tagged(.view, call, loop) }
-        case .fleets: looking(call, loop) { tagged(.fleets, call, loop) }
-        case .members: tagged(.members, call, loop)
-        case .targets: tagged(.targets, call, loop)
-        case .overview: overview(call, loop)
-        case .fleet: fleet(call, loop)
-        case .shards: looking(call, loop) { shards(call, loop) }
-        case .scale: looking(call, loop) { .now(scale(call)) }
-        case .oneCluster: oneCluster(call, loop)
-        case .events: events(call)
-        case .cluster: cluster(call, loop)
-        case .config: .now(config(call))
-        case .status: .now(status(call))
-        case .metrics: .now(metrics())
-        case .leave: leave(call, loop)
-        case .drain: drain(call, loop)
-        case .forget: forget(call, loop)
-        case .forgetCluster: forgetCluster(call, loop)
-        case .resize: resize(call, loop)
-        case .rotateKey: rotateKey(call, loop)
-        case .admit: admit(call, loop)
-        case .testWebhooks: testWebhooks(loop)
-        case .history, .availability: history(call, loop)
-        case .restart: start(.restart, of: Route.restartedName(in: call.target.path), call, loop)
-        case .rebalance: start(.rebalance, of: Route.rebalancedName(in: call.target.path), call, loop)
-        case .evacuate: start(.evacuation, call, loop)
-        case .checkAction: checkAction(call, loop)
-        case .undrain: undrain(call, loop)
-        case .action, .cancelAction: action(call, loop)
-        case .joined: .now(readiness())
-        case .health: .now(health("ok"))
-        case .ready: .now(ready())
-        case .page: .now(page.shell(call, gate, isSecure: configuration.certificate != nil))
-        case .asset: .now(page.asset(call))
-        }
-    }
-
     /// Whether the length in the header is over the limit.
     static func isTooLarge(_ head: HTTPRequestHead) -> Bool {
         guard let length = head.headers.first(name: "content-length") else { return false }

@@ -1,3 +1,6 @@
+import Membership
+import Operations
+import NIOCore
 import NIOHTTP1
 
 /// The routes of the HTTP server.
@@ -10,135 +13,77 @@ enum Route: Int, CaseIterable, Sendable {
     case metrics, health, ready, joined
     case page, asset
 
+    /// The table of routes. `Responder.answer` calls their handlers.
+    private var entry: (method: HTTPMethod, pattern: String, permission: Permission) {
+        switch self {
+        case .register: (.POST, "/fleet/register", .ingest)
+        case .heartbeat: (.POST, "/fleet/heartbeat", .ingest)
+        case .view: (.GET, "/api/fleet/view", .read)
+        case .cluster: (.GET, "/api/fleet/cluster", .read)
+        case .targets: (.GET, "/api/fleet/targets", .read)
+        case .config: (.GET, "/api/config", .read)
+        case .connect: (.GET, "/connect", .shards)
+        case .beat: (.POST, "/beat", .shards)
+        case .disconnect: (.GET, "/disconnect", .shards)
+        case .handover: (.POST, "/handover", .shards)
+        case .identify: (.POST, "/identify", .shards)
+        case .place: (.POST, "/place", .shards)
+        case .calls: (.GET, "/calls", .shards)
+        case .call: (.POST, "/call", .shards)
+        case .totals: (.GET, "/totals", .shards)
+        case .shardStatus: (.GET, "/status", .shards)
+        case .status: (.GET, "/v1/status", .read)
+        case .members: (.GET, "/v1/members", .read)
+        case .fleets: (.GET, "/v1/fleets", .read)
+        case .overview: (.GET, "/v1/overview", .read)
+        case .fleet: (.GET, "/v1/fleet", .read)
+        case .oneCluster: (.GET, "/v1/cluster", .read)
+        case .shards: (.GET, "/v1/shards", .read)
+        case .scale: (.GET, "/v1/scale", .read)
+        case .events: (.GET, "/v1/events", .read)
+        case .leave: (.POST, "/v1/leave", .operate)
+        case .drain: (.POST, "/v1/drain", .operate)
+        case .forget: (.POST, "/v1/members/{name}/forget", .operate)
+        case .forgetCluster: (.POST, "/v1/clusters/{identity}/forget", .operate)
+        case .resize: (.POST, "/v1/shards/{application}/resize", .operate)
+        case .rotateKey: (.POST, "/v1/rotate-key", .host)
+        case .admit: (.POST, "/v1/admit", .host)
+        case .testWebhooks: (.POST, "/v1/webhooks/test", .operate)
+        case .history: (.GET, "/v1/history", .read)
+        case .availability: (.GET, "/v1/availability", .read)
+        case .restart: (.POST, "/v1/shards/{application}/restart", .host)
+        case .rebalance: (.POST, "/v1/shards/{application}/rebalance", .host)
+        case .evacuate: (.POST, "/v1/evacuate", .host)
+        case .undrain: (.POST, "/v1/undrain", .host)
+        case .action: (.GET, "/v1/action", .read)
+        case .cancelAction: (.POST, "/v1/action/cancel", .host)
+        case .checkAction: (.GET, "/v1/action/check", .read)
+        case .metrics: (.GET, "/metrics", .read)
+        case .health: (.GET, "/healthz", .open)
+        case .ready: (.GET, "/readyz", .open)
+        case .joined: (.GET, "/readyz/joined", .open)
+        case .page: (.GET, "/", .read)
+        case .asset: (.GET, "/assets/{name}", .open)
+        }
+    }
+
+    var method: HTTPMethod { entry.method }
+    /// The pattern of the path, for `/metrics`.
+    var label: String { entry.pattern }
+    var permission: Permission { entry.permission }
+
+    private static let withName = allCases.filter { $0 != .asset && $0.label.contains("{") }
+    private static let byPath = Dictionary(
+        uniqueKeysWithValues: allCases.filter { !$0.label.contains("{") }.map { ($0.label[...], $0) })
+
     /// - Returns: nil for an unknown path.
     init?(path: Substring) {
-        switch path {
-        case "/beat": self = .beat
-        case "/fleet/heartbeat": self = .heartbeat
-        case "/fleet/register": self = .register
-        case "/api/fleet/view": self = .view
-        case "/api/fleet/cluster": self = .cluster
-        case "/api/fleet/targets": self = .targets
-        case "/api/config": self = .config
-        case "/connect": self = .connect
-        case "/disconnect": self = .disconnect
-        case "/handover": self = .handover
-        case "/identify": self = .identify
-        case "/place": self = .place
-        case "/calls": self = .calls
-        case "/call": self = .call
-        case "/totals": self = .totals
-        case "/status": self = .shardStatus
-        case "/v1/status": self = .status
-        case "/v1/members": self = .members
-        case "/v1/fleets": self = .fleets
-        case "/v1/overview": self = .overview
-        case "/v1/fleet": self = .fleet
-        case "/v1/cluster": self = .oneCluster
-        case "/v1/shards": self = .shards
-        case "/v1/scale": self = .scale
-        case "/v1/events": self = .events
-        case "/v1/leave": self = .leave
-        case "/v1/drain": self = .drain
-        case "/v1/rotate-key": self = .rotateKey
-        case "/v1/admit": self = .admit
-        case "/v1/webhooks/test": self = .testWebhooks
-        case "/v1/history": self = .history
-        case "/v1/availability": self = .availability
-        case "/v1/evacuate": self = .evacuate
-        case "/v1/undrain": self = .undrain
-        case "/v1/action": self = .action
-        case "/v1/action/cancel": self = .cancelAction
-        case "/v1/action/check": self = .checkAction
-        case "/readyz/joined": self = .joined
-        case "/metrics": self = .metrics
-        case "/healthz": self = .health
-        case "/readyz": self = .ready
-        case "/": self = .page
-        default:
-            if PageAssets.files[path] != nil {
-                self = .asset
-                return
-            }
-            if Self.forgottenName(in: path) != nil {
-                self = .forget
-            } else if Self.forgottenCluster(in: path) != nil {
-                self = .forgetCluster
-            } else if Self.resizedName(in: path) != nil {
-                self = .resize
-            } else if Self.restartedName(in: path) != nil {
-                self = .restart
-            } else if Self.rebalancedName(in: path) != nil {
-                self = .rebalance
-            } else {
-                return nil
-            }
-        }
-    }
-
-    /// The pattern of the path, for `/metrics`.
-    var label: String {
-        switch self {
-        case .register: "/fleet/register"
-        case .heartbeat: "/fleet/heartbeat"
-        case .view: "/api/fleet/view"
-        case .cluster: "/api/fleet/cluster"
-        case .targets: "/api/fleet/targets"
-        case .config: "/api/config"
-        case .connect: "/connect"
-        case .beat: "/beat"
-        case .disconnect: "/disconnect"
-        case .handover: "/handover"
-        case .identify: "/identify"
-        case .place: "/place"
-        case .calls: "/calls"
-        case .call: "/call"
-        case .totals: "/totals"
-        case .shardStatus: "/status"
-        case .status: "/v1/status"
-        case .members: "/v1/members"
-        case .fleets: "/v1/fleets"
-        case .overview: "/v1/overview"
-        case .fleet: "/v1/fleet"
-        case .oneCluster: "/v1/cluster"
-        case .events: "/v1/events"
-        case .shards: "/v1/shards"
-        case .scale: "/v1/scale"
-        case .leave: "/v1/leave"
-        case .drain: "/v1/drain"
-        case .forget: "/v1/members/{name}/forget"
-        case .forgetCluster: "/v1/clusters/{identity}/forget"
-        case .resize: "/v1/shards/{application}/resize"
-        case .rotateKey: "/v1/rotate-key"
-        case .admit: "/v1/admit"
-        case .testWebhooks: "/v1/webhooks/test"
-        case .history: "/v1/history"
-        case .availability: "/v1/availability"
-        case .evacuate: "/v1/evacuate"
-        case .undrain: "/v1/undrain"
-        case .action: "/v1/action"
-        case .cancelAction: "/v1/action/cancel"
-        case .checkAction: "/v1/action/check"
-        case .joined: "/readyz/joined"
-        case .restart: "/v1/shards/{application}/restart"
-        case .rebalance: "/v1/shards/{application}/rebalance"
-        case .metrics: "/metrics"
-        case .health: "/healthz"
-        case .ready: "/readyz"
-        case .page: "/"
-        case .asset: "/assets/{name}"
-        }
-    }
-
-    /// GET or POST.
-    var method: HTTPMethod {
-        switch self {
-        case .register, .heartbeat, .leave, .drain, .forget, .forgetCluster, .resize, .rotateKey, .admit,
-            .beat, .handover, .identify, .place, .call, .restart, .rebalance, .evacuate, .undrain,
-            .cancelAction,
-            .testWebhooks:
-            .POST
-        default: .GET
+        if let route = Self.byPath[path] ?? Self.withName.first(where: { $0.name(in: path) != nil }) {
+            self = route
+        } else if PageAssets.files[path] != nil {
+            self = .asset
+        } else {
+            return nil
         }
     }
 
@@ -153,37 +98,67 @@ enum Route: Int, CaseIterable, Sendable {
     /// The value of the header `Allow` in a 405.
     var allowed: String { hasHead ? "GET, HEAD" : method.rawValue }
 
-    /// The name in `/v1/members/{name}/forget`, decoded.
-    static func forgottenName(in path: Substring) -> String? {
-        name(in: path.utf8, between: "/v1/members/".utf8, and: "/forget".utf8)
-    }
-
-    /// The identity in `/v1/clusters/{identity}/forget`, decoded.
-    static func forgottenCluster(in path: Substring) -> String? {
-        name(in: path.utf8, between: "/v1/clusters/".utf8, and: "/forget".utf8)
-    }
-
-    /// The application in `/v1/shards/{application}/resize`, decoded.
-    static func resizedName(in path: Substring) -> String? {
-        name(in: path.utf8, between: "/v1/shards/".utf8, and: "/resize".utf8)
-    }
-
-    static func restartedName(in path: Substring) -> String? {
-        name(in: path.utf8, between: "/v1/shards/".utf8, and: "/restart".utf8)
-    }
-
-    static func rebalancedName(in path: Substring) -> String? {
-        name(in: path.utf8, between: "/v1/shards/".utf8, and: "/rebalance".utf8)
-    }
-
-    private static func name(
-        in path: Substring.UTF8View, between prefix: String.UTF8View, and suffix: String.UTF8View
-    ) -> String? {
+    /// The segment of the path that stands for the braces in the pattern, decoded.
+    func name(in path: Substring) -> String? {
+        let path = path.utf8
+        let prefix = label.utf8.prefix { $0 != UInt8(ascii: "{") }
+        let suffix = label.utf8.drop { $0 != UInt8(ascii: "}") }.dropFirst()
         guard path.count > prefix.count + suffix.count, path.starts(with: prefix),
             path.suffix(suffix.count).elementsEqual(suffix)
         else { return nil }
         let name = path.dropFirst(prefix.count).dropLast(suffix.count)
         guard !name.contains(UInt8(ascii: "/")) else { return nil }
         return PercentEncoding.decode(name)
+    }
+}
+
+extension Responder {
+    func answer(_ call: Call, body: ByteBuffer, on loop: any EventLoop) -> Answering {
+        switch call.route {
+        case .beat: beat(call, body, loop)
+        case .connect: connect(call, loop)
+        case .disconnect: disconnect(call, loop)
+        case .handover: handOver(call, body, loop)
+        case .identify: identify(call, body, loop)
+        case .place: place(call, body, loop)
+        case .calls, .call, .totals: calls(call, body, loop)
+        case .shardStatus: looking(call, loop) { shardStatus(call, loop) }
+        case .heartbeat: heartbeat(call, body, loop)
+        case .register: register(call, body, loop)
+        case .view: looking(call, loop) { tagged(.view, call, loop) }
+        case .fleets: looking(call, loop) { tagged(.fleets, call, loop) }
+        case .members: tagged(.members, call, loop)
+        case .targets: tagged(.targets, call, loop)
+        case .overview: overview(call, loop)
+        case .fleet: fleet(call, loop)
+        case .shards: looking(call, loop) { shards(call, loop) }
+        case .scale: looking(call, loop) { .now(scale(call)) }
+        case .oneCluster: oneCluster(call, loop)
+        case .events: events(call)
+        case .cluster: cluster(call, loop)
+        case .config: .now(config(call))
+        case .status: .now(status(call))
+        case .metrics: .now(metrics())
+        case .leave: leave(call, loop)
+        case .drain: drain(call, loop)
+        case .forget: forget(call, loop)
+        case .forgetCluster: forgetCluster(call, loop)
+        case .resize: resize(call, loop)
+        case .rotateKey: rotateKey(call, loop)
+        case .admit: admit(call, loop)
+        case .testWebhooks: testWebhooks(loop)
+        case .history, .availability: history(call, loop)
+        case .restart: start(.restart, of: call.name, call, loop)
+        case .rebalance: start(.rebalance, of: call.name, call, loop)
+        case .evacuate: start(.evacuation, call, loop)
+        case .checkAction: checkAction(call, loop)
+        case .undrain: undrain(call, loop)
+        case .action, .cancelAction: action(call, loop)
+        case .joined: .now(readiness())
+        case .health: .now(health("ok"))
+        case .ready: .now(ready())
+        case .page: .now(page.shell(call, gate, isSecure: configuration.certificate != nil))
+        case .asset: .now(page.asset(call))
+        }
     }
 }
