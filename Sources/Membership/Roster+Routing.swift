@@ -397,7 +397,8 @@ extension Roster {
             withShards(.member(id, isDead: false), at: moment.now)
         case .entry: break  // The node itself reads it, or it is of a later version.
         // Messages about group keys have proofs of their own, because they also go to nodes that are no members yet.
-        case .message(let sender, let bytes, let isProven) where isProven || KeyMessage.owns(bytes):
+        case .message(let sender, let bytes, let isProven)
+        where isProven || MessageKind(of: bytes) == .groupKeys:
             dispatch(bytes, from: sender, at: moment)
         case .message: break
         case .otherKey(let key, let sender, let address, let message):
@@ -430,7 +431,8 @@ extension Roster {
     /// Gives a message of another node to the part that it is for, as the first byte tells.
     private mutating func dispatch(_ message: [UInt8], from sender: NodeID, at moment: Moment) {
         let now = moment.now
-        if NumberMessage.owns(message) {
+        switch MessageKind(of: message) {
+        case .numbers:
             let messages = NumberMessage.unpacked(message).filter { message in
                 guard case .told(let number) = message else { return true }
                 return node.isAttested(number.key.entryKey, number.payload)
@@ -439,9 +441,9 @@ extension Roster {
             if !messages.isEmpty {
                 withNumbers { $0.receive(messages, from: sender, at: now, $1, into: &$2) }
             }
-        } else if ShardMessage.owns(message) {
+        case .shards:
             withShards(.message(from: sender, message), at: now)
-        } else if ReportMessage.owns(message) {
+        case .reports:
             switch ReportMessage(decoding: message) {
             // A home reports only its own clusters.
             case .reports(let rows):
@@ -457,21 +459,22 @@ extension Roster {
                 reports.learn(points, step: part.step, of: part.subject, into: &effects)
             case nil: break
             }
-        } else if KeyMessage.owns(message) {
+        case .groupKeys:
             guard let message = KeyMessage(decoding: message),
                 let address = node.member(sender)?.record.gossip
             else { return }
             dispatch(message, from: sender, at: address, now: now)
-        } else if message.first.map(Change.historyKinds.contains) == true {
+        case .history:
             effects.append(.tell(.history(from: sender, message)))
-        } else if message.first.map(Testimony.kinds.contains) == true {
+        case .onsets:
             let isVoter = node.voting.voters.contains(sender)
             witnesses.take(message, from: sender, isVoter: isVoter, at: now, into: &effects)
-        } else if message.first.map(ExtraMessage.kinds.contains) == true {
+        case .extras:
             guard let message = ExtraMessage(decoding: message) else { return }
             poolBoard.take(message, from: sender, at: now, into: &effects)
-        } else if let message = FollowMessage(decoding: message) {
-            dispatch(message, from: sender, at: moment)
+        case .following:
+            if let message = FollowMessage(decoding: message) { dispatch(message, from: sender, at: moment) }
+        case nil: break
         }
     }
 

@@ -27,6 +27,4 @@ package enum Change: Sendable {
     /// A message for this node's `Historian`.
     case history(from: NodeID, [UInt8])
 
-    /// The first bytes of those messages.
-    static let historyKinds: ClosedRange<UInt8> = 144...159
 }

@@ -69,7 +69,7 @@ struct ShardMessageTests {
             let bytes = message.encoded
             #expect(ShardMessage(encoded: bytes) == message)
             #expect(bytes.count <= Limits.messageBytesMax)
-            #expect(ShardMessage.owns(bytes))
+            #expect(MessageKind(of: bytes) == .shards)
         }
     }
 

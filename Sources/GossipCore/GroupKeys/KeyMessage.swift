@@ -25,8 +25,6 @@ package enum KeyMessage: Hashable, Sendable {
         var hint: KeyHint
     }
 
-    package static func owns(_ message: [UInt8]) -> Bool { message.first.map { 128...143 ~= $0 } ?? false }
-
     package var encoded: [UInt8] {
         var writer = PayloadWriter()
         switch self {

@@ -19,8 +19,6 @@ enum ReportMessage: Hashable, Sendable {
     /// To a home: what Prometheus says of its clusters.
     case scraped([ReportRow])
 
-    static func owns(_ message: [UInt8]) -> Bool { message.first.map { 32...47 ~= $0 } ?? false }
-
     /// Packs rows into messages, as many into each as fit.
     static func packed(_ rows: [ReportRow], as kind: ([ReportRow]) -> ReportMessage = reports)
         -> [ReportMessage]

@@ -36,8 +36,6 @@ enum FollowMessage: Hashable, Sendable {
     /// The longest row that fits a message with its length.
     static let rowBytesMax = Limits.messageBytesMax - Changes.headBytesMax - 2
 
-    static func owns(_ message: [UInt8]) -> Bool { message.first.map { 48...63 ~= $0 } ?? false }
-
     var encoded: [UInt8] {
         switch self {
         case .follow(let topic, let run, let after):

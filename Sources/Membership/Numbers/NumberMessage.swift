@@ -22,8 +22,6 @@ enum NumberMessage: Hashable, Sendable {
     /// From a proposer to a home that asks again: not yet, and why. Not signed: a lie costs time alone.
     case waits(NumberRequest, PendingReason)
 
-    static func owns(_ message: [UInt8]) -> Bool { message.first.map { $0 < 32 } ?? false }
-
     private var kind: UInt8 {
         switch self {
         case .ask: 1

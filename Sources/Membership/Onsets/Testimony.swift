@@ -31,7 +31,6 @@ package struct Testimony: Hashable, Sendable {
 /// ```
 /// Only ages travel, so the clocks of two nodes are never compared.
 extension Testimony {
-    static let kinds: ClosedRange<UInt8> = 160...175
     static let question: [UInt8] = [160]
 
     /// The oldest ones are sent. At 32 bytes each, they fit one message.

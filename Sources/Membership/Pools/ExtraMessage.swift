@@ -20,7 +20,6 @@ enum ExtraMessage: Hashable, Sendable {
     /// A count of zero says that the node has none.
     case piece(Session, digest: UInt64, index: Int, count: Int, [UInt8])
 
-    static let kinds: ClosedRange<UInt8> = 176...191
     /// The other fields take at most 32 bytes.
     private static let pieceBytesMax = Limits.messageBytesMax - 40
     private static let piecesMax = (SessionReport.largeExtraBytesMax + pieceBytesMax - 1) / pieceBytesMax

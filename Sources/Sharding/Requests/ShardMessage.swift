@@ -92,10 +92,6 @@ package enum CoordinatorAnswer: Hashable, Sendable {
 /// `number, kind 1`. A beat without a report takes 40 bytes; the largest has `SessionReport.extraBytesMax`
 /// more.
 extension ShardMessage {
-    private static let kinds: ClosedRange<UInt8> = 64...127
-
-    /// Whether bytes of the domain are meant for this part.
-    package static func owns(_ bytes: [UInt8]) -> Bool { bytes.first.map(kinds.contains) ?? false }
 
     package var encoded: [UInt8] {
         var writer = PayloadWriter()

@@ -20,7 +20,7 @@ struct KeyMessageTests {
         ]
         for message in messages {
             let bytes = message.encoded
-            #expect(KeyMessage.owns(bytes) && bytes.count <= Limits.messageBytesMax)
+            #expect(MessageKind(of: bytes) == .groupKeys && bytes.count <= Limits.messageBytesMax)
             #expect(KeyMessage(decoding: bytes) == message)
             for count in bytes.indices { #expect(KeyMessage(decoding: Array(bytes[..<count])) != message) }
         }

@@ -29,7 +29,7 @@ struct ReportMessageTests {
         rows.append(try row(String(repeating: "x", count: 256), page: ReportPage.bytesMax))
         let messages = ReportMessage.packed(rows).map(\.encoded)
         #expect(messages.count < 20)
-        #expect(messages.allSatisfy { $0.count <= Limits.messageBytesMax && ReportMessage.owns($0) })
+        #expect(messages.allSatisfy { $0.count <= Limits.messageBytesMax && MessageKind(of: $0) == .reports })
         let back = messages.flatMap { message -> [ReportRow] in
             guard case .reports(let rows)? = ReportMessage(decoding: message) else { return [] }
             return rows

@@ -134,7 +134,9 @@ struct FollowerTests {
         ]
         for message in messages {
             #expect(FollowMessage(decoding: message.encoded) == message)
-            #expect(FollowMessage.owns(message.encoded) && !ReportMessage.owns(message.encoded))
+            #expect(
+                MessageKind(of: message.encoded) == .following && MessageKind(of: message.encoded) != .reports
+            )
             for _ in 0..<5_000 {
                 var bytes = message.encoded
                 bytes[random.below(bytes.count)] = UInt8(truncatingIfNeeded: random.next())

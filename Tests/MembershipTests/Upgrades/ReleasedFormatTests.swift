@@ -127,10 +127,12 @@ struct ReleasedFormatTests {
     }
 
     private func check(message: [UInt8]) {
-        if ShardMessage.owns(message) { #expect(ShardMessage(encoded: message)?.encoded == message) }
-        if FollowMessage.owns(message) { #expect(FollowMessage(decoding: message)?.encoded == message) }
-        if ReportMessage.owns(message) { #expect(ReportMessage(decoding: message) != nil) }
-        if NumberMessage.owns(message) { #expect(!NumberMessage.unpacked(message).isEmpty) }
+        if MessageKind(of: message) == .shards { #expect(ShardMessage(encoded: message)?.encoded == message) }
+        if MessageKind(of: message) == .following {
+            #expect(FollowMessage(decoding: message)?.encoded == message)
+        }
+        if MessageKind(of: message) == .reports { #expect(ReportMessage(decoding: message) != nil) }
+        if MessageKind(of: message) == .numbers { #expect(!NumberMessage.unpacked(message).isEmpty) }
     }
 
     @Test(arguments: releases)
