@@ -5,12 +5,15 @@ import GossipCore
 struct HistoryFetcher: Sendable {
     private struct Question: Sendable {
         var subject: HistorySubject
-        var source: NodeID
-        var asks = 1
-        /// When to ask again.
-        var againAt: Instant
+        var retry = Retry(timeouts: patience...patience)
         /// By index.
         var parts: [Int: [Trend.Point]] = [:]
+
+        mutating func askIfDue(_ sources: [NodeID], at now: Instant, into effects: inout Effects) {
+            guard let source = retry.askIfDue(sources, at: now) else { return }
+            parts = [:]
+            effects.append(.send(to: source, ReportMessage.history(of: subject).encoded))
+        }
     }
 
     static let patience = Instant.Span.milliseconds(400)
@@ -27,11 +30,7 @@ struct HistoryFetcher: Sendable {
     private var backlog: [HistorySubject] = []
     private var batchAt: Instant?
 
-    var nextDeadline: Instant? {
-        var due = batchAt
-        for question in open { due = min(due ?? question.againAt, question.againAt) }
-        return due
-    }
+    var nextDeadline: Instant? { open.reduce(batchAt) { Instant.earlier($0, $1.retry.dueAt) } }
 
     /// Whether an answer about this is awaited.
     func isOpen(_ subject: HistorySubject) -> Bool { open.contains { $0.subject == subject } }
@@ -40,9 +39,9 @@ struct HistoryFetcher: Sendable {
     mutating func fetch(
         _ subject: HistorySubject, from sources: [NodeID], at now: Instant, into effects: inout Effects
     ) {
-        guard !here.contains(subject), !isOpen(subject), let source = sources.first else { return }
-        open.append(Question(subject: subject, source: source, againAt: now + Self.patience))
-        effects.append(.send(to: source, ReportMessage.history(of: subject).encoded))
+        guard !here.contains(subject), !isOpen(subject), !sources.isEmpty else { return }
+        open.append(Question(subject: subject))
+        open[open.count - 1].askIfDue(sources, at: now, into: &effects)
     }
 
     /// Begins to fetch all of these, little by little.
@@ -57,15 +56,8 @@ struct HistoryFetcher: Sendable {
 
     mutating func wake(_ sources: [NodeID], at now: Instant, into effects: inout Effects) {
         guard let due = nextDeadline, due <= now else { return }
-        open.removeAll { $0.againAt <= now && ($0.asks >= Self.asksMax || sources.isEmpty) }
-        for place in open.indices where open[place].againAt <= now {
-            let next = sources[open[place].asks % sources.count]
-            open[place].source = next
-            open[place].asks += 1
-            open[place].againAt = now + Self.patience
-            open[place].parts = [:]
-            effects.append(.send(to: next, ReportMessage.history(of: open[place].subject).encoded))
-        }
+        open.removeAll { $0.retry.isDue(at: now) && ($0.retry.attempts >= Self.asksMax || sources.isEmpty) }
+        for place in open.indices { open[place].askIfDue(sources, at: now, into: &effects) }
         guard let batchAt, batchAt <= now else { return }
         for subject in backlog.suffix(Self.batch).reversed() {
             fetch(subject, from: sources, at: now, into: &effects)
@@ -76,7 +68,8 @@ struct HistoryFetcher: Sendable {
 
     /// - Returns: the whole history, once its last part came.
     mutating func take(_ part: HistoryPart, from node: NodeID) -> [Trend.Point]? {
-        guard let place = open.firstIndex(where: { $0.subject == part.subject && $0.source == node }) else {
+        guard let place = open.firstIndex(where: { $0.subject == part.subject && $0.retry.source == node })
+        else {
             return nil
         }
         open[place].parts[part.index] = part.points

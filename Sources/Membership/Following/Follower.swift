@@ -19,7 +19,10 @@ struct Follower: Sendable {
     static let liveSpan = Instant.Span.seconds(5)
 
     let topic: Topic
-    private var source: NodeID?
+    private var retry = Retry(timeouts: patienceMin...patienceMax) {
+        // Another source is asked from the beginning.
+        didSet { if retry.source != oldValue.source { (run, have) = (0, 0) } }
+    }
     /// The run of the source that numbered the changes. Those up to `have` are here.
     private(set) var run: UInt64 = 0
     private var have: UInt64 = 0
@@ -27,13 +30,8 @@ struct Follower: Sendable {
     private var early: [FollowMessage.Changes] = []
 
     private var wantedUntil: Instant?
-    /// When to ask the next time; nil while nobody is interested.
-    private var askAt: Instant?
-    private var isAnswered = true
-    private var silences = 0
     /// Sources in a row that had no place.
     private var refusals = 0
-    private var patience = patienceMin
     /// When this node last had everything that the source had.
     private var completeAt: Instant?
     /// Whether what is here, if anything, is from before a time in which nobody was interested.
@@ -41,13 +39,13 @@ struct Follower: Sendable {
 
     init(_ topic: Topic) { self.topic = topic }
 
-    var nextDeadline: Instant? { askAt }
+    var nextDeadline: Instant? { retry.dueAt }
 
     /// Whether it keeps up with a source, or tries to.
-    var isFollowing: Bool { askAt != nil }
+    var isFollowing: Bool { retry.dueAt != nil }
 
     /// Whether all that the source had is here.
-    var isComplete: Bool { isAnswered && run != 0 }
+    var isComplete: Bool { retry.isAnswered && run != 0 }
 
     /// Whether what is here is at most some seconds old.
     func isLive(at now: Instant) -> Bool {
@@ -66,24 +64,17 @@ struct Follower: Sendable {
     ) {
         wantedUntil = max(wantedUntil ?? end, end)
         guard !isFollowing else { return }
-        (patience, silences, refusals) = (Self.patienceMin, 0, 0)
-        ask(sources, at: now, into: &effects)
+        refusals = 0
+        ask(retry.ask(sources, at: now), into: &effects)
     }
 
     mutating func wake(_ sources: [NodeID], at now: Instant, into effects: inout Effects) {
-        guard let askAt, askAt <= now else { return }
+        guard retry.isDue(at: now) else { return }
         guard let wantedUntil, now < wantedUntil else {
-            (self.askAt, isLapsed) = (nil, true)
-            return
+            isLapsed = true
+            return retry.stop()
         }
-        if !isAnswered {
-            silences += 1
-            if run == 0 || silences >= Self.silencesMax {
-                patience = min(patience * 2, Self.patienceMax)
-                moveOn(sources)
-            }
-        }
-        ask(sources, at: now, into: &effects)
+        ask(retry.askIfDue(sources, silencesMax: run == 0 ? 1 : Self.silencesMax, at: now), into: &effects)
     }
 
     /// Takes a part of an answer.
@@ -92,14 +83,15 @@ struct Follower: Sendable {
         _ changes: FollowMessage.Changes, from node: NodeID, _ sources: [NodeID], at now: Instant,
         into effects: inout Effects
     ) -> [[UInt8]] {
-        guard node == source, isFollowing else { return [] }
-        (silences, refusals) = (0, 0)
+        guard node == retry.source, isFollowing else { return [] }
+        refusals = 0
+        retry.onProgress()
         if changes.run != run {
             guard run == 0 else {
                 // The source restarted, and may know less than others.
                 (run, have) = (0, 0)
-                moveOn(sources)
-                ask(sources, at: now, into: &effects)
+                retry.moveOn(sources)
+                ask(retry.ask(sources, at: now), into: &effects)
                 return []
             }
             guard changes.from == 0 else { return [] }
@@ -117,13 +109,12 @@ struct Follower: Sendable {
         }
         if isEnd, have >= changes.newest {
             (completeAt, isLapsed) = (now, false)
-            isAnswered = true
-            askAt = now + Self.pause
+            retry.onAnswer(askingAgainIn: Self.pause, at: now)
         } else if isEnd {
-            ask(sources, at: now, into: &effects)
+            ask(retry.ask(sources, at: now), into: &effects)
         } else if changes.isLast {
             // A part before this one is late or lost.
-            askAt = now + Self.overtaking
+            retry.postpone(by: Self.overtaking, at: now)
         }
         return rows
     }
@@ -131,36 +122,20 @@ struct Follower: Sendable {
     /// The source has no place.
     mutating func refused(by node: NodeID, _ sources: [NodeID], at now: Instant, into effects: inout Effects)
     {
-        guard node == source, isFollowing else { return }
+        guard node == retry.source, isFollowing else { return }
         refusals += 1
-        moveOn(sources)
+        retry.moveOn(sources)
         if refusals < sources.count {
-            ask(sources, at: now, into: &effects)
+            ask(retry.ask(sources, at: now), into: &effects)
         } else {
             refusals = 0
-            isAnswered = true
-            askAt = now + Self.pause
+            retry.onAnswer(askingAgainIn: Self.pause, at: now)
         }
     }
 
-    private mutating func ask(_ sources: [NodeID], at now: Instant, into effects: inout Effects) {
-        isAnswered = false
-        askAt = now + patience
+    private mutating func ask(_ source: NodeID?, into effects: inout Effects) {
         early.removeAll()
-        if source.map({ !sources.contains($0) }) ?? true {
-            source = sources.first
-            (run, have) = (0, 0)
-        }
         guard let source else { return }
         effects.append(.send(to: source, FollowMessage.follow(topic, run: run, after: have).encoded))
-    }
-
-    /// Goes to the next source, which is asked from the beginning. If there is only one, it is asked again
-    /// from where it was.
-    private mutating func moveOn(_ sources: [NodeID]) {
-        silences = 0
-        guard let place = source.flatMap({ sources.firstIndex(of: $0) }), sources.count > 1 else { return }
-        source = sources[(place + 1) % sources.count]
-        (run, have) = (0, 0)
     }
 }

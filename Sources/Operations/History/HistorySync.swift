@@ -1,3 +1,4 @@
+import Membership
 package import GossipCore
 
 /// Copies the logbooks of other nodes, and lets them copy this node's.
@@ -5,7 +6,7 @@ package struct HistorySync: Sendable {
     package typealias Message = (to: NodeID, bytes: [UInt8])
 
     private struct Source: Sendable {
-        var askedAt: Instant?
+        var retry = Retry(timeouts: timeout...timeout)
         /// When it last answered, or became a source.
         var heardAt: Instant
         /// Whether its last answer held all that this node lacked.
@@ -18,7 +19,7 @@ package struct HistorySync: Sendable {
     private var sent = (second: UInt64(0), pages: 0)
 
     static let period = Instant.Span.seconds(2)
-    private static let retry = Instant.Span.milliseconds(400)
+    private static let timeout = Instant.Span.milliseconds(400)
     /// After this silence, readers no longer wait for a source.
     private static let patience = Instant.Span.seconds(3)
     private static let pagesPerAnswer = 32
@@ -42,8 +43,9 @@ package struct HistorySync: Sendable {
         return nodes.compactMap { node in
             guard let source = sources[node] else { return nil }
             let isBusy = !source.isExhausted && now - source.heardAt < Self.patience
-            let isDue = source.askedAt.map { now - $0 >= (isBusy ? Self.retry : Self.period) } ?? true
-            return isDue ? ask(node, at: now) : nil
+            sources[node]?.retry.wait = isBusy ? Self.timeout : Self.period
+            let due = sources[node]?.retry.askIfDue([node], at: now)
+            return due.map(question)
         }
     }
 
@@ -59,14 +61,16 @@ package struct HistorySync: Sendable {
             cursors[sender] = until
             sources[sender]?.heardAt = now
             sources[sender]?.isExhausted = rest == .nothing
-            return rest == .onRequest ? [ask(sender, at: now)] : []
+            guard rest == .onRequest, let source = sources[sender]?.retry.ask([sender], at: now) else {
+                return []
+            }
+            return [question(to: source)]
         case nil: return []
         }
     }
 
-    private mutating func ask(_ node: NodeID, at now: Instant) -> Message {
-        sources[node]?.askedAt = now
-        return (node, HistoryMessage.ask(after: cursors[node] ?? 0).encoded)
+    private func question(to node: NodeID) -> Message {
+        (node, HistoryMessage.ask(after: cursors[node] ?? 0).encoded)
     }
 
     private mutating func answer(_ cursor: UInt64, _ book: Logbook, at now: Instant) -> [HistoryMessage] {
