@@ -213,11 +213,10 @@ struct ShardClient: Sendable {
 }
 
 /// The answer to `/connect`.
-struct ConnectAnswer: Decodable {
+private struct ConnectAnswer: Decodable {
     var shardId: Int
     var maxShards: Int
     var sessionId: String
-    var sleepDuration: Double
     var standby: Bool?
 
     /// - Returns: nil for another document.

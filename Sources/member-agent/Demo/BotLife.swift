@@ -32,25 +32,23 @@ struct BotLife {
         (now - born).seconds.truncatingRemainder(dividingBy: period + length) > period
     }
 
-    /// The report of one shard.
-    /// - Parameter count: the number of shards that share the guilds.
-    mutating func report(sharing count: Int) -> BotShards.Report {
-        BotShards.Report(
-            guilds: (guilds / Double(count)).rounded(), latency: 0.06 + Double(random.below(90)) / 1_000)
+    /// The figures of one shard, as fields of a beat.
+    mutating func figures() -> String {
+        #","guild_count":\#(Int(guilds) / SampleBot.shardCount),"latency":\#(0.06 + Double(random.below(90)) / 1_000)"#
     }
 
     /// The current metrics.
     mutating func snapshot(
-        of shards: [(shard: Int, isUp: Bool)], at now: Instant = Clocks.monotonic()
+        of shards: [Int], at now: Instant = Clocks.monotonic()
     ) -> BotSnapshot {
         let own = ["cluster": identity]
         var snapshot = BotSnapshot()
         snapshot.gauge(
             "discord_shard_latency_seconds",
-            shards.map { (["shard": String($0.shard)], 0.06 + Double(random.below(90)) / 1_000) })
+            shards.map { (["shard": String($0)], 0.06 + Double(random.below(90)) / 1_000) })
         snapshot.gauge(
             "discord_shard_up",
-            shards.enumerated().map { (["shard": String($1.shard)], $1.isUp && $0 != reconnecting ? 1 : 0) })
+            shards.enumerated().map { (["shard": String($1)], $0 != reconnecting ? 1 : 0) })
         snapshot.gauge("discord_guilds", [(own, guilds)])
         snapshot.gauge("discord_cached_users", [(own, guilds * 31)])
         snapshot.gauge("discord_uptime_seconds", [(own, (now - born).seconds)])
@@ -78,6 +76,6 @@ struct BotLife {
         }
         if random.below(4) == 0 { failed += 1 }
         if random.below(10) == 0 { ratelimits += 1 }
-        reconnecting = random.below(12) == 0 ? random.below(BotShards.count) : nil
+        reconnecting = random.below(12) == 0 ? random.below(SampleBot.shardCount) : nil
     }
 }

@@ -11,7 +11,7 @@ enum Demo {
     /// Seconds; shorter than for real bots, so that a paused bot is soon shown as down.
     static let heartbeatInterval = 5.0
     /// Exactly as many as the bots run.
-    static let shards = regions.count * botsPerRegion * BotShards.count
+    static let shards = regions.count * botsPerRegion * SampleBot.shardCount
     /// Not a real secret: the demo binds only to loopback.
     static let shardSecret = "demo"
 
@@ -34,7 +34,7 @@ enum Demo {
                     log: log))
             services += [GossipService(gossip: gossip), agent.operations.historyService]
         }
-        services.append(SampleBots(bots: bots(at: agents), group: loops.http))
+        services.append(SampleBots(bots: bots(at: agents)))
         printAddresses(of: agents)
         try await Agent.serve(services, until: ending, log: log)
         for agent in agents { await agent.stop() }

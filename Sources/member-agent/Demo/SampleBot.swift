@@ -1,3 +1,5 @@
+import ShardRunner
+import GossipCore
 import FoundationEssentials
 import GossipRuntime
 import NIOCore
@@ -13,46 +15,30 @@ struct SampleBot: Sendable {
     let pausesAfter: Double?
 
     static let pauseSeconds = 30.0
+    static let shardCount = 4
 
     /// Runs until the task is cancelled.
-    func run(on group: any EventLoopGroup) async {
+    func run() async {
         var life = BotLife(identity: identity, seed: identity.utf8.reduce(7) { $0 &* 31 &+ UInt64($1) })
-        var shards = BotShards(identity: identity)
-        var connection: HTTPConnection?
+        let node = NodeClient(endpoint: home, token: nil)
+        var client = ShardClient(
+            nodes: [node], secret: Secret(Demo.shardSecret), instance: identity, cluster: identity)
+        var grants = [ShardGrant?](repeating: nil, count: Self.shardCount)
         var isRegistered = false
-        while !Task.isCancelled {
-            do {
-                if let pausesAfter, life.isPaused(every: pausesAfter, for: Self.pauseSeconds) {
-                    try await waitForInterval()
-                    continue
-                }
-                let open: HTTPConnection
-                if let connection, connection.isOpen {
-                    open = connection
-                } else {
-                    open = try await HTTPConnection.connect(to: home, on: group)
-                    connection = open
-                }
-                if !isRegistered {
-                    isRegistered = try await open.send(registration).status == 200
-                }
-                life.advance()
-                try await shards.renew(on: open) { _ in life.report(sharing: BotShards.count) }
-                let answer = try await open.send(heartbeat(life.snapshot(of: shards.status())))
-                if answer.status == 404 { isRegistered = false }
-            } catch is CancellationError {
-                break
-            } catch {
-                // The node is down or restarting: try again at the next heartbeat, as real bots do.
-                connection = nil
+        repeat {
+            if let pausesAfter, life.isPaused(every: pausesAfter, for: Self.pauseSeconds) { continue }
+            if !isRegistered { isRegistered = (try? await node.send(registration))?.status == 200 }
+            life.advance()
+            for place in grants.indices {
+                if grants[place] == nil { grants[place] = try? await client.connect(place) }
+                guard let grant = grants[place] else { break }
+                client.figures = life.figures()
+                let answer = await client.ask(.beat(session: grant.session, .connected, within: .seconds(4)))
+                if case .refused(let refusal) = answer, !refusal.isOfNode { grants[place] = nil }
             }
-            try? await waitForInterval()
-        }
-        await connection?.close()
-    }
-
-    private func waitForInterval() async throws {
-        try await Task.sleep(for: .seconds(Demo.heartbeatInterval))
+            let snapshot = life.snapshot(of: grants.compactMap { $0?.shard }.sorted())
+            if (try? await node.send(heartbeat(snapshot)))?.status == 404 { isRegistered = false }
+        } while (try? await Task.sleep(for: .seconds(Demo.heartbeatInterval))) != nil
     }
 
     private var registration: HTTPRequest {
@@ -79,7 +65,7 @@ struct SampleBot: Sendable {
         var snapshot: BotSnapshot
     }
 
-    static func encode(_ value: some Encodable) -> [UInt8] {
+    private static func encode(_ value: some Encodable) -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.keyEncodingStrategy = .convertToSnakeCase
         return (try? encoder.encode(value)).map { Array($0) } ?? []

@@ -1,10 +1,8 @@
-import NIOCore
 import ServiceLifecycle
 
 /// Runs the sample bots until the demo ends.
 struct SampleBots: Service {
     let bots: [SampleBot]
-    let group: any EventLoopGroup
 
     static let stagger = Duration.milliseconds(250)
 
@@ -15,7 +13,7 @@ struct SampleBots: Service {
                     tasks.addTask {
                         // Staggered, so that bot 1 becomes cluster #1.
                         try? await Task.sleep(for: Self.stagger * position)
-                        await bot.run(on: group)
+                        await bot.run()
                     }
                 }
             }
