@@ -39,15 +39,15 @@ let package = Package(
     ],
     targets: [
         .systemLibrary(
-            name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
+            name: "CRollcallSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
         .systemLibrary(
-            name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
-        .systemLibrary(name: "CProcess"),
-        .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+            name: "CRollcallSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
+        .systemLibrary(name: "CRollcallProcess"),
+        .systemLibrary(name: "CRollcallZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
         .target(
             name: "GossipCore",
             dependencies: [
-                "CSodium",
+                "CRollcallSodium",
                 .product(name: "DequeModule", package: "swift-collections"),
                 .product(name: "HeapModule", package: "swift-collections"),
                 .product(name: "OrderedCollections", package: "swift-collections"),
@@ -57,7 +57,7 @@ let package = Package(
         .target(
             name: "GossipRuntime",
             dependencies: [
-                "CSodium", "CSQLite", "GossipCore",
+                "CRollcallSodium", "CRollcallSQLite", "GossipCore",
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
@@ -78,7 +78,7 @@ let package = Package(
         .target(
             name: "ShardRunner",
             dependencies: [
-                "CProcess", "GossipCore", "GossipRuntime", "Membership", "Sharding",
+                "CRollcallProcess", "GossipCore", "GossipRuntime", "Membership", "Sharding",
                 .product(name: "SystemPackage", package: "swift-system"),
             ],
             exclude: ["README.md"],
@@ -101,14 +101,14 @@ let package = Package(
             exclude: ["README.md"],
             swiftSettings: strict),
         .target(
-            name: "Calls", dependencies: ["CSodium", "GossipCore", "Membership", "Sharding"],
+            name: "Calls", dependencies: ["CRollcallSodium", "GossipCore", "Membership", "Sharding"],
             exclude: ["README.md"], swiftSettings: strict),
         .target(
             name: "CViewerAssets", exclude: ["page"]),
         .target(
             name: "ViewerHTTP",
             dependencies: [
-                "CViewerAssets", "CZlib", "GossipCore", "Membership", "Operations", "Sharding",
+                "CViewerAssets", "CRollcallZlib", "GossipCore", "Membership", "Operations", "Sharding",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOExtras", package: "swift-nio-extras"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
@@ -119,12 +119,12 @@ let package = Package(
             exclude: ["README.md"],
             swiftSettings: strict),
         .plugin(name: "CommitStamp", capability: .buildTool(), path: "Sources/CommitStamp"),
-        .target(name: "BuildInfo", swiftSettings: strict, plugins: ["CommitStamp"]),
+        .target(name: "RollcallCommit", swiftSettings: strict, plugins: ["CommitStamp"]),
         .executableTarget(
             name: "member-agent",
             dependencies: [
-                "BuildInfo", "Calls",
-                "CSodium", "GossipCore", "GossipRuntime", "Membership", "Operations", "Sharding",
+                "RollcallCommit", "Calls",
+                "CRollcallSodium", "GossipCore", "GossipRuntime", "Membership", "Operations", "Sharding",
                 "ShardRunner",
                 "ViewerHTTP",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -160,7 +160,7 @@ let package = Package(
         .executableTarget(
             name: "bench",
             dependencies: [
-                "CSodium", "GossipCore",
+                "CRollcallSodium", "GossipCore",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ],
             path: "simulations/bench",
@@ -178,7 +178,7 @@ let package = Package(
         // The load generator of scripts/bench-argus.py.
         .executableTarget(name: "load", path: "simulations/load"),
         .testTarget(
-            name: "GossipCoreTests", dependencies: ["GossipCore", "Simulation", "CSodium"],
+            name: "GossipCoreTests", dependencies: ["GossipCore", "Simulation", "CRollcallSodium"],
             swiftSettings: testing),
         .testTarget(
             name: "GossipRuntimeTests",
@@ -198,7 +198,7 @@ let package = Package(
         .testTarget(
             name: "ViewerHTTPTests",
             dependencies: [
-                "CZlib", "GossipCore", "Membership", "Operations", "Sharding", "ViewerHTTP",
+                "CRollcallZlib", "GossipCore", "Membership", "Operations", "Sharding", "ViewerHTTP",
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),

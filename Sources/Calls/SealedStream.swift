@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 package import GossipCore
 
 /// One end of a TCP connection between two nodes (docs/protocol.md, Calls).

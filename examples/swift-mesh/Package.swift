@@ -12,8 +12,7 @@ let package = Package(
         .executableTarget(
             name: "Example",
             dependencies: [
-                .product(name: "GossipCore", package: "rollcall"),
-                .product(name: "GossipRuntime", package: "rollcall"),
+                .product(name: "GossipRuntime", package: "rollcall")
             ])
     ]
 )

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// Seals and opens with libsodium alone, in existing buffers.
 struct BareSodium {

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// Lets the nodes of further hosts become voters. It is a part of the join code: a key, and the statement of a voter that
 /// this key may admit nodes.

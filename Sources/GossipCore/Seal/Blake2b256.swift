@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// BLAKE2b with a result of 256 bits (RFC 7693), for content of which only the hash is kept.
 package enum Blake2b256 {

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// The secret that all nodes of a mesh share: 32 bytes for XChaCha20-Poly1305.
 public struct GroupKey: Sendable {

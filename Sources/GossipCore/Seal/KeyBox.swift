@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// A group key on its way from one node to another. Only the receiver can open the box, and it knows who sealed it
 /// (libsodium's `crypto_box`: X25519, XSalsa20 and Poly1305).

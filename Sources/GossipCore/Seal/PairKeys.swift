@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// A message of the domain that only its receiver can read, and that proves its sender. All members have the group key, so
 /// the seal of a datagram proves only that some member sent it.

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// Starts libsodium. Until then it would use its portable implementations, and not the fastest ones for this
 /// processor.

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// The key that XChaCha20 derives from a group key and the first 16 bytes of a nonce (HChaCha20;
 /// draft-irtf-cfrg-xchacha, 2.3). These bytes are the boot id, so all datagrams of a boot have the same

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// The Ed25519 key pair of a node. With it the node votes, and opens what is meant for it alone.
 package struct SigningKey: Sendable {

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// The public half of a node's Ed25519 key. The node's id follows from it.
 package struct VoterKey: Hashable, Sendable {

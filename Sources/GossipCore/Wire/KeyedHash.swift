@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// The hash of keys and versions in reconciliation: SipHash-2-4 (Aumasson, Bernstein 2012) with a fixed,
 /// public key. All nodes compute the same hash from the same bytes.

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 
 /// Base64 (RFC 4648, section 4) for keys, in constant time through libsodium.
 package enum Base64 {

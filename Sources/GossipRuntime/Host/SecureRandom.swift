@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 package import GossipCore
 
 /// Random bytes for keys and boot ids, from the system through libsodium.

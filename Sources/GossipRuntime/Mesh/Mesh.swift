@@ -1,5 +1,5 @@
 public import FoundationEssentials
-public import GossipCore
+@_exported public import GossipCore
 public import Logging
 import NIOCore
 import NIOPosix

@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 package import GossipCore
 
 /// The Ed25519 key of a node. It identifies the node for good and signs its votes (docs/voting.md).

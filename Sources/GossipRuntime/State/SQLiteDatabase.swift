@@ -1,4 +1,4 @@
-import CSQLite
+import CRollcallSQLite
 
 /// A connection to an SQLite file, with the few operations that the store needs.
 package final class SQLiteDatabase {

@@ -1,4 +1,4 @@
-import CSQLite
+import CRollcallSQLite
 
 /// An error of SQLite, with its code and message.
 package struct SQLiteError: Error, CustomStringConvertible {

@@ -1,4 +1,4 @@
-import CSQLite
+import CRollcallSQLite
 
 /// A prepared statement. Parameters and columns count from zero here.
 package final class SQLiteStatement {

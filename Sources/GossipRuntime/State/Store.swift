@@ -1,4 +1,4 @@
-import CSQLite
+import CRollcallSQLite
 package import GossipCore
 
 /// The durable state of a node in SQLite: its incarnation, its votes, the entries of the map and the

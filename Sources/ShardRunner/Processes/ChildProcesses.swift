@@ -1,4 +1,4 @@
-import CProcess
+import CRollcallProcess
 
 #if canImport(Glibc)
     import Glibc

@@ -1,4 +1,4 @@
-import CProcess
+import CRollcallProcess
 package import GossipCore
 package import GossipRuntime
 import SystemPackage

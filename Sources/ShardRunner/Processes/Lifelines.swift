@@ -1,4 +1,4 @@
-import CProcess
+import CRollcallProcess
 import Synchronization
 
 #if canImport(Glibc)

@@ -1,4 +1,4 @@
-import CProcess
+import CRollcallProcess
 import GossipCore
 import GossipRuntime
 import SystemPackage

@@ -1,4 +1,4 @@
-import CProcess
+import CRollcallProcess
 import GossipRuntime
 import SystemPackage
 

@@ -1,4 +1,4 @@
-import CZlib
+import CRollcallZlib
 
 /// Compresses to gzip (RFC 1952) with zlib.
 enum Gzip {

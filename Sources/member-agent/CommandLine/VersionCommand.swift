@@ -1,5 +1,5 @@
 import ArgumentParser
-import BuildInfo
+import RollcallCommit
 import Membership
 
 /// `--version` prints the bare number, because scripts read it.

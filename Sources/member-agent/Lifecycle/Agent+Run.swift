@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 import GossipRuntime
 import Logging
 import NIOCore

@@ -1,5 +1,5 @@
 import Sharding
-import BuildInfo
+import RollcallCommit
 import GossipCore
 import GossipRuntime
 import Logging

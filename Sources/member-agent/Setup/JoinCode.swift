@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 import FoundationEssentials
 import GossipCore
 import GossipRuntime

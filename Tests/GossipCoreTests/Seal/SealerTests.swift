@@ -1,4 +1,4 @@
-import CSodium
+import CRollcallSodium
 import Testing
 
 @testable import GossipCore

@@ -1,4 +1,4 @@
-import CZlib
+import CRollcallZlib
 
 /// Decompresses a body.
 enum Inflated {

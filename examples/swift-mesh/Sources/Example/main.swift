@@ -1,5 +1,4 @@
 // Three members form a mesh, share a value, and see one of them die. Real members would each run on a host of their own.
-import GossipCore
 import GossipRuntime
 
 let key = GroupKey.random()
