@@ -1,7 +1,9 @@
+import NIOPosix
+import NIOSSL
+import AsyncHTTPClient
 import NIOCore
 import NIOHTTP1
 
-/// A request to send over an `HTTPConnection`.
 struct HTTPRequest: Sendable {
     var method: HTTPMethod = .GET
     var path = "/"
@@ -20,65 +22,46 @@ struct HTTPResponse: Sendable {
     var text: String { String(decoding: body, as: UTF8.self) }
 }
 
-/// Matches the answers on a connection with their requests. HTTP/1.1 answers in order.
-final class HTTPExchangeHandler: ChannelDuplexHandler {
-    typealias InboundIn = NIOHTTPClientResponseFull
-    typealias OutboundIn = Exchange
-    typealias OutboundOut = HTTPClientRequestPart
+extension HTTPClient.Configuration {
+    /// HTTP/1.1 without redirects or retries.
+    init(tls: TLSConfiguration?, connectTimeout: TimeAmount, proxy: Proxy? = nil) {
+        self.init(
+            tlsConfiguration: tls, redirectConfiguration: .disallow, timeout: .init(connect: connectTimeout),
+            proxy: proxy)
+        connectionPool.retryConnectionEstablishment = false
+        httpVersion = .http1Only
+    }
+}
 
-    struct Exchange: Sendable {
-        var request: HTTPRequest
-        var host: String
-        var answer: EventLoopPromise<HTTPResponse>
+extension HTTPRequest {
+    /// Sends it on a connection of its own, without a proxy.
+    /// - Parameter origin: such as `http://127.0.0.1:9190`.
+    func send(
+        to origin: String, tls: TransportSecurity?, connectTimeout: TimeAmount, within limit: TimeAmount
+    ) async throws -> HTTPResponse {
+        let client = HTTPClient(
+            eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
+            configuration: .init(tls: tls?.configuration, connectTimeout: connectTimeout))
+        // The answer does not wait for the connection to close.
+        defer { client.shutdown().whenComplete { _ in withExtendedLifetime(client) {} } }
+        // The view of 5,000 clusters has 4 MB.
+        return try await send(to: origin + path, with: client, answerBytesMax: 64 << 20, within: limit)
     }
 
-    private let trouble: ConnectionTrouble
-    private var waiting = CircularBuffer<EventLoopPromise<HTTPResponse>>()
-
-    init(_ trouble: ConnectionTrouble) { self.trouble = trouble }
-
-    func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-        let exchange = unwrapOutboundIn(data)
-        waiting.append(exchange.answer)
-        var head = HTTPRequestHead(
-            version: .http1_1, method: exchange.request.method, uri: exchange.request.path,
-            headers: ["Host": exchange.host])
-        head.headers.add(contentsOf: exchange.request.headers)
-        if let token = exchange.request.token {
-            head.headers.add(name: "Authorization", value: "Bearer " + token)
-        }
-        if exchange.request.method == .POST {
-            head.headers.add(name: "Content-Type", value: "application/json")
-            head.headers.add(name: "Content-Length", value: String(exchange.request.body.count))
-        }
-        context.write(wrapOutboundOut(.head(head)), promise: nil)
-        if !exchange.request.body.isEmpty {
-            let body = context.channel.allocator.buffer(bytes: exchange.request.body)
-            context.write(wrapOutboundOut(.body(.byteBuffer(body))), promise: nil)
-        }
-        context.write(wrapOutboundOut(.end(nil)), promise: promise)
-    }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let full = unwrapInboundIn(data)
-        guard let answer = waiting.popFirst() else { return context.close(promise: nil) }
-        let body = full.body.map { Array($0.readableBytesView) } ?? []
-        answer.succeed(
-            HTTPResponse(status: Int(full.head.status.code), headers: full.head.headers, body: body))
-    }
-
-    func channelInactive(context: ChannelHandlerContext) {
-        failAll(ChannelError.eof)
-        context.fireChannelInactive()
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        trouble.note(error)
-        failAll(error)
-        context.close(promise: nil)
-    }
-
-    private func failAll(_ error: any Error) {
-        while let answer = waiting.popFirst() { answer.fail(error) }
+    func send(to url: String, with client: HTTPClient, answerBytesMax: Int, within limit: TimeAmount)
+        async throws -> HTTPResponse
+    {
+        var outgoing = try HTTPClient.Request(url: url, method: method, headers: headers)
+        if let token { outgoing.headers.add(name: "Authorization", value: "Bearer " + token) }
+        if method == .POST { outgoing.headers.add(name: "Content-Type", value: "application/json") }
+        if !body.isEmpty { outgoing.body = .bytes(body) }
+        // Unlike that of the async interface, this deadline covers the body too.
+        let task = client.execute(
+            request: outgoing, delegate: ResponseAccumulator(request: outgoing, maxBodySize: answerBytesMax),
+            deadline: .now() + limit)
+        let answer = try await task.get()
+        return HTTPResponse(
+            status: Int(answer.status.code), headers: answer.headers,
+            body: answer.body.map { Array(buffer: $0) } ?? [])
     }
 }

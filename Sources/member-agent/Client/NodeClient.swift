@@ -1,3 +1,5 @@
+import SystemPackage
+import AsyncHTTPClient
 import FoundationEssentials
 import GossipRuntime
 import NIOCore
@@ -72,19 +74,14 @@ struct NodeClient: Sendable {
         -> HTTPResponse
     {
         let tls = try protection()
-        let connection: HTTPConnection
         do {
-            connection = try await connect(tls, within: min(limit, .seconds(3)))
-        } catch {
+            return try await request.send(
+                to: "\(tls == nil ? "http" : "https")://\(endpoint)", tls: tls,
+                connectTimeout: min(limit, .seconds(3)), within: limit)
+        } catch let error where Self.isOfConnecting(error) {
             throw .failed(
                 "No node answers at \(endpoint). Start member-agent there, or set --http to a running node.")
-        }
-        do {
-            let answer = try await connection.send(request, within: limit)
-            await connection.close()
-            return answer
         } catch {
-            await connection.close()
             throw .failed("The node at \(endpoint) gave no answer. " + advice(error))
         }
     }
@@ -111,13 +108,15 @@ struct NodeClient: Sendable {
         }
     }
 
-    private func connect(
-        _ tls: TransportSecurity?, within limit: TimeAmount
-    ) async throws -> HTTPConnection {
-        let host = endpoint.host
-        return try await HTTPConnection.connect(
-            to: endpoint, on: MultiThreadedEventLoopGroup.singleton, within: limit
-        ) { try tls?.protect($0, to: host) }
+    private static func isOfConnecting(_ error: any Error) -> Bool {
+        // For an IP address the system's error comes as it is. Only an open connection can be reset.
+        if let error = error as? IOError {
+            return ![.connectionReset, .brokenPipe].contains(Errno(rawValue: error.errnoCode))
+        }
+        if let error = error as? HTTPClientError {
+            return [.connectTimeout, .getConnectionFromPoolTimeout, .invalidURL].contains(error)
+        }
+        return error is NIOConnectionError
     }
 
     static func decode<Value: Decodable>(_ type: Value.Type, from response: HTTPResponse) throws(Failure)

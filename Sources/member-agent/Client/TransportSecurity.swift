@@ -4,6 +4,7 @@ import NIOSSL
 
 /// TLS for connections to other services and to nodes.
 struct TransportSecurity: Sendable {
+    let configuration: TLSConfiguration
     private let context: NIOSSLContext
 
     /// - Parameters:
@@ -17,6 +18,7 @@ struct TransportSecurity: Sendable {
         configuration.minimumTLSVersion = .tlsv12
         configuration.applicationProtocols = ["http/1.1"]
         if !checksServer { configuration.certificateVerification = .none }
+        self.configuration = configuration
         context = try NIOSSLContext(configuration: configuration)
     }
 

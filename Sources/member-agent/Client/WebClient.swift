@@ -43,17 +43,16 @@ struct WebClient: Sendable {
         let inherited = environment["SSL_CERT_FILE"].flatMap { FileAccess.exists($0) ? $0 : nil }
         tls.additionalTrustRoots = [inherited, authorityFile].compactMap { $0.map { .file($0) } }
         let proxy = try OutboundProxy(environment).proxy(for: origin)
-        var configuration = HTTPClient.Configuration(
-            tlsConfiguration: tls, redirectConfiguration: .disallow,
-            timeout: .init(connect: Self.connectTimeout), proxy: proxy)
-        configuration.connectionPool.retryConnectionEstablishment = false
-        configuration.httpVersion = .http1Only
+        let configuration = HTTPClient.Configuration(
+            tls: tls, connectTimeout: Self.connectTimeout, proxy: proxy)
         let way = proxy.map { ", through the proxy \($0.host):\($0.port)" } ?? ""
         return try await HTTPClient.withHTTPClient(eventLoopGroup: group, configuration: configuration) {
             client in
             try await body { request, address in
                 do {
-                    return try await exchange(request, address, client)
+                    return try await request.send(
+                        to: "\(address)\(address.path)", with: client, answerBytesMax: answerBytesMax,
+                        within: Self.answerTimeout)
                 } catch let error as HTTPClientError {
                     throw Trouble(description: error.shortDescription + way)
                 } catch {
@@ -61,24 +60,5 @@ struct WebClient: Sendable {
                 }
             }
         }
-    }
-
-    private func exchange(_ request: HTTPRequest, _ address: WebAddress, _ client: HTTPClient) async throws
-        -> HTTPResponse
-    {
-        var outgoing = try HTTPClient.Request(
-            url: "\(address)\(address.path)", method: request.method, headers: request.headers)
-        if !request.body.isEmpty {
-            outgoing.headers.add(name: "Content-Type", value: "application/json")
-            outgoing.body = .bytes(request.body)
-        }
-        // Unlike that of the async interface, this deadline covers the body too.
-        let task = client.execute(
-            request: outgoing, delegate: ResponseAccumulator(request: outgoing, maxBodySize: answerBytesMax),
-            deadline: .now() + Self.answerTimeout)
-        let answer = try await task.get()
-        return HTTPResponse(
-            status: Int(answer.status.code), headers: answer.headers,
-            body: answer.body.map { Array(buffer: $0) } ?? [])
     }
 }

@@ -1,8 +1,8 @@
+import AsyncHTTPClient
 import FoundationEssentials
 import GossipCore
 import NIOCore
 import NIOHTTP1
-import NIOPosix
 import ShardRunner
 import Synchronization
 
@@ -101,20 +101,17 @@ final class HealthCheck {
         _ address: WebAddress, _ security: TransportSecurity?, within limit: TimeAmount
     ) async -> ProgramHealth.CheckResult {
         do {
-            let connection = try await HTTPConnection.connect(
-                host: address.host, port: address.port, authority: address.authority,
-                on: MultiThreadedEventLoopGroup.singleton, within: limit,
-                answerBytesMax: HTTPConnection.answerBytesMax
-            ) { try security?.protect($0, to: address.host) }
-            defer { Task { await connection.close() } }
-            let answer = try await connection.send(
-                HTTPRequest(path: address.path.isEmpty ? "/" : address.path), within: limit)
+            let answer = try await HTTPRequest(path: address.path).send(
+                to: "\(address)", tls: security, connectTimeout: limit, within: limit)
             if (200..<300).contains(answer.status) { return .passed }
             let decoder = JSONDecoder()
             decoder.keyDecodingStrategy = .convertFromSnakeCase
             return .failed(
                 closeCode: (try? decoder.decode(FailureBody.self, from: Data(answer.body)))?.closeCode)
-        } catch ChannelError.connectTimeout {
+        } catch let error as HTTPClientError
+            where [.deadlineExceeded, .connectTimeout, .tlsHandshakeTimeout, .getConnectionFromPoolTimeout]
+            .contains(error)
+        {
             return .timedOut
         } catch {
             return .failed(closeCode: nil)
