@@ -175,7 +175,7 @@ let package = Package(
             ],
             path: "simulations/Fuzzing",
             swiftSettings: strict),
-        // The load generator of scripts/bench-argus.py.
+        // The load generator of benchmarks/bench_argus.py.
         .executableTarget(name: "load", path: "simulations/load"),
         .testTarget(
             name: "GossipCoreTests", dependencies: ["GossipCore", "Simulation", "CRollcallSodium"],

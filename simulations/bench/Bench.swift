@@ -14,7 +14,7 @@ import GossipCore
 /// - Each round runs all stages over 1,000 new datagrams, so that all stages see the same state of the machine. The
 ///   time is the thread's processor time, so that other processes matter less. Each result is the median of all
 ///   rounds, after a tenth as many to warm up.
-/// - `scripts/bench-core` runs it in release mode.
+/// - `benchmarks/run core` runs it in release mode.
 @main
 struct Bench: ParsableCommand {
     static let configuration = CommandConfiguration(
