@@ -589,7 +589,7 @@ FIELDS = [(name, field) for name in ("POST /fleet/register", "POST /fleet/heartb
 def test_the_node_reads_each_documented_field_of_a_body(bench, name, field):
     """The node refuses or drops a long list in each field, and names the field."""
     is_dropped = name == "POST /beat" and field in ("loop_delay", "gateway_state", "close_code", "hung_seconds", "extra",
-                                                    "rest_limit", "rest_demand")
+                                                    "rest_limit", "rest_demand", "has_gate", "loading_guilds", "standby_for")
     session = bench.session(bench.node) if is_dropped else "reader"
     answer = ask(bench.node, name, body={"identity": "reader", "session_id": session} | {field: ["x" * 17_000]})
     if is_dropped:

@@ -19,11 +19,8 @@ struct ShardMessageTests {
         standby.switching = Switching(shards: 0)
         standby.switching?.readyFor = 16
         standby.switching?.since = 1_800_000_000_000
-        var gated = report
-        (gated.hasGate, gated.loadingGuilds, gated.standby) = (true, .max, StandbyReport(shards: 16_384))
-        gated.standby?.cluster = .max
         let questions: [ShardQuestion] = [
-            .beat(session, gated), .switchOver(session, from: 1_800_000_000_000),
+            .switchOver(session, from: 1_800_000_000_000),
             .succeed(3, since: WallTime(milliseconds: 7), StandbyOrder(serial: .max, node: node)),
             .beat(session, standby), .connect(session, instance: 0, cluster: 0, can: .standBy),
             .resize(16, .live),
@@ -70,6 +67,20 @@ struct ShardMessageTests {
             #expect(ShardMessage(encoded: bytes) == message)
             #expect(bytes.count <= Limits.messageBytesMax)
             #expect(MessageKind(of: bytes) == .shards)
+        }
+    }
+
+    @Test("The readiness of a process is a tail, which a node of the first level does not get")
+    func readiness() {
+        var gated = SessionReport()
+        (gated.hasGate, gated.loadingGuilds, gated.standby) = (true, .max, StandbyReport(shards: 16_384))
+        gated.standby?.cluster = .max
+        let message = ShardMessage.question(1, application, .beat(session, gated))
+        #expect(ShardMessage(encoded: message.encoded) == message)
+        #expect(message.atFirstLevel == .question(1, application, .beat(session, SessionReport())))
+        #expect(message.encoded.starts(with: message.atFirstLevel.encoded))
+        for count in message.encoded.indices {
+            #expect(ShardMessage(encoded: Array(message.encoded.prefix(count))) != message)
         }
     }
 
