@@ -2480,8 +2480,8 @@ components:
         actions:
           type: array
           description: >-
-            The actions of all nodes: failed rolling restarts and interrupted actions of the last day, then running ones in the
-            order of their turns. `/v1/action` at `node` has the details, and other failures.
+            The actions of all nodes: failed and interrupted ones of the last day, then running ones in the
+            order of their turns. `/v1/action` at `node` has the details.
           items:
             type: object
             required: [kind, state, node]
@@ -2490,7 +2490,7 @@ components:
               state: {enum: [running, failed, interrupted], description: An action is interrupted if its node is gone.}
               node: {type: string}
               application: {type: string}
-              started_at: {type: string, format: date-time, description: Only for a rolling restart.}
+              started_at: {type: string, format: date-time, description: For a failure or a rolling restart.}
               granted_shards: {type: integer, description: The shards that got a new holder since then.}
             additionalProperties: false
         elsewhere:

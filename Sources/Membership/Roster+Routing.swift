@@ -119,6 +119,7 @@ extension Roster {
         case .leadRestart(let application, let state):
             noticeBoard.lead(application, state, at: moment.wall, into: &effects)
         case .ticket(let ticket): noticeBoard.change(\.ticket, to: ticket, into: &effects)
+        case .actionEnded(let result): noticeBoard.change(\.lastAction, to: result, into: &effects)
         case .clusterIdle(let identity, let isIdle):
             if meshLevel.level >= Feature.extensibleFormats.level {
                 clusters.mark(identity, isIdle: isIdle, into: &effects)

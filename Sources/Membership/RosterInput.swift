@@ -47,6 +47,7 @@ package enum RosterInput {
     case leadRestart(ApplicationID, RestartState)
     /// This node waits for its turn to act, or has it; nil when its action is over.
     case ticket(ActionTicket?)
+    case actionEnded(ActionResult)
     /// Whether the bot of a cluster is without a shard, because it gave its shards back or waits as a spare.
     case clusterIdle(identity: String, Bool)
     /// A message of this node's `Historian` for that of another.

@@ -61,13 +61,14 @@ def test_an_action_whose_node_has_stopped_is_shown_as_interrupted(running, open_
 
 
 def test_the_leading_node_says_why_the_restart_of_one_shard_failed(running, open_view):
-    leader, _, holder = running
+    leader, other, holder = running
     begin(leader, f"{RESTART}?shard=0&soak=1h")
     eventually("it soaks", lambda: "to stay up" in leader.native("/v1/action")["message"], within=60)
     holder.is_stopped = True
     row = open_view(leader).page.locator(".actions > li")
     expect(row).to_contain_text(["The restart of shard 0 at node-0 failed"])
     expect(row).to_contain_text(["has lost it again"])
+    expect(open_view(other).page.locator(".actions > li")).to_contain_text(["The restart at node-0 failed"])
 
 
 def test_the_title_shows_an_outage_on_other_pages_and_in_a_hidden_tab(running, open_view):

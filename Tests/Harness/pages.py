@@ -36,9 +36,6 @@ class View:
         # The browser itself reports a failed request if the node was killed, or if a token was missing.
         if "Failed to load resource" in message.text and (self.is_node_mortal or "401" in message.text):
             return
-        # A node that has led no action answers 404.
-        if "404" in message.text and urlsplit(message.location["url"]).path.endswith("/v1/action"):
-            return
         self.errors.append(f"{message.type}: {message.text}")
 
     def _asked(self, request: Request) -> None:

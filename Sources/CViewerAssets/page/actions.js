@@ -4,9 +4,8 @@
 import { sign, since } from "./parts.js";
 import * as places from "./places.js";
 import { h } from "./tree.js";
-import { count, now, plural } from "./words.js";
+import { count, plural } from "./words.js";
 
-const failureShownMilliseconds = 86400000;
 const stateWords = { running: "is under way", failed: "failed", interrupted: "was interrupted" };
 
 // `own` is the answer of `v1/action`, or null.
@@ -19,13 +18,9 @@ export function actionSection(overview, own) {
 
 function withOwn({ actions = [], node }, own) {
   if (own === null) return actions;
-  const isRolling = own.kind === "restart" && own.shard_id === undefined;
-  const announced = actions.find((it) => it.node === node && it.kind === own.kind && it.state === own.state
-    && (it.state === "running" || isRolling && Date.parse(it.started_at) >= Date.parse(own.started_at)));
-  if (announced) return actions.map((it) => (it === announced ? { ...own, ...it } : it));
-  // A failed rolling restart that is not announced was refused, or a later one has replaced it.
-  const hasFailed = own.state === "failed" && !isRolling && now() - Date.parse(own.started_at) < failureShownMilliseconds;
-  return hasFailed ? [{ ...own, node }, ...actions] : actions;
+  const isOwn = (it) => it.node === node && it.kind === own.kind && it.state === own.state
+    && (it.state === "running" || it.started_at === own.started_at);
+  return actions.map((it) => (isOwn(it) ? { ...own, ...it } : it));
 }
 
 // The coordinator carries out a resize after the command has ended.

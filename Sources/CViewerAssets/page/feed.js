@@ -36,7 +36,6 @@ export class Feed {
   #newestEvent = null;
   #cursor = null;
   #overviewAt = 0;
-  #actionAt = 0;
   #askedAt = 0;
   #timer = null;
   #dueAt = Infinity;
@@ -194,10 +193,7 @@ export class Feed {
   // Most nodes lead no action, and the read limit counts every request.
   async #askAction() {
     const { actions = [], node } = this.overview;
-    const isActive = actions.some((it) => it.node === node) || ["running", "failed"].includes(this.action?.state);
-    if (!isActive && Date.now() - this.#actionAt < idlePause) return;
-    this.action = await get("v1/action", true);
-    this.#actionAt = this.#askedAt;
+    this.action = actions.some((it) => it.node === node) ? await get("v1/action", true) : null;
   }
 
   async #askFleet(place) {

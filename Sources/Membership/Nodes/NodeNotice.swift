@@ -23,6 +23,7 @@ package import Sharding
 /// host             with flag 32 (`HostReport`)
 /// ticket           with flag 64 (`ActionTicket`)
 /// main region      with flag 128: varint length, UTF-8
+/// last action      there 1, then `ActionResult`; absent without one
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -48,6 +49,7 @@ package struct NodeNotice: Hashable, Sendable {
     package var restart: RestartOrder?
     package var host = HostReport()
     package var ticket: ActionTicket?
+    package var lastAction: ActionResult?
     package var mainRegion: String?
     /// What the node promises to the bots that hold shards.
     package var terms = ShardTerms()
@@ -152,6 +154,9 @@ extension NodeNotice {
             if hasReport { host.write(to: &writer, textBytes: hostTextBytes) }
             ticket?.write(to: &writer)
             if let mainRegion { writer.text(mainRegion, max: Limits.nameBytesMax) }
+            if lastAction != nil, level >= Feature.actionsInTurn.level {
+                writer.optional(lastAction) { $1.write(to: &$0) }
+            }
         }
         return writer.bytes
     }
@@ -199,6 +204,9 @@ extension NodeNotice {
         if flags & 64 != 0, level >= Feature.actionsInTurn.level { ticket = ActionTicket(from: &reader) }
         if flags & 128 != 0, level >= Feature.regions.level {
             mainRegion = reader.text(max: Limits.nameBytesMax)
+        }
+        if level >= Feature.actionsInTurn.level {
+            lastAction = reader.optional { ActionResult(from: &$0) }?.value
         }
     }
 

@@ -1,7 +1,6 @@
 import GossipCore
 import Membership
 import Operations
-import Sharding
 
 /// `GET /v1/overview`: a summary of the mesh with what is wrong, the fleets and the latest events. Its size does not grow
 /// with the number of clusters.
@@ -100,75 +99,6 @@ enum OverviewDocument {
                     json.field("http", member.record.http?.description)
                 }
             }
-        }
-    }
-}
-
-/// An action as every node knows it, from the announcement of the node that leads it.
-private struct AnnouncedAction {
-    enum State: String { case running, failed, interrupted }
-
-    var kind: ActionTicket.Kind
-    var state: State
-    var node: String
-    var pool: ShardPool?
-    /// Only a rolling restart announces it.
-    var startedAt: WallTime?
-
-    /// Failures of the last day, then the running actions in the order of their turns.
-    static func all(in picture: FleetPicture) -> [AnnouncedAction] {
-        let nodes = picture.members.map(\.record)
-        let tickets: [ActionTicket?] = picture.nodeNotices.values(of: nodes) { $0.ticket }
-        let orders: [RestartOrder?] = picture.nodeNotices.values(of: nodes) { $0.restart }
-        func isRecent(_ time: WallTime) -> Bool {
-            picture.generatedAt.age(of: time) < HistoryQuery.dayMilliseconds
-        }
-        func isLatest(_ order: RestartOrder) -> Bool {
-            !orders.compactMap { $0 }
-                .contains { $0.application == order.application && $0.serial > order.serial }
-        }
-        var found: [(turn: UInt32, action: AnnouncedAction)] = []
-        for (index, member) in picture.members.enumerated() where member.record.state != .forgotten {
-            func add(_ kind: ActionTicket.Kind, _ state: State, _ id: ApplicationID?, _ start: WallTime?) {
-                let pool = picture.pools.first { $0.application == id }
-                let action = AnnouncedAction(
-                    kind: kind, state: state, node: member.record.name, pool: pool, startedAt: start)
-                let turn: UInt32 = tickets[index]?.number ?? 0
-                found.append((turn: state == .running ? turn : 0, action: action))
-            }
-            let isGone = member.record.state.isGone
-            if isGone, !isRecent(member.sinceWall) { continue }
-            if let order = orders[index] {
-                let start = WallTime(milliseconds: order.serial)
-                switch order.state {
-                case .running:
-                    if !isGone || isLatest(order) {
-                        add(.restart, isGone ? .interrupted : .running, order.application, start)
-                    }
-                    continue
-                case .failed, .lostSpares:
-                    if isRecent(start), isLatest(order) { add(.restart, .failed, order.application, start) }
-                case .done, .cancelled: break
-                }
-            }
-            // A node that has left successfully still has its ticket.
-            if let ticket = tickets[index], !isGone || ticket.kind != .leave {
-                add(ticket.kind, isGone ? .interrupted : .running, ticket.application, nil)
-            }
-        }
-        return found.sorted { $0.turn < $1.turn }.map { $0.action }
-    }
-
-    func write(to json: inout JSONWriter) {
-        json.field("kind", "\(kind)")
-        json.field("state", state.rawValue)
-        json.field("node", node)
-        if let pool { json.field("application", pool.name) }
-        guard let startedAt else { return }
-        json.field("started_at", startedAt)
-        if state == .running, let pool {
-            let granted: Int = pool.holders.filter { $0.state != .grace && $0.since > startedAt }.count
-            json.field("granted_shards", granted)
         }
     }
 }

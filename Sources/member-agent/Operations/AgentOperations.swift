@@ -83,6 +83,15 @@ actor AgentOperations: OperationsService {
         for order in action.rollout.takeOrders() { carryOut(order, serial) }
         self.action = action
         guard action.rollout.state != .running else { return }
+        let goal = action.rollout.goal
+        // A refusal has changed nothing, and must not hide an earlier failure.
+        if !action.rollout.message.hasPrefix(Rollout.unchanged) {
+            node.tell(
+                .actionEnded(
+                    ActionResult(
+                        goal.kind, of: goal.application.map { ApplicationID(name: $0) },
+                        startedAt: action.startedAt, hasFailed: action.rollout.state == .failed)))
+        }
         log.log(
             level: action.rollout.state == .failed ? .warning : .notice, "the action ended",
             metadata: ["result": "\(action.rollout.message)"])
