@@ -799,4 +799,20 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story standbys --seed 4",
         "INV-19",
     ),
+    Mutant(
+        "resizesOntoOneHost",
+        SHARDS + "Standbys/Standbys.swift",
+        "loads[$0] ?? 0 < load &&",
+        "loads[$0] ?? 0 < -load &&",
+        "--shards --story standbys --seed 20",
+        "INV-19",
+    ),
+    Mutant(
+        "stopsReconnectingProcess",
+        "Sources/Operations/Actions/Rollout.swift",
+        "var awaitsConnections = true",
+        "var awaitsConnections = false",
+        "--shards --story standbys --seed 2",
+        "INV-19",
+    ),
 ]

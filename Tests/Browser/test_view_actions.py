@@ -60,14 +60,16 @@ def test_an_action_whose_node_has_stopped_is_shown_as_interrupted(running, open_
     expect(row).to_contain_text("The restart at node-1 was interrupted")
 
 
-def test_the_leading_node_says_why_the_restart_of_one_shard_failed(running, open_view):
+@pytest.mark.parametrize("fault, value, reason", [
+    ("is_stopped", True, "has lost it again"), ("close_code", 4004, "with close code 4004")])
+def test_the_leading_node_says_why_the_restart_of_one_shard_failed(running, open_view, fault, value, reason):
     leader, other, holder = running
     begin(leader, f"{RESTART}?shard=0&soak=1h")
     eventually("it soaks", lambda: "to stay up" in leader.native("/v1/action")["message"], within=60)
-    holder.is_stopped = True
+    setattr(holder, fault, value)
     row = open_view(leader).page.locator(".actions > li")
     expect(row).to_contain_text(["The restart of shard 0 at node-0 failed"])
-    expect(row).to_contain_text(["has lost it again"])
+    expect(row).to_contain_text([reason])
     expect(open_view(other).page.locator(".actions > li")).to_contain_text(["The restart at node-0 failed"])
 
 

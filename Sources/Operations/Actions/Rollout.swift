@@ -60,6 +60,8 @@ package struct Rollout: Sendable {
     private var usesStandbys: [String: Bool] = [:]
     /// Tells its standbys from those of former actions.
     private let serial: UInt32
+    /// False once it has waited in vain, so that it repairs a bot that is down without further delay.
+    private var awaitsConnections = true
     private var standbyHome: String?
     private var hasMoved = false
     private var resizeMode: ResizeMode?
@@ -74,6 +76,7 @@ package struct Rollout: Sendable {
     private static let settlingSpan = Instant.Span.seconds(7)
     /// The place of a bot that has just been succeeded is free again within this time.
     private static let roomSpan = Instant.Span.seconds(15)
+    private static let reconnectSpan = Instant.Span.seconds(15)
     private static let restartedSpare = "a restarted spare"
     package static let unchanged = "Nothing was changed: "
     private static let repetition = Instant.Span.seconds(2)
@@ -264,6 +267,13 @@ package struct Rollout: Sendable {
                 return lack = Lack(awaited: "room for a standby", reason: "--no-standby needs none")
             }
             order = StandbyOrder(serial: serial, node: node)
+        } else if usesStandbys[pool.name] == true, holder.report.hasGate {
+            let name = pool.name(of: process)
+            if awaitsConnections, now - phaseSince < min(Self.reconnectSpan, options.timeout / 2) {
+                return lack = Lack(awaited: "\(name) to connect again")
+            }
+            awaitsConnections = false
+            steps.append("The process of \(name) is not connected, so it stops without a standby")
         }
         let isFirst = goal != .evacuate && !hasMoved && targets.count > process.count
         let soak = options.soak * (isFirst ? Self.firstSoakFactor : 1)

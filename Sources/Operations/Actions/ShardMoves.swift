@@ -91,6 +91,7 @@ struct ShardMoves: Sendable {
                 guard holder?.since == successor.since else {
                     return .failed("The new bot of \(name) has lost it again")
                 }
+                if let reason = Self.refusal(holder?.closeCode, of: name) { return .failed(reason) }
                 waiting = .waiting("\(name) to connect again")
             }
         }
@@ -191,8 +192,12 @@ struct ShardMoves: Sendable {
         let isOfOther = pool.holders.contains { $0.shard != shard && $0.closeCode == pool.health.fatalCode }
         let code = holder?.closeCode ?? (move.hadFatalCode || isOfOther ? nil : pool.health.fatalCode)
         let name = pool.name(of: [shard])
-        if let code, code.isFatal { return "Discord refuses \(name) with close code \(code.number)" }
+        if let reason = Self.refusal(code, of: name) { return reason }
         return pool.health.loops.contains { $0.shard == shard } ? "The bot of \(name) keeps crashing" : nil
+    }
+
+    private static func refusal(_ code: CloseCode?, of name: String) -> String? {
+        code.flatMap { $0.isFatal ? "Discord refuses \(name) with close code \($0.number)" : nil }
     }
 
     private mutating func finish(_ sentences: [String]) -> Progress {

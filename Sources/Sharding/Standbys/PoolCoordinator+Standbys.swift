@@ -25,8 +25,11 @@ extension PoolCoordinator {
     mutating func offerStandby(to request: SessionID, _ connect: Connect, at now: Instant)
         -> CoordinatorAnswer?
     {
+        let failover = supervisor.failover
         guard connect.abilities.contains(.succeed), conditions.allowsStandbys,
-            let shard = standbys.take(for: connect.cluster, at: connect.asker.node, now)
+            let shard = standbys.take(
+                for: connect.cluster, at: connect.asker.node,
+                room: failover.spareCounts(ableTo: .succeed, at: now), now)
         else { return nil }
         var terms = StandbyReport(shards: resize.counts.current)
         (terms.instance, terms.cluster) = (connect.instance, connect.cluster)
@@ -143,7 +146,8 @@ extension PoolCoordinator {
         summary.isRoomElastic = !supervisor.failover.spareCounts(ableTo: .multiply, at: now).isEmpty
         // `exec` gives the figure of a process for each of its shards.
         let reports =
-            standbys.table.values.compactMap(\.report) + leases.held.compactMap { leases[$0]?.report }
+            standbys.table.isEmpty
+            ? leases.held.compactMap { leases[$0]?.report } : standbys.table.values.compactMap(\.report)
         let loading = reports.filter { $0.loadingGuilds > 0 }.map { [$0.process, $0.loadingGuilds] }
         summary.loadingGuilds = min(Set(loading).reduce(0) { $0 + Int($1[1]) }, Int(UInt32.max))
         return summary

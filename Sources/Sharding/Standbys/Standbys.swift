@@ -38,6 +38,8 @@ struct Standbys: Sendable {
     private(set) var open: [Int] = []
     /// The place that got the last one. It gets the next ones too, so that a process is not split.
     private var taker: (cluster: UInt64, at: Instant)?
+    /// In a resize, the shards of the new count that run or stand by at each node.
+    private var loads: [NodeID: Int] = [:]
     /// In a resize, no standby begins for a while after one has failed.
     private var pause = (until: Instant.zero, span: Instant.Span.zero)
     private var waitedAt = Instant.zero
@@ -69,13 +71,23 @@ struct Standbys: Sendable {
         table[holder.shard]?.wantedAt = now
     }
 
+    /// - Parameter room: the free places of each node.
     /// - Returns: the shard for which this place is to stand by.
-    mutating func take(for cluster: UInt64, at node: NodeID, _ now: Instant) -> Int? {
+    mutating func take(
+        for cluster: UInt64, at node: NodeID, room: @autoclosure () -> [NodeID: Int], _ now: Instant
+    ) -> Int? {
         guard now >= opensAt else { return nil }
         if let taker, taker.cluster != cluster, now - taker.at < Self.takerSpan { return nil }
         guard let place = open.firstIndex(where: { wishes[$0]?.order.node ?? node == node }) else {
             return nil
         }
+        // A host with more processes offers more places, and would get ever more of them.
+        if let load = loads[node], taker?.cluster != cluster,
+            room().keys.contains(where: { loads[$0] ?? 0 < load && $0 != failure?.node })
+        {
+            return nil
+        }
+        if wishes[open[place]] == nil { loads[node, default: 0] += 1 }
         taker = (cluster, now)
         return open.remove(at: place)
     }
@@ -170,6 +182,10 @@ struct Standbys: Sendable {
         }
         if failure != nil, wishes.isEmpty, !resize.isLive { (failure, pause) = (nil, (.zero, .zero)) }
         open = needed(leases, resize, at: now).filter { table[$0] == nil }
+        loads = [:]
+        guard resize.isLive, !open.isEmpty else { return }
+        let moved = leases.held.compactMap { leases[$0] }.filter { !resize.counts.isFormer($0.session) }
+        for node in moved.compactMap(\.node) + table.values.map(\.node) { loads[node, default: 0] += 1 }
     }
 
     private func needed(_ leases: LeaseTable, _ resize: Resize, at now: Instant) -> [Int] {

@@ -30,6 +30,8 @@ struct ExecWorld {
     var code: (loadSpan: UInt64, life: UInt64?) = (0, nil)
     /// Is called once, just after the next program has told its node of a switch.
     var onSwitch: ((inout ExecWorld, _ place: Int) -> Void)?
+    /// Until then, beats say that the shards connect again.
+    var reconnectsUntil: UInt64 = 0
     private(set) var events: [(event: GatedProgram.Event, handledAt: UInt64?)] = []
     private let shardsEach: Int
     private let isShort: Bool
@@ -201,7 +203,7 @@ struct ExecWorld {
                 waiter: Shards.tag("\(place.process)/\(slot)"))
         case .beat(let text, let state, _, let gate):
             var report = SessionReport()
-            report.gateway = state.map { $0 == .connected ? .connected : .starting }
+            report.gateway = state.map { $0 == .connected && now >= reconnectsUntil ? .connected : .starting }
             (report.process, report.hasGate, report.loadingGuilds) = (
                 place.process, gate.hasGate, gate.loadingGuilds
             )

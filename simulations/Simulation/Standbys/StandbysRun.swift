@@ -80,6 +80,11 @@ extension ExecWorld {
             case .doubling: .resize(application: name, shards: shards, .live)
             }
         begin(goal, at: leader)
+        if fault == .brokenVersion, move == .restart {
+            // Across the moment at which the first process is chosen.
+            run(seconds: 4)
+            reconnectsUntil = now + 10_000
+        }
         inject(fault)
         var rollout = result(at: leader)
         let mayFail = fault.costsEvents || rollout == nil || [.brokenVersion, .standbyDies].contains(fault)
@@ -99,6 +104,9 @@ extension ExecWorld {
                     && world.product.record?.formerShards == nil
             }
             if !isDone { fail("INV-19: the resize does not end") }
+            if fault == .none || fault == .slowVersion, !isBalanced {
+                fail("INV-19: the resize leaves \(loads)")
+            }
         } else if move == .restart, rollout?.state == .done, !fault.costsEvents,
             programs.contains(where: { $0.startedAt < began && !$0.served.isEmpty })
         {
@@ -110,14 +118,21 @@ extension ExecWorld {
             settle()
             begin(.rebalance(application: name), at: leader)
             rollout = result(at: leader)
-            let loads = (0..<3).map { host in
-                places.filter { $0.host == host }.reduce(0) { $0 + ($1.program?.served.count ?? 0) }
-            }
-            let largest = programs.map(\.served.count).max() ?? 0
-            if rollout?.state != .done || (loads.max() ?? 0) - (loads.min() ?? 0) > largest {
+            if rollout?.state != .done || !isBalanced {
                 fail("INV-19: the rebalance leaves \(loads) with \"\(rollout?.message ?? "")\"")
             }
         }
+    }
+
+    /// The shards of each host.
+    private var loads: [Int] {
+        (0..<3).map { host in
+            places.filter { $0.host == host }.reduce(0) { $0 + ($1.program?.served.count ?? 0) }
+        }
+    }
+
+    private var isBalanced: Bool {
+        (loads.max() ?? 0) - (loads.min() ?? 0) <= programs.map(\.served.count).max() ?? 0
     }
 
     private mutating func begin(_ goal: Rollout.Goal, at host: Int) {
