@@ -14,6 +14,12 @@ from moving import Moving
 from waiting import eventually
 
 LINE = '        red = Red(cli_flags=cli_flags, description="Red V3", dm_help=None)\n'
+# Red asks PyPI for its latest version at each start, and has no setting against it.
+OFFLINE = """
+import aiohttp, runpy, unittest.mock
+aiohttp.DefaultResolver.resolve = unittest.mock.AsyncMock(side_effect=OSError("this test resolves no names"))
+runpy.run_module("main", run_name="__main__")
+"""
 
 
 @pytest.mark.long
@@ -22,10 +28,11 @@ def test_red_goes_through_two_restarts_and_two_failovers(own, tmp_path):
         pytest.skip("Red needs Python 3.11 or older")
     before, _, after = mains[0].read_text().rpartition(LINE)  # The first one is for flags that start no bot.
     assert before
+    (offline := tmp_path / "offline.py").write_text(OFFLINE)
     (main := tmp_path / "main.py").write_text(
         f"{before}        red = __import__('rollcall_adapters').attach({LINE.partition('= ')[2].strip()})\n{after}")
     command = (f"echo $$ started red >>$MOVING; HOME={tmp_path} TMPDIR={tmp_path} exec {ENVIRONMENTS}/red/bin/python "
-               f"{PROGRAMS}/towards_fake.py {main} --no-instance --no-prompt --token $DISCORD_TOKEN --prefix '!'")
+               f"{PROGRAMS}/towards_fake.py {offline} --no-instance --no-prompt --token $DISCORD_TOKEN --prefix '!'")
     bots = own(Moving(tmp_path / "bots", "discord.py", 1, 2, 2, command=command))
 
     def counts(since: float) -> tuple[int, int]:
@@ -37,6 +44,7 @@ def test_red_goes_through_two_restarts_and_two_failovers(own, tmp_path):
         eventually("all are answered", lambda: len(set(counts(since))) == 1)
         time.sleep(2)
         assert counts(since)[0] == counts(since)[1] > 10
+        print("commands and answers:", counts(since))
 
     bots.wait_calm(2)
     bots.fake.control("set", json={"message_prefix": "!ping "})

@@ -83,7 +83,8 @@ def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
 
     async def reporting_dispatch_event(self: Any, data: Any, sequence: int, event: str) -> None:
         if self.state.client is not bot:
-            return await dispatch_event(self, data, sequence, event)
+            await dispatch_event(self, data, sequence, event)
+            return
         shard = shards[self.shard[0]]
         shard.loading.send = self.send_json
         shard.on_event(event)

@@ -180,7 +180,8 @@ class Program:
                     self._is_leader = message["is_leader"]
                     self._in_loop(self._peers._notice)
                 elif message["type"] == "lease":
-                    self._in_loop(self.gate.renew, message["until"] / 1000, time.monotonic() + message["milliseconds"] / 1000)
+                    latest = time.monotonic() + message["milliseconds"] / 1000
+                    self._in_loop(self.gate.renew, message["until"] / 1000, latest)
                 elif message["type"] == "begin":
                     self._in_loop(self._begin, message["shard"], message["from"])
                 elif message["type"] == "switch":
