@@ -10,7 +10,9 @@ struct HistoryFetcher: Sendable {
         var parts: [Int: [Trend.Point]] = [:]
 
         mutating func askIfDue(_ sources: [NodeID], at now: Instant, into effects: inout Effects) {
-            guard let source = retry.askIfDue(sources, at: now) else { return }
+            guard !sources.isEmpty,
+                let source = retry.askIfDue([sources[retry.attempts % sources.count]], at: now)
+            else { return }
             parts = [:]
             effects.append(.send(to: source, ReportMessage.history(of: subject).encoded))
         }
