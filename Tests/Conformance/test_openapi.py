@@ -511,13 +511,12 @@ def test_the_document_is_valid_and_so_are_its_examples():
 
 
 def test_the_document_has_exactly_the_routes_of_the_node(bench):
-    """Reads the routes from `Route.label`. It is a `switch` without a default, so the compiler ensures that it has all
+    """Reads the routes from `Route.entry`. It is a `switch` without a default, so the compiler ensures that it has all
     cases. The test ensures that the regular expression finds them all. A node answers 404 for all other paths.
     """
     source = (ROOT / "Sources" / "ViewerHTTP" / "Routes" / "Route.swift").read_text()
     cases = re.search(r"enum Route\b.*?\{\n((?:    case .*\n)+)", source)[1].replace("case", "").replace(",", " ").split()
-    labels = re.search(r"var label: String \{\n(.*?)\n    \}\n", source, re.DOTALL)[1]
-    served = dict(re.findall(r'case \.(\w+): "(/.*)"', labels))
+    served = dict(re.findall(r'case \.(\w+): \(\.[A-Z]+, "(/.*)"', source))
     assert served.keys() == set(cases)
     assert set(served.values()) == DOCUMENT["paths"].keys()
     for path, item in DOCUMENT["paths"].items():

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -91,7 +92,10 @@ def test_a_clock_is_wrong(company):
     subprocess.run(["clang", "-shared", "-fPIC", "-o", library, Path(__file__).with_name("wrong_clock.c")], check=True)
     ahead = ["env", f"LD_PRELOAD={library}", "SECONDS_AHEAD=600"]
     with restarted(company, node, prefix=[*node.prefix, *ahead]):
-        company.wait_problem("The clock of node node-3 is 10 min ahead", within=60)
+        company.wait_problem("The clock of node node-3 is ", within=60)
+        # Clocks travel in whole minutes, so the figure is off by one just after a minute has begun.
+        for asked in (each for each in company.mesh.nodes if each.is_running):
+            assert re.search(r"node-3 is (9|10|11) min ahead", " ".join(company.problems(asked)))
 
 
 def test_a_host_has_another_group_key(company):
