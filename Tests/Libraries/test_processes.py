@@ -39,7 +39,7 @@ class Start(Stage):
     def __init__(self, directory, library: str, count: int) -> None:
         command = [str(agent_binary()), "start", "--region", "asia", "--", *bot_command(library)]
         super().__init__(directory, 0, fake={"shards": count, "guilds": 2 * count, "max_concurrency": count, "token": TOKEN,
-                                             "strict": True, "heartbeat_ms": 2000, "global_limit": 1000})
+                                             "strict": True, "heartbeat_ms": 2000, "global_limit": 1000, "latency_ms": 5})
         self.url = f"http://127.0.0.1:{free_port()}"
         self.bot = self.new_bot(
             None, name="start", command=command, ROLLCALL_STATE_DIR=str(directory / "state"),

@@ -82,6 +82,8 @@ class Gateway:
             await connection.close(protocol.RATE_LIMITED)
         elif op == protocol.HEARTBEAT:
             connection.beat_at = time.monotonic()
+            if self.settings.latency_ms:
+                await asyncio.sleep(self.settings.latency_ms / 1000)
             await connection.send(protocol.HEARTBEAT_ACK)
         elif op == protocol.IDENTIFY and connection.session is None:
             await self.identify(connection, data, request)

@@ -34,6 +34,8 @@ class Settings:
     reset_after_ms: int = 86_400_000
     """The length of the first day. It begins with the first identify or request for it. Later days have 24 h."""
     heartbeat_ms: int = 5_000
+    latency_ms: int = 0
+    """Until a heartbeat is acknowledged. discord.js measures in whole milliseconds, and so finds none on loopback."""
     guilds: int = 0
     """The bot is in so many guilds. Their ids are multiples of 2^22, so that `id >> 22` counts them."""
     skew_ms: int = 0
