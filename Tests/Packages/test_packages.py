@@ -83,6 +83,13 @@ def test_one_command_sets_up_a_node(booted):
     assert state == "rollcall 700"
 
 
+def test_check_config_reads_the_file_of_the_service_or_says_that_it_cannot(booted):
+    def check_as(user):
+        return booted.run("sh", "-c", f"runuser -u {user} member-agent check-config 2>&1", check=False)
+    assert check_as("rollcall") == "/etc/rollcall/rollcall.json is valid."
+    assert "Cannot read the configuration file /etc/rollcall/rollcall.json" in check_as("nobody")
+
+
 def follow(debian, section: str) -> None:
     """Runs the commands of a section of disks.md. The test is root already."""
     manual = (Path(__file__).parents[2] / "docs/disks.md").read_text()

@@ -8,7 +8,8 @@ struct CheckConfigCommand: ParsableCommand {
         commandName: "check-config", abstract: "Check a configuration without starting a node.",
         discussion: """
             It reads the flags, variables and files that `run` would, including secrets and certificates. Without flags or \
-            ROLLCALL_CONFIG, it checks \(Self.servicePath) if that exists. It writes nothing and binds no port, so the node may be running.
+            ROLLCALL_CONFIG, it checks \(Self.servicePath) if that exists. It writes nothing and binds no port, so the node may be running. \
+            With `sudo -u rollcall` it also finds files that the service cannot read.
 
             The exit code is 0 if the configuration is valid, also with warnings, and otherwise that of `run`.
             """)
@@ -20,7 +21,12 @@ struct CheckConfigCommand: ParsableCommand {
     func run() throws {
         let environment = RunSettings.Host.environment
         var flags = options.flags
-        if flags == RunFlags(), environment["ROLLCALL_CONFIG"] == nil, FileAccess.exists(Self.servicePath) {
+        // In a folder that this user cannot enter, the attempt gives the right error.
+        let folder = HostSetup.usualDirectory
+        let isHidden = FileAccess.exists(folder) && !FileAccess.exists(folder + "/.")
+        if flags == RunFlags(), environment["ROLLCALL_CONFIG"] == nil,
+            isHidden || FileAccess.exists(Self.servicePath)
+        {
             flags.config = Self.servicePath
         }
         let settings = try flags.settings(environment: environment)
