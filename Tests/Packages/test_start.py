@@ -148,7 +148,8 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     has(hosts[2].type(spread), healthy)
     # A standby has a session beside that of the former bot. No other sessions may overlap.
     eventually("the former bots have left", lambda: len(fake.control("sessions")) == SHARDS)
-    standby_overlaps = len(judge.overlaps(fake.events()))
+    standbys = sorted(second.connection for _, second, _ in judge.overlaps(fake.events()))
+    assert len(standbys) == 2
     homes = re.findall(r"connected +asia #\d+ +(\w+)", first.type("sudo member-agent shards"))
     assert sorted(homes) == ["one", "three", "two"]
     assert hosts[2].numbers().items() >= numbers.items()
@@ -161,4 +162,5 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     first.boot()
     eventually("its bot is back after the reboot", within=90, every=1, probe=lambda: re.search(
         r"spares wait at .*\bone\b", hosts[1].type("sudo member-agent status")))
-    assert len(judge.overlaps(fake.events())) == standby_overlaps and judge.wasted(fake.events()) == []
+    assert len(judge.overlaps(fake.events())) == len(standbys)
+    assert sorted(event["connection"] for event in judge.wasted(fake.events())) == standbys
