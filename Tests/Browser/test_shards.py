@@ -269,5 +269,5 @@ def test_the_page_is_fast_with_ten_thousand_shards(calm, open_view):
     expect(view.heading).to_have_text("1 of 10,000 shards is lost.", timeout=30_000)
     assert view.page.evaluate("[...document.querySelectorAll('.ten > a')].filter(it => !it.known).length") == 0
     update = float(view.page.evaluate("document.documentElement.dataset.drawn"))
-    # scripts/bench-view checks the real limit on a quiet machine. This limit is ten times as high.
+    # benchmarks/run view checks the real limit on a quiet machine. This limit is ten times as high.
     assert update < 500, f"{first:.0f} ms at first, {update:.0f} ms an update"

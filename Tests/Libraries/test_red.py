@@ -29,7 +29,7 @@ def test_red_goes_through_two_restarts_and_two_failovers(own, tmp_path):
     before, _, after = mains[0].read_text().rpartition(LINE)  # The first one is for flags that start no bot.
     assert before
     (offline := tmp_path / "offline.py").write_text(OFFLINE)
-    (main := tmp_path / "main.py").write_text(
+    (tmp_path / "main.py").write_text(
         f"{before}        red = __import__('rollcall_adapters').attach({LINE.partition('= ')[2].strip()})\n{after}")
     command = (f"echo $$ started red >>$MOVING; HOME={tmp_path} TMPDIR={tmp_path} exec {ENVIRONMENTS}/red/bin/python "
                f"{PROGRAMS}/towards_fake.py {offline} --no-instance --no-prompt --token $DISCORD_TOKEN --prefix '!'")
