@@ -68,7 +68,9 @@ def test_the_larger_side_of_a_partition_takes_over_a_shard(world):
                at_most=world.takeover_seconds_max)
     assert world.verdict() == clean(identifies=7)
     kept = {shard: life.session for shard, life in before.items() if shard not in mine}
-    assert {shard: session for shard, session in world.sessions().items() if shard in kept} == kept
+    # The two leases end up to a beat apart, which is longer than this world's grace.
+    eventually("the other bot has stopped too", lambda: world.sessions() == kept | {taken.shard: taken.session},
+               within=world.max_seconds)
 
     world.mesh.heal()
     world.wait_all_live(within=world.max_seconds + 20)
