@@ -153,7 +153,8 @@ def test_a_destroyed_client_of_discord_js_is_not_up(new_pool):
     pool.wait_ready()
     pool.signal_programs(signal.SIGHUP)
     pool.wait_logged("is disconnected")
-    assert pool.node.native("/v1/overview")["bots"] != "up"
+    eventually("the node has the beat", lambda: pool.pool()["shard_states"][0]["state"] == "disconnected", within=2)
+    eventually("the bot is not up", lambda: pool.node.native("/v1/overview")["bots"] != "up", within=2)
 
 
 @long
