@@ -4,6 +4,11 @@ const { performance } = require("node:perf_hooks");
 
 /** A little over a second, because requests are not equally long on their way. */
 const WINDOW_MS = 1050;
+/**
+ * Waiting requests leave evenly: a burst would recur in every window, and be refused whole when the one before was late.
+ * They make up for a timer that is this late.
+ */
+const CATCH_UP_MS = 50;
 const BAN_MS = 60_000;
 const DEMAND_SECONDS = 5;
 /** Interactions, and webhooks with a token of their own, do not count for the bot. */
@@ -14,6 +19,7 @@ class RestShare {
   /** Requests a second. There is no limit until `exec` has told one. */
   #share = Infinity;
   #sentAt = [];
+  #pacedAt = -Infinity;
   #queue = [];
   #timer;
   #second = { sent: 0, hasWaited: false };
@@ -45,6 +51,7 @@ class RestShare {
 
   /** @returns {Promise<boolean>} whether the request had to wait */
   async #waitForTurn() {
+    if (this.#queue.length === 0) this.#pacedAt = -Infinity;
     const turn = new Promise((resolve) => this.#queue.push(resolve));
     this.#release();
     const hasToWait = this.#queue.length > 0;
@@ -57,14 +64,19 @@ class RestShare {
     const count = Math.max(1, Math.floor(this.#share));
     const [span, now] = [WINDOW_MS / Math.min(this.#share, 1), performance.now()];
     while (this.#sentAt[0] <= now - span) this.#sentAt.shift();
-    while (this.#queue.length > 0 && this.#sentAt.length < count) {
+    while (this.#queue.length > 0) {
+      const isFull = this.#sentAt.length >= count;
+      const due = isFull ? this.#sentAt[0] + span : this.#pacedAt + 1000 / this.#share;
+      if (isFull || due > now) {
+        this.#second.hasWaited = true;
+        this.#timer = setTimeout(() => this.#release(), due - now);
+        return;
+      }
+      this.#pacedAt = Math.max(due, now - CATCH_UP_MS);
       this.#sentAt.push(now);
       this.#second.sent++;
       this.#queue.shift()();
     }
-    if (this.#queue.length === 0) return;
-    this.#second.hasWaited = true;
-    this.#timer = setTimeout(() => this.#release(), this.#sentAt[0] + span - now);
   }
 
   /** Discord's own refusals are JSON. Those of Cloudflare, which stands before it, are not. */

@@ -15,6 +15,9 @@ from typing import Any
 
 WINDOW_SECONDS = 1.05
 """A little over a second, because requests are not equally long on their way."""
+CATCH_UP_SECONDS = 0.05
+"""Waiting requests leave evenly: a burst would recur in every window, and be refused whole when the one before was late.
+They make up for a timer that is this late."""
 BAN_SECONDS = 60
 DEMAND_SECONDS = 5
 EXEMPT = re.compile(r"/(interactions|webhooks)/\d+/[^/?]+")
@@ -29,6 +32,7 @@ class RestShare:
         """Requests a second. There is no limit until Rollcall has told one."""
         self._origin = ""
         self._sent_at: deque[float] = deque()
+        self._paced_at = -math.inf
         self._queue: deque[asyncio.Future[None]] = deque()
         self._timer: asyncio.TimerHandle | None = None
         self._sent, self._has_waited = 0, False
@@ -58,6 +62,8 @@ class RestShare:
         self._sent, self._has_waited = 0, False
 
     async def _wait_for_turn(self) -> None:
+        if not self._queue:
+            self._paced_at = -math.inf
         self._queue.append(turn := asyncio.get_running_loop().create_future())
         self._release()
         await turn
@@ -68,14 +74,18 @@ class RestShare:
         span, now = WINDOW_SECONDS / min(self.share, 1), time.monotonic()
         while self._sent_at and self._sent_at[0] <= now - span:
             self._sent_at.popleft()
-        while self._queue and len(self._sent_at) + 1 <= max(self.share, 1):
+        while self._queue:
+            is_full = len(self._sent_at) + 1 > max(self.share, 1)
+            due = self._sent_at[0] + span if is_full else self._paced_at + 1 / self.share
+            if is_full or due > now:
+                self._has_waited = True
+                self._timer = asyncio.get_running_loop().call_later(due - now, self._release)
+                return
             if not (turn := self._queue.popleft()).done():
+                self._paced_at = max(due, now - CATCH_UP_SECONDS)
                 self._sent_at.append(now)
                 self._sent += 1
                 turn.set_result(None)
-        if self._queue:
-            self._has_waited = True
-            self._timer = asyncio.get_running_loop().call_later(self._sent_at[0] + span - now, self._release)
 
     def _take(self, response: Any) -> None:
         # Discord's own refusals are JSON. Those of Cloudflare, which stands before it, are not.
