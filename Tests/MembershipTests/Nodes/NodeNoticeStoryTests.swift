@@ -1,3 +1,4 @@
+import Sharding
 import Testing
 
 @testable import GossipCore
@@ -63,6 +64,29 @@ struct NodeNoticeStoryTests {
         }
         #expect(world.facts.falseSuspicions == 0)
         for node in 0..<3 { #expect(world.picture(node)?.status.traffic[.unknownKey] == 0) }
+    }
+
+    @Test("Every node learns how each action ended, also one that was down meanwhile")
+    func lastAction() throws {
+        var world = self.world(3, "0.5.0")
+        world.run(for: .seconds(10))
+        // More actions than one notice could be written.
+        for round in 0...UInt64(NoticeBoard.writesMax) {
+            let result = ActionResult(
+                .restart, of: nil, startedAt: WallTime(milliseconds: round), hasFailed: round % 2 == 0)
+            world.crash(2)
+            world.input(.actionEnded(result), to: 0)
+            world.run(for: .seconds(5))
+            world.start(2)
+            world.run(for: .seconds(20))
+            for node in 0..<3 {
+                let picture = try #require(world.picture(node))
+                let results = picture.members.compactMap {
+                    picture.nodeNotices.notice(of: $0.record)?.lastAction
+                }
+                #expect(results == [result])
+            }
+        }
     }
 
     @Test("What a dead node ran last stays known, also to who joins after its death")

@@ -45,6 +45,23 @@ struct NodeNoticeTests {
         }
     }
 
+    @Test("The last action travels from its feature level on", arguments: ActionTicket.Kind.allCases)
+    func lastAction(kind: ActionTicket.Kind) {
+        var generator = SeededGenerator(seed: 23)
+        for application in [nil, ApplicationID(name: "music")] {
+            var notice = random(&generator)
+            notice.level = FeatureLevel(2)
+            let former = notice.encoded()
+            notice.lastAction = ActionResult(
+                kind, of: application, startedAt: WallTime(milliseconds: 1 << 41),
+                hasFailed: application != nil)
+            #expect(notice.encoded() == former)
+            notice.level = Feature.actionsInTurn.level
+            #expect(NodeNotice(decoding: notice.encoded()) == notice)
+            #expect(NodeNotice(decoding: notice.encoded() + [9, 9]) == notice)
+        }
+    }
+
     @Test("Any bytes decode to a notice or to nothing (INV-10)")
     func garbage() {
         var generator = SeededGenerator(seed: 22)
