@@ -4,6 +4,10 @@ import GossipCore
 struct Reporter: Sendable {
     private var meter = RateMeter()
     private var pace = ReportPace()
+    /// Of the further reports that `publishChange` makes.
+    private var changePace = ReportPace()
+    /// How many shards were up in the snapshot that left last.
+    private var shardsUp: Double?
     /// Reports made in this run.
     private var sequence: UInt64 = 0
     /// What the bot pushed last.
@@ -47,12 +51,29 @@ struct Reporter: Sendable {
         _ cluster: ClusterIdentity, _ claim: Stamp, at now: Instant, interval: Instant.Span
     ) -> [ReportRow] {
         guard isWaiting, let pushed else { return [] }
-        isWaiting = false
+        pace.published(at: now, interval: interval)
+        return rows(of: release(pushed, at: now, interval: interval), cluster, claim)
+    }
+
+    /// The same before its turn, if the number of connected shards has changed. Otherwise the totals would miss a
+    /// shard that has moved, or count it twice. Such reports have a pace of their own.
+    mutating func publishChange(
+        _ cluster: ClusterIdentity, _ claim: Stamp, at now: Instant, interval: Instant.Span
+    ) -> [ReportRow]? {
+        guard let pushed, let shardsUp, shardsUp != pushed.metrics.shardsUp,
+            changePace.due(interval: interval) <= now
+        else { return nil }
+        changePace.published(at: now, interval: interval)
+        return rows(of: release(pushed, at: now, interval: interval), cluster, claim)
+    }
+
+    private mutating func release(_ pushed: ClusterReport, at now: Instant, interval: Instant.Span)
+        -> ClusterReport
+    {
+        (isWaiting, shardsUp) = (false, pushed.metrics.shardsUp)
         // Values count for three readings, so one or two may be lost.
         scraped.removeAll { $0.at + interval.asPrometheusPeriod * 3 < now }
-        let report = overlay(pushed, interval: max(interval, interval.asPrometheusPeriod))
-        pace.published(at: now, interval: interval)
-        return rows(of: report, cluster, claim)
+        return overlay(pushed, interval: max(interval, interval.asPrometheusPeriod))
     }
 
     /// Adds the values from Prometheus, except where the last snapshot knows better (docs/prometheus.md).

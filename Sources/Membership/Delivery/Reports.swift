@@ -45,6 +45,8 @@ struct Reports: Sendable {
         if isUrgent || due <= moment.now {
             let rows = reporter.publish(cluster, claim, at: moment.now, interval: interval)
             publish(rows, into: &effects)
+        } else if let rows = reporter.publishChange(cluster, claim, at: moment.now, interval: interval) {
+            publish(rows, into: &effects)
         } else if !wasWaiting {
             turns.add(cluster, at: due)
         }

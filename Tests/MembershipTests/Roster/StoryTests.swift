@@ -317,6 +317,21 @@ struct StoryTests {
         #expect(world.cluster(home, "bot")?.metrics?.guilds == 10)
     }
 
+    @Test("Shards that move are reported before their turn, but a bot that flaps is paced")
+    func movedShards() {
+        var world = World(2)
+        let (home, voter) = world.hosts[1].voting.isVoter ? (0, 1) : (1, 0)
+        world.register(home, "bot")
+        let shown = [0, 0, 0, 4, 0, 3].map { shards in
+            world.beat(home, "bot", guilds: Double(shards * 10), shards: shards)
+            world.run(for: .seconds(1))
+            return world.cluster(voter, "bot")?.metrics?.guilds
+        }
+        #expect(shown == [0, 0, 0, 40, 0, 0])
+        world.run(for: .seconds(15))
+        #expect(world.cluster(voter, "bot")?.metrics?.guilds == 30)
+    }
+
     @Test("The dead and the left can be forgotten, the living and the unknown cannot")
     func forget() {
         var world = World(3)

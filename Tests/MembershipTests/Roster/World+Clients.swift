@@ -41,7 +41,7 @@ extension World {
     ) -> Answer? {
         let digest = guilds.map { guilds in
             var digest = SnapshotDigest()
-            digest.guilds = guilds
+            (digest.guilds, digest.shardsUp) = (guilds, Double(shards))
             digest.shards = (0..<shards).map {
                 DiscordShard(id: String($0), isUp: true, latencySeconds: 0.05)
             }
