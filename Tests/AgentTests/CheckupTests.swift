@@ -7,11 +7,13 @@ import Testing
 
 @Suite("The doctor")
 struct CheckupTests {
-    private func checkup(problems: String = "", at time: String = "2026-01-01T00:00:00.000Z") throws
+    private func checkup(
+        problems: String = "", actions: String = "", at time: String = "2026-01-01T00:00:00.000Z"
+    ) throws
         -> Checkup
     {
         let body =
-            #"{"generated_at": "\#(time)", "bots": "up", "headline": ["The bot is up: all ", "8 shards run"], "problems": [\#(problems)]}"#
+            #"{"generated_at": "\#(time)", "bots": "up", "headline": ["The bot is up: all ", "8 shards run"], "problems": [\#(problems)], "actions": [\#(actions)]}"#
         let response = HTTPResponse(status: 200, headers: [:], body: Array(body.utf8))
         let now = try Date("2026-01-01T00:00:00Z", strategy: .iso8601)
         return Checkup(try NodeClient.decode(JudgementAnswer.self, from: response), own: now)
@@ -43,6 +45,16 @@ struct CheckupTests {
                 "   No node reaches it.",
                 "   - asia #3 is down.", "   Start it again, or drop it:", "   member-agent forget b",
             ])
+    }
+
+    @Test("A failed action is a note")
+    func failedAction() throws {
+        let checkup = try checkup(
+            actions: """
+                {"kind": "restart", "state": "failed", "node": "a"}, {"kind": "drain", "state": "running", "node": "b"}
+                """)
+        #expect(checkup.isHealthy)
+        #expect(checkup.notes == ["The last restart at a failed. The log of that node says why."])
     }
 
     @Test("A notice is no problem")

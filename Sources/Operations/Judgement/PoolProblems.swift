@@ -212,8 +212,8 @@ enum PoolProblems {
                 "--max-shards is \(configured), but \(shards: name(pool), of: pool) has \(size.shards)",
                 why: "The setting counts only for a new pool.",
                 remedy: """
-                    To change the pool: \(command: "member-agent resize \(pool.name) \(configured)"). Else set --max-shards to \
-                    \(size.shards).
+                    After a resize, set --max-shards to \(size.shards) on each host. If you meant to change the pool: \
+                    \(command: "member-agent resize \(pool.name) \(configured)")
                     """)
         ]
     }

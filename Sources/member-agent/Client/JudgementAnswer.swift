@@ -7,9 +7,16 @@ struct JudgementAnswer: Decodable {
     var bots: Judgement.Bots
     var headline: PhraseAnswer
     var problems: [ProblemAnswer]
-    /// These two are nil for a node below feature level 3.
+    /// These three are nil for a node below feature level 3.
     var isPending: Bool? = nil
     var margin: MarginAnswer? = nil
+    var actions: [Action]? = nil
+
+    struct Action: Decodable {
+        var kind: String
+        var state: String
+        var node: String
+    }
 
     var marginLines: [String] { margin?.summary.map { $0.text + "." } ?? [] }
 }
