@@ -45,13 +45,14 @@ class Answers:
         self.bodies: list[dict[str, Any]] = []
 
     async def handle(self, request: web.Request) -> web.Response:
+        # Before any `await`, because a subclass sets `answers` for each request.
+        said = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
         self.requests.append(request.path)
         if "Rollcall-Crashed" in request.headers:
             self.after_crash.append(request.path)
         if request.can_read_body:
             self.bodies.append(await request.json())
         await asyncio.sleep(self.after)
-        said = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
         return web.Response(status=said.status, body=said.body, headers=said.headers)
 
     @contextlib.asynccontextmanager
