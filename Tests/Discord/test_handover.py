@@ -57,6 +57,8 @@ def test_a_rolling_restart_costs_no_identify_and_loses_no_event(own, tmp_path):
         bot.environment |= {"ROLLCALL_HANDOVER": "1", "HANDLED": str(tmp_path / f"handled-{bot.name}")}
         bot.start()
     eventually("all shards have bots", lambda: len(world.fake.live()) == BOTS, within=90, every=0.5)
+    # A bot that has not read READY yet has no session to hand over.
+    eventually("all bots are ready", lambda: all("Ready, with" in bot.log.read_text() for bot in world.bots))
     sessions = world.sessions()
     world.fake.control("talk", rate=EVENTS_A_SECOND)
     begin = time.monotonic()
