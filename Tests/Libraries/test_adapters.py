@@ -8,7 +8,7 @@ import time
 import judge
 import pytest
 from library_pool import PYTHON_LIBRARIES, TOKEN, Pool
-from waiting import throughout
+from waiting import eventually, throughout
 
 long = pytest.mark.long
 each_language = pytest.mark.parametrize("libraries", [
@@ -29,6 +29,15 @@ def start(new_pool, libraries):
     return start_all
 
 
+def send_back_in_line(pool: Pool) -> None:
+    """Ends all sessions. Until a bot reads op 9, its former connection looks like one that waits for a turn."""
+    former = {life.connection for life in pool.live()}
+    pool.end_sessions()
+    eventually("the former connections are closed",
+               lambda: former <= {event["connection"] for event in pool.fake.events() if event["event"] == "close"})
+    pool.wait_in_line()
+
+
 @each_language
 @pytest.mark.parametrize("shards", [1, pytest.param(2, marks=long)])
 def test_bots_run_their_shards_report_disconnects_and_wait_for_turns(start, shards):
@@ -42,8 +51,7 @@ def test_bots_run_their_shards_report_disconnects_and_wait_for_turns(start, shar
     pool.check_answers(identifies=pool.shard_count)
 
     with pool.no_turns():
-        pool.end_sessions()
-        pool.wait_in_line()
+        send_back_in_line(pool)
         throughout("no identify without a turn", lambda: pool.identifies() == pool.shard_count, seconds=3)
     pool.check_answers(identifies=2 * pool.shard_count)
 
@@ -72,8 +80,7 @@ def test_a_wait_outlasts_the_timeouts_of_the_libraries_and_a_lost_connection(sta
     pool = start(shards)
     pool.wait_ready()
     with pool.no_turns():
-        pool.end_sessions()
-        pool.wait_in_line()
+        send_back_in_line(pool)
         since = time.monotonic()
         throughout("no identify and no close", lambda: pool.fake.events(since) == [], seconds=190, every=1)
         pool.fake.control("drop", code=4000)
@@ -100,8 +107,7 @@ def test_a_blocked_event_loop_is_reported_and_does_not_use_its_expired_turn(star
     pool.wait_ready()
     pool.fake.control("set", json={"heartbeat_ms": 120_000})
     with pool.no_turns():
-        pool.end_sessions()
-        pool.wait_in_line()
+        send_back_in_line(pool)
         throughout("all ask for a turn", lambda: pool.identifies() == pool.shard_count, seconds=2)
         (pool.directory / "block").touch()
         pool.signal_programs(signal.SIGUSR2)
