@@ -28,6 +28,7 @@ struct CheckConfigCommand: ParsableCommand {
             isHidden || FileAccess.exists(Self.servicePath)
         {
             flags.config = Self.servicePath
+            flags.values[.stateDir] = HostSetup(directory: folder).service.stateDirectory
         }
         let settings = try flags.settings(environment: environment)
         Agent.prepareProcess(settings.log)
