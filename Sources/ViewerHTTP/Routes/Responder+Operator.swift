@@ -151,7 +151,7 @@ extension Responder {
     }
 
     /// Changes the number of shards of an application: `?shards=N`, with `&restart_all=true` if all may stop at once, or
-    /// with `&live=true` if none may stop.
+    /// with `&live=true` if they should change while they run.
     func resize(_ call: Call, _ loop: any EventLoop) -> Answering {
         let path = call.target.path
         guard let name = call.name,
