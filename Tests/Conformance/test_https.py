@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import datetime
+import re
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 import requests
 import trustme
 
-from planes import TOKEN, AgentPlane, clean_environment
+from planes import TOKEN, AgentPlane, agent_binary, clean_environment
 from test_command_line import command, one_sentence
-from waiting import eventually
+from waiting import eventually, throughout
 
 
 class SecureNode(AgentPlane):
@@ -79,6 +81,29 @@ def test_a_command_elsewhere_checks_the_certificate(node):
     assert refused.returncode == 1 and "certificate" in one_sentence(refused.stderr).lower()
     trusting = elsewhere | {"SSL_CERT_FILE": str(node.session.verify)}
     assert "secure" in command("members", "--http", f"https://{address}", env=trusting).stdout
+
+
+def test_a_command_names_a_missing_file_of_authorities(node):
+    refused = command("members", "--http", node.url, env={"ROLLCALL_STATE_DIR": "/absent", "SSL_CERT_FILE": "/absent.pem"})
+    assert refused.returncode == 1 and "or those in /absent.pem" in one_sentence(refused.stderr)
+
+
+def test_the_memory_of_exec_does_not_grow_with_its_requests(own, tmp_path, files):
+    authority = Authority(tmp_path).issue(files)
+    settings = {"token": TOKEN, "max_shards": 8, "max_concurrency": 8, "failover": "fast"}
+    node = own(SecureNode("secure", tmp_path / "node", settings | files))
+    node.session.verify = str(authority.root)
+    node.start()
+    environment = {"ROLLCALL_STATE_DIR": "/absent", "ROLLCALL_SHARD_SECRET": TOKEN, "SSL_CERT_FILE": str(authority.root)}
+    with subprocess.Popen([agent_binary(), "exec", "--http", node.url, "--processes", "auto", "--", "sleep", "600"],
+                          env=clean_environment(environment)) as runner:
+        try:
+            eventually("it has all shards", lambda: len(node.native("/v1/shards")["applications"][0]["rows"]) == 8)
+            status = Path(f"/proc/{runner.pid}/status")
+            throughout("it needs under 150 MiB", seconds=15,
+                       probe=lambda: int(re.search(r"RssAnon:\s+(\d+)", status.read_text())[1]) < 150 << 10)
+        finally:
+            runner.terminate()
 
 
 def test_a_renewed_certificate_is_used_without_a_restart(node, files, tmp_path):

@@ -29,6 +29,8 @@ extension HTTPClient.Configuration {
             tlsConfiguration: tls, redirectConfiguration: .disallow, timeout: .init(connect: connectTimeout),
             proxy: proxy)
         connectionPool.retryConnectionEstablishment = false
+        // This timer outlives the client, and keeps its root certificates in memory: 1 MB.
+        connectionPool.idleTimeout = .milliseconds(100)
         httpVersion = .http1Only
     }
 }

@@ -73,11 +73,15 @@ struct NodeClient: Sendable {
     private func sendOnce(_ request: HTTPRequest, within limit: TimeAmount) async throws(Failure)
         -> HTTPResponse
     {
-        let tls = try protection()
+        let tls = protection()
         do {
             return try await request.send(
                 to: "\(tls == nil ? "http" : "https")://\(endpoint)", tls: tls,
                 connectTimeout: min(limit, .seconds(3)), within: limit)
+        } catch  where tls != nil && (try? tls?.makeContext()) == nil {
+            throw .failed(
+                "Cannot read the root certificates of this host\(authorityFile.map { " or those in \($0)" } ?? "")."
+            )
         } catch let error where Self.isOfConnecting(error) {
             throw .failed(
                 "No node answers at \(endpoint). Start member-agent there, or set --http to a running node.")
@@ -95,17 +99,13 @@ struct NodeClient: Sendable {
             : "It may have no HTTPS."
     }
 
-    func protection() throws(Failure) -> TransportSecurity? {
-        if security == .none { return nil }
-        let isChecked = security == .checked
-        let more =
-            isChecked ? RunSettings.Host.environment["SSL_CERT_FILE"].flatMap { $0.isEmpty ? nil : $0 } : nil
-        do {
-            return try TransportSecurity(more: more, checksServer: isChecked)
-        } catch {
-            throw .failed(
-                "Cannot read the root certificates of this host\(more.map { " or those in \($0)" } ?? "").")
-        }
+    private var authorityFile: String? {
+        guard security == .checked else { return nil }
+        return RunSettings.Host.environment["SSL_CERT_FILE"].flatMap { $0.isEmpty ? nil : $0 }
+    }
+
+    func protection() -> TransportSecurity? {
+        security == .none ? nil : TransportSecurity(more: authorityFile, checksServer: security == .checked)
     }
 
     private static func isOfConnecting(_ error: any Error) -> Bool {

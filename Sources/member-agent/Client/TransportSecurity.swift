@@ -5,13 +5,12 @@ import NIOSSL
 /// TLS for connections to other services and to nodes.
 struct TransportSecurity: Sendable {
     let configuration: TLSConfiguration
-    private let context: NIOSSLContext
 
     /// - Parameters:
     ///   - trust: the trusted root certificates.
     ///   - more: a file with further ones.
     ///   - checksServer: whether the server must prove its name.
-    init(trust: NIOSSLTrustRoots = .default, more: String? = nil, checksServer: Bool = true) throws {
+    init(trust: NIOSSLTrustRoots = .default, more: String? = nil, checksServer: Bool = true) {
         var configuration = TLSConfiguration.makeClientConfiguration()
         configuration.trustRoots = trust
         if let more { configuration.additionalTrustRoots = [.file(more)] }
@@ -19,12 +18,15 @@ struct TransportSecurity: Sendable {
         configuration.applicationProtocols = ["http/1.1"]
         if !checksServer { configuration.certificateVerification = .none }
         self.configuration = configuration
-        context = try NIOSSLContext(configuration: configuration)
     }
+
+    /// Reads the root certificates, which takes milliseconds.
+    func makeContext() throws -> NIOSSLContext { try NIOSSLContext(configuration: configuration) }
 
     func protect(_ pipeline: ChannelPipeline.SynchronousOperations, to host: String) throws {
         // SNI allows only names; the certificate of an IP address is checked against the address itself.
         let isLiteral = (try? SocketAddress(ipAddress: host, port: 0)) != nil
-        try pipeline.addHandler(NIOSSLClientHandler(context: context, serverHostname: isLiteral ? nil : host))
+        try pipeline.addHandler(
+            NIOSSLClientHandler(context: makeContext(), serverHostname: isLiteral ? nil : host))
     }
 }

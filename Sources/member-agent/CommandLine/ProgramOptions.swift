@@ -184,6 +184,6 @@ struct ProgramOptions: ParsableArguments {
         guard let address = WebAddress(healthUrl) else {
             throw Failure.usage("--health-url must be a URL such as http://127.0.0.1:8080/health.")
         }
-        return .url(address, address.isSecure ? try TransportSecurity(trust: .default) : nil)
+        return .url(address, address.isSecure ? TransportSecurity(trust: .default) : nil)
     }
 }
