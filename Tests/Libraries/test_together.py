@@ -39,13 +39,15 @@ def test_processes_on_three_hosts_work_together_and_notice_a_ban(new_crew, libra
         crew.start(host, ROLLCALL_REST_LIMIT="50")
     everyone = crew.wait_all(3)
     assert [each["guilds"] for each in everyone] == [4, 4, 4]
-    eventually("a process reaches all", lambda: crew.value("relay", {"name": "who"}, shard=1) == everyone)
+    eventually("each process reaches all", lambda: all(
+        crew.value("relay", {"name": "who"}, shard=shard) == everyone for shard in range(3)))
     assert crew.value("relay", {"name": "who", "guild": str(5 << 22)}) == everyone[2]
     assert crew.value("relay", {"name": "fail", "shard": 1}) == ["failed", []]
     assert crew.value("relay", {"name": "other"}) == ["no_handler", []]
     for mistake in ({"guild": None}, {"shard": None}):
         assert crew.value("relay", {"name": "who"} | mistake) == ["invalid", []]
     if library not in (PACKAGE, "hikari"):  # Those bots print nothing at their library's ready event.
+        eventually("all have had that event", lambda: len(crew.said("Leads:")) >= 3)
         assert sorted(crew.said("Leads:")) == ["False", "False", "True"]
     assert "on purpose" in crew.ask("fail", shard=2)["results"][0]["message"]
     eventually("the totals are complete", lambda: crew.value("totals", shard=2) == [12, 3, True], within=20)
