@@ -96,7 +96,16 @@ class Gateway:
         elif connection.session is None or connection.session.id not in self.state.sessions:
             await connection.close(protocol.NOT_AUTHENTICATED)
         elif op == protocol.REQUEST_MEMBERS:
-            await send_members(self.state, connection.session, data)
+            await self.request_members(connection, connection.session, data)
+
+    async def request_members(self, connection: Connection, session: Session, request: dict[str, Any]) -> None:
+        left = self.settings.drop_at_request
+        self.settings.drop_at_request = max(left - 1, 0)
+        if left != 1:
+            return await send_members(self.state, session, request)
+        if self.settings.drop_ends_session:
+            del self.state.sessions[session.id]
+        await connection.close(4000)
 
     def mistake(self, identify: dict[str, Any], shard: int, shards: int) -> tuple[str, int] | None:
         """Why an identify is invalid, and its close code. Assumed: the order of the checks."""

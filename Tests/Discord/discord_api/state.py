@@ -44,6 +44,10 @@ class Settings:
     """In each guild, including the bot."""
     members_window_ms: int = 30_000
     """A guild's full list of members is sent once in this time."""
+    drop_at_request: int = 0
+    """Counts requests for members down. The one that makes it 0 is lost with its connection."""
+    drop_ends_session: int = 0
+    """With 1, that connection cannot be resumed."""
     shard_multiple: int = 1
     """The number that Discord assigns to a large bot. A number of shards that is no multiple of it gets 4010."""
     approved_intents: int = PRIVILEGED_INTENTS

@@ -32,6 +32,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
         bot.before_identify_hook = _skip_pause
     shards = shards_of(program, _watch_close(bot))
     _watch_sockets(bot._connection, shards)
+    _keep_member_requests(bot._connection, shards)
     _watch_events(bot, shards, program.figures)
     program.figures.watch(
         lambda: Cache(bot._connection._guilds, len(bot._connection._users),
@@ -128,6 +129,23 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
         bot.tree._call = watched_call
 
 
+def _keep_member_requests(state: Any, shards: dict[int, Shard]) -> None:
+    """At READY, discord.py cancels its wait for members and ends their requests. Those that we repeat must stay open.
+
+    Before Python 3.12, `wait_for` would swallow the cancellation, and `on_ready` would never come.
+    """
+    clear: Any = getattr(state, "clear_chunk_requests", None)
+
+    def clear_others(shard_id: int | None) -> None:
+        kept = {key: state._chunk_requests.pop(key) for key in list(state._chunk_requests)
+                if any(shard.loading.awaits(str(key)) for shard in shards.values())}
+        clear(shard_id)
+        state._chunk_requests.update(kept)
+
+    if clear:
+        state.clear_chunk_requests = clear_others
+
+
 class GatedParsers:
     """Stands in for the library's table of parsers."""
 
@@ -143,6 +161,14 @@ def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
     update_references = state._update_references
     has_connected = {shard_id: asyncio.Event() for shard_id in shards}
 
+    async def request_members(command: dict[str, Any]) -> None:
+        """The library caches only the members that answer one of its open requests."""
+        guild_id = int(command["d"]["guild_id"])
+        if request := state._chunk_requests.get(guild_id):
+            await state.chunker(guild_id, nonce=request.nonce)
+        elif guild := state._get_guild(guild_id):
+            await state.chunk_guild(guild, wait=False)
+
     def on_new_websocket(websocket: Any) -> None:
         shard, dispatch = shards[websocket.shard_id], websocket._dispatch
 
@@ -154,7 +180,7 @@ def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
             if shard.handles_events or event not in ("socket_event_type", "socket_raw_receive"):
                 dispatch(event, *arguments)
 
-        websocket._discord_parsers, shard.loading.send = GatedParsers(state.parsers, shard), websocket.send_as_json
+        websocket._discord_parsers, shard.loading.send = GatedParsers(state.parsers, shard), request_members
         websocket.socket, websocket._dispatch = shard.wrap(websocket.socket), reporting_dispatch
         update_references(websocket)
 

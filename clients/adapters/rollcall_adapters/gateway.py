@@ -90,6 +90,7 @@ class Shard:
 
     def on_disconnected(self, close_code: int = 0) -> None:
         self._socket, self._has_session = None, False
+        self.loading.is_connected = False
         if self._waiting is not None:
             self._waiting.cancel()
         if not self._is_stopping():
@@ -106,7 +107,9 @@ class Shard:
             self.on_disconnected(close_code)
 
     async def send(self, socket: GatedSocket, payload: str | bytes) -> None:
-        self.loading.on_command(command := json.loads(payload))
+        if guild_id := self.loading.on_command(command := json.loads(payload)):
+            await self._request_members(socket, guild_id, payload)
+            return
         if (op := command["op"]) == IDENTIFY:
             self._identify = payload
         if self._identify is None or op == HEARTBEAT:
@@ -116,6 +119,14 @@ class Shard:
         elif socket is self._socket:
             # A library that loses its connection while it waits tries to resume a session that never began.
             self._waiting = asyncio.create_task(self._identify_in_turn(socket, self._identify))
+
+    async def _request_members(self, socket: GatedSocket, guild_id: str, payload: str | bytes) -> None:
+        """An error would keep discord.py from ever getting ready. A lost request is repeated after the reconnect."""
+        if socket is self._socket and self.loading.is_connected:
+            with contextlib.suppress(OSError):
+                await socket.write(payload)
+        elif self.is_open:  # It may have waited for the limit of a former connection.
+            self.loading.ask_again(guild_id)
 
     async def _identify_in_turn(self, socket: GatedSocket, identify: str | bytes) -> None:
         await self._program.wait_for_turn(self._id)
