@@ -76,7 +76,8 @@ class Gate {
       this.#guildTimes.set(data.guild_id, Math.max(at, last));
     }
     const [{ begin, held }, now] = [this.#windows.get(shard), this.#clock()];
-    held.push({ at: Math.max(at, now - LATE_MS), arrivedAt: now, deliver });
+    // As in discord.js, a handler that throws causes an unhandled rejection, and the next events go on.
+    held.push({ at: Math.max(at, now - LATE_MS), arrivedAt: now, deliver: async (isOwn) => deliver(isOwn) });
     const isSpare = (event) => begin === undefined && (!this.isArmed || now - event.arrivedAt > HOLD_MS);
     while (held.length > HELD_EVENTS_MAX || (held.length > 0 && isSpare(held[0]))) held.shift().deliver(false);
     if (held.length === 1) this.#drain();
