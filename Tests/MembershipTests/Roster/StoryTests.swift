@@ -323,7 +323,7 @@ struct StoryTests {
         let (home, voter) = world.hosts[1].voting.isVoter ? (0, 1) : (1, 0)
         world.register(home, "bot")
         let shown = [0, 0, 0, 4, 0, 3].map { shards in
-            world.beat(home, "bot", guilds: Double(shards * 10), shards: shards)
+            world.beat(home, "bot", guilds: Double(shards * 10), shards: shards, shardsUp: shards)
             world.run(for: .seconds(1))
             return world.cluster(voter, "bot")?.metrics?.guilds
         }

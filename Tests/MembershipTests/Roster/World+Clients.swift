@@ -37,11 +37,12 @@ extension World {
 
     @discardableResult
     mutating func beat(
-        _ host: Int, _ identity: String, lease: String? = nil, guilds: Double? = nil, shards: Int = 1
+        _ host: Int, _ identity: String, lease: String? = nil, guilds: Double? = nil, shards: Int = 1,
+        shardsUp: Int = 0
     ) -> Answer? {
         let digest = guilds.map { guilds in
             var digest = SnapshotDigest()
-            (digest.guilds, digest.shardsUp) = (guilds, Double(shards))
+            (digest.guilds, digest.shardsUp) = (guilds, Double(shardsUp))
             digest.shards = (0..<shards).map {
                 DiscordShard(id: String($0), isUp: true, latencySeconds: 0.05)
             }
