@@ -22,6 +22,8 @@ def test_a_standby_that_reconnects_gets_all_members(own, tmp_path, library, way,
     bots = own(Moving(tmp_path / "bots", library, 1, 1, 1))
     bots.fake.control("set", json={"members_window_ms": 1000})
     bots.wait_calm(1)
+    if guilds > 100:  # Discord's own interval. At the limit of commands, discord.py leaves room for only ten heartbeats.
+        bots.fake.control("set", json={"heartbeat_ms": 41_250})
     since = time.monotonic()
     bots.fake.control("set", json={"guilds": guilds, "drop_at_request": 8, "drop_ends_session": way == "identify"})
     assert "Standbys will take over" in bots.command("restart", "--all")
