@@ -106,7 +106,7 @@ function replaced(place, options) {
   const all = { ...place.options, ...options };
   if (all.sort === "number" && all.order !== "down") all.sort = "";
   if (all.order !== "down") all.order = "";
-  location.replace(places.fleetAt(place.name, all));
+  places.replace(places.fleetAt(place.name, all));
 }
 
 function onSort(place, key, sort) {

@@ -76,7 +76,7 @@ function summary({ day, month, total_shards: shards }) {
 const changed = (place, options) => places.historyAt(place.name, { ...place.options, from: "", ...options });
 
 function choice(text, address, isChosen) {
-  return h("button", { type: "button", key: text, "aria-pressed": String(isChosen), on: { click: () => location.replace(address) } }, text);
+  return h("button", { type: "button", key: text, "aria-pressed": String(isChosen), on: { click: () => places.replace(address) } }, text);
 }
 
 function tools(place, { applications, application, total_shards: shards }) {
@@ -90,7 +90,7 @@ function tools(place, { applications, application, total_shards: shards }) {
     shards > 1 && !isOutagesOnly(options) && choice("Worst first", changed(place, { order: options.order === "shard" ? "" : "shard" }), options.order !== "shard"),
     shards > 1 && h("input", {
       key: "shard", type: "search", inputmode: "numeric", placeholder: "Shard", "aria-label": "Shard", size: 6, value: options.shard ?? "",
-      on: { input: (event) => location.replace(changed(place, { shard: event.target.value.trim() })) },
+      on: { input: (event) => places.replace(changed(place, { shard: event.target.value.trim() })) },
     }));
 }
 

@@ -21,6 +21,7 @@ const at = (id) => document.getElementById(id);
 const feed = new Feed(show);
 let announced = "";
 let wantedScroll = null;
+let shownHash = location.hash;
 
 function show() {
   const begun = performance.now();
@@ -114,6 +115,8 @@ function announce() {
 }
 
 function move() {
+  if (location.hash === shownHash) return;
+  shownHash = location.hash;
   const former = feed.place;
   const place = places.placeAt(location.hash);
   if (former.page === place.page && former.name === place.name && former.identity === place.identity) {

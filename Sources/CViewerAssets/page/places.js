@@ -43,6 +43,13 @@ function query(options = {}) {
   return kept.length > 0 ? `?${new URLSearchParams(kept)}` : "";
 }
 
+// Changes a filter or the sort order, and draws the page at once. The browser's own `hashchange` comes later, and a click or
+// a key before it would start from the former options.
+export function replace(address) {
+  location.replace(address);
+  window.dispatchEvent(new Event("hashchange"));
+}
+
 // The address of this place at another node.
 export const elsewhere = (http) => `${location.protocol}//${http}/${location.hash}`;
 

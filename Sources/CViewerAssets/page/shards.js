@@ -151,7 +151,7 @@ function replaced(place, options) {
   const all = { ...place.options, ...options };
   if (all.sort === "shard" && all.order !== "down") all.sort = "";
   if (all.order !== "down") all.order = "";
-  location.replace(places.shardsAt(place.name, all));
+  places.replace(places.shardsAt(place.name, all));
 }
 
 function tools(place, pool, found, again) {
