@@ -76,6 +76,7 @@ def test_one_command_runs_a_sharded_bot_twice_with_the_same_names(start, library
         all_answer(host.fake, 2 * count)
         identities.append({name: it["identity"] for name, it in host.clusters().items()})
         assert host.bot.terminate() == 0
+    assert "no majority" not in host.bot.log.read_text()
     assert identities[0] == identities[1] and set(identities[0]) == {f"asia #{n + 1}" for n in range(count)}
     events = host.fake.events()
     assert judge.overlap_ms(events) == 0 and judge.wasted(events) == []

@@ -118,6 +118,7 @@ final class RosterMachine: StateMachine {
     private func report(_ input: RosterInput) {
         switch input {
         case .refusals(let refusals): reporter.report(refusals)
+        case .leave: reporter.isLeaving = true
         case .diskError(let error?):
             log.error(
                 "cannot write to the state directory; registrations fail until this works again",

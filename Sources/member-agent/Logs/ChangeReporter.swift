@@ -13,6 +13,8 @@ struct ChangeReporter {
     /// The status that was logged last.
     private var voting = VotingStatus()
     private var refusals: [Findings.Refusal] = []
+    /// A voter that leaves does not count itself, so the only one could warn of no majority when it stops.
+    var isLeaving = false
 
     /// Whether bots run on without a majority.
     private let runsWithoutMajority: Bool
@@ -132,7 +134,7 @@ struct ChangeReporter {
         if now.hasMajority != former.hasMajority, now.epoch != nil {
             if now.hasMajority {
                 log.notice("majority of the voters reached")
-            } else {
+            } else if !isLeaving {
                 let bots =
                     runsWithoutMajority
                     ? "bots run on, but two may run one shard" : "bots stop when their shard leases end"
