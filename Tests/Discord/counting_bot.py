@@ -1,4 +1,7 @@
-"""The example bot with another event handler. It writes the number of each message that it handles into HANDLED, and the time."""
+"""The example bot with another event handler.
+
+For each message that it handles, it writes a line into HANDLED: the number, the time, and the seconds since it arrived.
+"""
 
 from __future__ import annotations
 
@@ -8,16 +11,30 @@ import time
 
 import discord
 import rollcall_discord
+from rollcall_discord.events import Window
 
 import discord_bot
+
+arrivals: dict[int, float] = {}
+stamp = Window.stamp
+
+
+def note_arrival(window, name, data, *more):
+    if name == "MESSAGE_CREATE":
+        arrivals[int(data["id"])] = time.monotonic()
+    return stamp(window, name, data, *more)
+
+
+Window.stamp = note_arrival
 
 
 class Bot(discord_bot.Bot):
     async def on_message(self, message: discord.Message) -> None:
         at = time.monotonic()
+        waited = at - arrivals[message.id]
         await asyncio.sleep(0.05)
         with open(os.environ["HANDLED"], "a") as handled:
-            handled.write(f"{message.content} {at}\n")
+            handled.write(f"{message.content} {at} {waited}\n")
 
 
 if __name__ == "__main__":

@@ -53,10 +53,7 @@ class LiveStage(Stage):
 
     def delays(self) -> list[float]:
         """For each handled message, the seconds from when its session got it."""
-        sent = {event["id"]: event for event in self.fake.events() if event["event"] == "message"}
-        late = {event["id"]: event["seconds"] for event in self.fake.events() if event["event"] == "late_delivery"}
-        lines = (line.split() for log in self.directory.glob("handled-*") for line in log.read_text().splitlines())
-        return [float(at) - sent[int(number)]["at"] - SKEW_MS / 1000 - late.get(int(number), 0) for number, at in lines]
+        return [float(line.split()[2]) for log in self.directory.glob("handled-*") for line in log.read_text().splitlines()]
 
 
 @pytest.fixture

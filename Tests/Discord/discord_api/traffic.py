@@ -11,9 +11,6 @@ from .objects import direct_message_object, interaction_object, member_object, m
 from .protocol import DIRECT_MESSAGES, GUILD_MEMBERS, GUILD_MESSAGES
 from .state import Interaction, Session, State
 
-LATE_SECONDS = 0.1
-"""On a busy machine the fake itself falls behind. It logs that, so that no bot gets the blame."""
-
 
 class Traffic:
     """Numbers each event, logs it under its kind, and sends it to every session with its guild and its intent."""
@@ -73,12 +70,9 @@ class Traffic:
             if session.delay == 0:
                 await session.emit(event, data)
             else:
-                asyncio.get_running_loop().call_later(
-                    session.delay, self.emit_later, session, event, data, number, time.monotonic() + session.delay)
+                asyncio.get_running_loop().call_later(session.delay, self.emit_later, session, event, data)
 
-    def emit_later(self, session: Session, event: str, data: dict[str, Any], number: int, due: float) -> None:
-        if (seconds := time.monotonic() - due) > LATE_SECONDS:
-            self.state.log("late_delivery", id=number, seconds=seconds)
+    def emit_later(self, session: Session, event: str, data: dict[str, Any]) -> None:
         task = asyncio.create_task(session.emit(event, data))
         self.deliveries.add(task)
         task.add_done_callback(self.deliveries.discard)
