@@ -1,6 +1,6 @@
 """The example bot with another event handler.
 
-For each message that it handles, it writes a line into HANDLED: the number, the time, and the seconds since it arrived.
+For each message that it handles, it writes a line into HANDLED: the number, and the seconds since it arrived.
 """
 
 from __future__ import annotations
@@ -30,11 +30,10 @@ Window.stamp = note_arrival
 
 class Bot(discord_bot.Bot):
     async def on_message(self, message: discord.Message) -> None:
-        at = time.monotonic()
-        waited = at - arrivals[message.id]
+        waited = time.monotonic() - arrivals[message.id]
         await asyncio.sleep(0.05)
         with open(os.environ["HANDLED"], "a") as handled:
-            handled.write(f"{message.content} {at} {waited}\n")
+            handled.write(f"{message.content} {waited}\n")
 
 
 if __name__ == "__main__":

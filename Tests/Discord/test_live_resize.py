@@ -53,7 +53,7 @@ class LiveStage(Stage):
 
     def delays(self) -> list[float]:
         """For each handled message, the seconds from when its session got it."""
-        return [float(line.split()[2]) for log in self.directory.glob("handled-*") for line in log.read_text().splitlines()]
+        return [float(line.split()[1]) for log in self.directory.glob("handled-*") for line in log.read_text().splitlines()]
 
 
 @pytest.fixture
