@@ -35,6 +35,7 @@ class FakeDiscord:
         `forget` ends all sessions without a connection. `set` takes settings as JSON. `talk?rate=200` begins to send messages, and `talk?rate=0` ends it.
         `send?kind=interaction&guild=3` sends one event; `talk` takes `kind`, too. `reset_token?token=NEW` ends all sessions.
         `refuse` closes all connections, or those with `?via=ADDRESS`, and refuses new ones until `admit`.
+        `silence`, `unsilence`, `join`, `leave` and `kill_resume_addresses` are in README.md.
         """
         act, query = request.match_info["act"], request.query
         self.state.log("control", act=act, **query)
@@ -52,6 +53,16 @@ class FakeDiscord:
             await self.traffic.send(query["kind"], int(query.get("guild", "0")))
         elif act == "reset_token":
             await self.gateway.replace_token(query["token"])
+        elif act == "join":
+            await self.traffic.join(int(query.get("guild", self.settings.guilds)))
+        elif act == "leave":
+            await self.traffic.leave(int(query["guild"]))
+        elif act == "silence":
+            self.gateway.silence(query.get("via", "*"), int(query["shard"]) if "shard" in query else None)
+        elif act == "unsilence":
+            await self.gateway.unsilence()
+        elif act == "kill_resume_addresses":
+            self.gateway.resume_address += 1
         elif act == "admit":
             self.gateway.unreachable.clear()
         elif act == "refuse":
@@ -78,8 +89,8 @@ class FakeDiscord:
 
     def application(self) -> web.Application:
         app = web.Application()
-        app.router.add_get("/gateway-socket", self.gateway.gateway)
-        app.router.add_get("/gateway-socket/", self.gateway.gateway)
+        for path in ("", "/", r"/{address:\d+}", r"/{address:\d+}/"):
+            app.router.add_get("/gateway-socket" + path, self.gateway.gateway)
         app.router.add_post("/control/{act}", self.control)
         app.add_routes(Rest(self.state).routes())
         return app

@@ -23,7 +23,7 @@ GUILD = (
     | dict.fromkeys(["afk_timeout", "default_message_notifications", "explicit_content_filter", "mfa_level", "nsfw_level",
                      "premium_tier", "system_channel_flags", "verification_level"], 0)
     | {name: [] for name in ("presences", "stickers", "threads", "voice_states")}
-    | {"preferred_locale": "en-US", "joined_at": "2026-01-01T00:00:00+00:00", "unavailable": False})
+    | {"preferred_locale": "en-US", "joined_at": "2026-01-01T00:00:00+00:00"})
 
 
 def completed(value: Any, key: str = "") -> Any:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import random
 import time
@@ -14,7 +15,7 @@ from aiohttp import WSCloseCode, WSMsgType, web
 
 from . import protocol
 from .members import send_members
-from .objects import APPLICATION, USER, channel_object, guild_object, member_object
+from .objects import APPLICATION, USER, guild_create_object
 from .state import Connection, Session, State
 
 
@@ -25,17 +26,42 @@ class Gateway:
         self.numbers = count(1)
         self.unreachable: set[str] = set()
         """The addresses (`Connection.via`) at which the handshake gets 503. "*" stands for all."""
+        self.silent: set[Connection] = set()
+        self.silent_addresses: set[str] = set()
+        """Like `unreachable`, but the handshake gets no answer."""
+        self.resume_address = 0
+        """The number in the resume address of new sessions. Addresses with a lower one are dead."""
+
+    def silence(self, via: str, shard: int | None) -> None:
+        """With `shard`, only its present connections go silent, and a new one works."""
+        if shard is None:
+            self.silent_addresses.add(via)
+        for each in self.state.connections:
+            if via in (each.via, "*") and (shard is None or (each.session is not None and each.session.shard == shard)):
+                each.silence()
+                self.silent.add(each)
+
+    async def unsilence(self) -> None:
+        self.silent_addresses.clear()
+        silent, self.silent = self.silent, set()
+        await asyncio.gather(*(each.unsilence() for each in silent))
 
     async def gateway(self, request: web.Request) -> web.WebSocketResponse:
         via = request.url.host or ""
+        while self.silent_addresses & {via, "*"}:
+            await asyncio.sleep(0.05)
+        if int(request.match_info.get("address", self.resume_address)) < self.resume_address:
+            self.state.log("dead_address", via=via)
+            raise web.HTTPServiceUnavailable
         if self.unreachable & {via, "*"}:
             self.state.log("unreachable", via=via)
             raise web.HTTPServiceUnavailable
-        socket = web.WebSocketResponse(max_msg_size=1 << 20)
+        socket = web.WebSocketResponse(max_msg_size=1 << 20, autoping=False)
         await socket.prepare(request)
         is_packed = request.query.get("compress") == "zlib-stream"
         connection = Connection(next(self.numbers), socket, request.remote or "", via,
-                                zlib.compressobj() if is_packed else None)
+                                zlib.compressobj() if is_packed else None,
+                                transport=request.transport, on_silent_close=self.left)
         self.state.connections.add(connection)
         watch = asyncio.create_task(self.watch(connection))
         try:
@@ -43,6 +69,9 @@ class Gateway:
                 await connection.close(protocol.BAD_VERSION)
             await connection.send(protocol.HELLO, {"heartbeat_interval": self.settings.heartbeat_ms})
             async for message in socket:
+                if message.type is WSMsgType.PING and self.settings.answers_pings:
+                    with contextlib.suppress(ConnectionError):
+                        await socket.pong(message.data)
                 if message.type not in (WSMsgType.TEXT, WSMsgType.BINARY):
                     continue
                 size = len(message.data.encode() if message.type is WSMsgType.TEXT else message.data)
@@ -56,12 +85,14 @@ class Gateway:
                     await connection.close(protocol.UNDECODABLE)
         finally:
             watch.cancel()
-            self.state.connections.discard(connection)
             self.left(connection)
         return socket
 
     def left(self, connection: Connection) -> None:
         """Handles a closed connection. Codes 1000 and 1001 end the session. After others the bot may resume it."""
+        if connection not in self.state.connections:
+            return
+        self.state.connections.remove(connection)
         code = connection.closed_by_us or connection.socket.close_code or WSCloseCode.ABNORMAL_CLOSURE
         self.state.log("close", connection, code=int(code), by="discord" if connection.closed_by_us else "bot")
         session = connection.session
@@ -114,7 +145,7 @@ class Gateway:
             return "token", protocol.BAD_TOKEN
         if not 0 <= shard < shards or shards % self.settings.shard_multiple:
             return "shard", protocol.BAD_SHARD
-        guilds = range(shard, self.settings.guilds, shards)
+        guilds = self.state.guilds(shard, shards)
         if shards < self.settings.required_shards or len(guilds) > protocol.GUILDS_A_SHARD:
             return "sharding required", protocol.SHARDING_REQUIRED
         if not isinstance(intents, int) or intents & ~protocol.ALL_INTENTS:
@@ -145,15 +176,14 @@ class Gateway:
         self.state.sessions[session.id] = session
         connection.session = session
         self.state.log("ready", connection)
-        guilds = [guild for guild in range(self.settings.guilds) if guild % shards == shard]
+        guilds = self.state.guilds(shard, shards)
         await connection.send(protocol.DISPATCH, {
             "v": 10, "user": USER, "guilds": [{"id": str(guild << 22), "unavailable": True} for guild in guilds],
             "session_id": session.id, "shard": [shard, shards],
-            "resume_gateway_url": f"ws://{request.host}/gateway-socket",
+            "resume_gateway_url": f"ws://{request.host}/gateway-socket/{self.resume_address}",
             "application": {"id": APPLICATION["id"], "flags": 0}}, "READY")
         for guild in guilds if session.intents & protocol.GUILDS else ():
-            await session.emit("GUILD_CREATE", guild_object(guild) | {
-                "channels": [channel_object(guild)], "members": [member_object(0)], "member_count": self.settings.members})
+            await session.emit("GUILD_CREATE", guild_create_object(guild, self.settings.members) | {"unavailable": False})
 
     async def refuse(self, connection: Connection, why: str, code: int | None, **fields: Any) -> None:
         """Refuses an identify with a close code, or with op 9 if it came too early, as Discord does."""

@@ -15,7 +15,7 @@ MATCHES_MAX = 100
 async def send_members(state: State, session: Session, request: dict[str, Any]) -> None:
     guild = int(request["guild_id"]) >> 22
     wants_all = not request.get("query") and not request.get("user_ids")
-    if not session.has(guild) or (wants_all and not session.intents & GUILD_MEMBERS):
+    if not session.has(guild) or guild in state.left_guilds or (wants_all and not session.intents & GUILD_MEMBERS):
         return  # Assumed: such a request gets no answer.
     echo = {"guild_id": str(guild << 22)}
     if isinstance(nonce := request.get("nonce"), str) and len(nonce.encode()) <= 32:

@@ -17,6 +17,11 @@ def guild_object(guild: int) -> dict[str, Any]:
             "emojis": [], "features": [], "member_count": 1, "permissions": "0"}
 
 
+def guild_create_object(guild: int, members: int) -> dict[str, Any]:
+    return guild_object(guild) | {
+        "channels": [channel_object(guild)], "members": [member_object(0)], "member_count": members}
+
+
 def channel_object(guild: int) -> dict[str, Any]:
     return {"id": str((guild << 22) + 1), "type": 0, "guild_id": str(guild << 22), "name": "general", "position": 0,
             "permission_overwrites": [], "nsfw": False, "parent_id": None, "topic": None, "last_message_id": None}

@@ -138,12 +138,14 @@ class Rest:
 
     async def guild_list(self, request: web.Request) -> web.Response:
         after = int(request.query.get("after", "-1"))
-        known = [guild for guild in range(self.settings.guilds) if guild << 22 > after]
+        known = [guild for guild in self.state.guilds() if guild << 22 > after]
         return answer([guild_object(guild) for guild in known[:int(request.query.get("limit", "200"))]])
 
     def of_guild(self, body: Callable[[int], Any]) -> Handler:
         async def handler(request: web.Request) -> web.Response:
             guild, status = int(request.match_info["id"]) >> 22, self.settings.guild_status
+            if guild in self.state.left_guilds:
+                status = 404
             self.state.log("guild_read", guild=guild)
             return answer(body(guild)) if status == 200 else error(status, 10004 if status == 404 else 0, "No guild")
         return handler

@@ -6,6 +6,7 @@ import json
 import time
 import zlib
 from collections import defaultdict, deque
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -33,11 +34,13 @@ class Settings:
     """The identifies that are left today. The next day begins with `total`."""
     reset_after_ms: int = 86_400_000
     """The length of the first day. It begins with the first identify or request for it. Later days have 24 h."""
-    heartbeat_ms: int = 5_000
+    heartbeat_ms: int = 41_250
+    answers_pings: int = 1
+    """With 0, WebSocket pings get no pong. RFC 6455 requires one, but Discord's documentation does not mention them."""
     latency_ms: int = 0
     """Until a heartbeat is acknowledged. discord.js measures in whole milliseconds, and so finds none on loopback."""
     guilds: int = 0
-    """The bot is in so many guilds. Their ids are multiples of 2^22, so that `id >> 22` counts them."""
+    """The bot has joined so many guilds. Their ids are multiples of 2^22, so that `id >> 22` counts them."""
     skew_ms: int = 0
     """Messages reach each session up to so much later than Discord sends them, always in order."""
     members: int = 1
@@ -82,6 +85,27 @@ class Connection:
     beat_at: float = field(default_factory=time.monotonic)
     closed_by_us: int | None = None
     payloads: Window = field(default_factory=lambda: Window(60))
+    transport: Any = None
+    held: deque[str] | None = None
+    """While the connection is silent, the payloads that have not reached the bot."""
+    on_silent_close: Callable[[Connection], None] = lambda _: None
+    """Discord gives a silent connection up at once, although its socket stays open."""
+
+    def silence(self) -> None:
+        """Nothing passes either way, not even a close. As with TCP, it all arrives if the silence ends."""
+        if self.held is None:
+            self.held = deque()
+            self.transport.pause_reading()
+
+    async def unsilence(self) -> None:
+        if self.held is None:
+            return
+        while self.held:
+            await self.write(self.held.popleft())
+        self.held = None
+        self.transport.resume_reading()
+        if self.closed_by_us is not None:
+            await self.socket.close(code=self.closed_by_us)
 
     async def send(self, op: int, data: Any = None, event: str | None = None) -> None:
         if event is not None and self.session is not None:
@@ -90,6 +114,12 @@ class Connection:
             await self.send_text(json.dumps({"op": op, "d": data, "s": None, "t": event}))
 
     async def send_text(self, text: str) -> None:
+        if self.held is None:
+            await self.write(text)
+        else:
+            self.held.append(text)
+
+    async def write(self, text: str) -> None:
         try:
             if self.deflate is None:
                 await self.socket.send_str(text)
@@ -101,7 +131,10 @@ class Connection:
 
     async def close(self, code: int) -> None:
         self.closed_by_us = code
-        await self.socket.close(code=code)
+        if self.held is None:
+            await self.socket.close(code=code)
+        else:
+            self.on_silent_close(self)
 
 
 @dataclass(eq=False)
@@ -149,6 +182,7 @@ class State:
         self.file = log.open("a", buffering=1)
         self.sessions: dict[str, Session] = {}
         self.connections: set[Connection] = set()
+        self.left_guilds: set[int] = set()
         self.day_ends: float | None = None
         self.interactions: dict[str, Interaction] = {}
         """By their tokens."""
@@ -164,6 +198,10 @@ class State:
                 session = connection.session
                 line |= {"session": session.id, "shard": session.shard, "shards": session.shards}
         self.file.write(json.dumps(line | more) + "\n")
+
+    def guilds(self, shard: int = 0, shards: int = 1) -> list[int]:
+        """The guilds that the bot is in now."""
+        return [guild for guild in range(shard, self.settings.guilds, shards) if guild not in self.left_guilds]
 
     def day_left(self) -> float:
         """The seconds until the next day. Begins it if it is due."""

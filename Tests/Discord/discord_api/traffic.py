@@ -1,4 +1,4 @@
-"""What users do: messages, direct messages, slash commands, and joining a guild."""
+"""What users do: messages, direct messages, slash commands, joining a guild, and adding or removing the bot."""
 
 from __future__ import annotations
 
@@ -7,8 +7,9 @@ import time
 from itertools import count
 from typing import Any
 
-from .objects import direct_message_object, interaction_object, member_object, message_object, thread_object
-from .protocol import DIRECT_MESSAGES, GUILD_MEMBERS, GUILD_MESSAGES
+from .objects import (direct_message_object, guild_create_object, interaction_object, member_object, message_object,
+                      thread_object)
+from .protocol import DIRECT_MESSAGES, GUILD_MEMBERS, GUILD_MESSAGES, GUILDS
 from .state import Interaction, Session, State
 
 
@@ -33,7 +34,7 @@ class Traffic:
             await self.send(kind)
 
     async def send(self, kind: str, guild: int | None = None) -> None:
-        """Without `guild`, the guilds take turns."""
+        """Without `guild`, the guilds take turns. Nothing comes from a guild that the bot has left."""
         number = next(self.numbers)
         if guild is None:
             guild = number % max(self.state.settings.guilds, 1)
@@ -63,6 +64,24 @@ class Traffic:
                 raise ValueError(f"unknown kind of event: {kind}")
         if event == "MESSAGE_CREATE":
             data["content"] = self.state.settings.message_prefix + data["content"]
+        if guild not in self.state.left_guilds:
+            await self.deliver(kind, number, guild, event, intent, data)
+
+    async def join(self, guild: int) -> None:
+        """Adds the bot to a guild: the next new one, or one that it has left."""
+        settings = self.state.settings
+        if guild == settings.guilds:
+            settings.guilds += 1
+        else:
+            self.state.left_guilds.remove(guild)
+        data = guild_create_object(guild, settings.members)
+        await self.deliver("join", next(self.numbers), guild, "GUILD_CREATE", GUILDS, data)
+
+    async def leave(self, guild: int) -> None:
+        self.state.left_guilds.add(guild)
+        await self.deliver("leave", next(self.numbers), guild, "GUILD_DELETE", GUILDS, {"id": str(guild << 22)})
+
+    async def deliver(self, kind: str, number: int, guild: int | None, event: str, intent: int, data: Any) -> None:
         self.state.expire_sessions()
         heard = [each for each in self.state.sessions.values() if each.has(guild) and each.intents & intent == intent]
         self.state.log(kind, id=number, guild=guild, sessions=len(heard))
