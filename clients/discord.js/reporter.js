@@ -1,5 +1,7 @@
 // Tells `member-agent exec` whether a client can answer on each of its shards, and its figures.
 
+const { Probe } = require("./probe.js");
+
 /** Values of `Status` in discord.js 14. */
 const READY = 0;
 const WAITING_FOR_GUILDS = 6;
@@ -18,6 +20,8 @@ class Reporter {
   #closed = new Map();
   #sent = new Map();
   #watched = new WeakSet();
+  /** The probe of each gateway connection, by its WebSocket. */
+  #probes = new WeakMap();
 
   /**
    * @param {import("discord.js").Client} client
@@ -80,10 +84,24 @@ class Reporter {
     const { ws } = this.#client;
     const status = ws.shards.get(shard)?.status;
     if (ws.destroyed) return "disconnected";
-    if (status === READY || status === WAITING_FOR_GUILDS) this.#closed.delete(shard);
+    if (status === READY || status === WAITING_FOR_GUILDS) {
+      this.#closed.delete(shard);
+      if (this.#probeOf(shard)?.isSilent) return "disconnected";
+    }
     // discord.js handles no event until all shards of the process are ready.
     if (status === READY && ws.status === READY) return "connected";
     return this.#closed.has(shard) ? "disconnected" : "starting";
+  }
+
+  /**
+   * Starts the probe of a new connection. Shards in worker threads have none, and a runtime's built-in WebSocket has no pongs.
+   * @param {number} shard
+   * @returns {Probe | undefined}
+   */
+  #probeOf(shard) {
+    const socket = this.#client.ws._ws?.strategy?.shards?.get?.(shard)?.connection;
+    if (socket?.on && socket.readyState === socket.OPEN && !this.#probes.has(socket)) this.#probes.set(socket, new Probe(socket));
+    return this.#probes.get(socket);
   }
 
   #sendFigures() {

@@ -13,6 +13,7 @@ from collections import deque
 from collections.abc import Callable
 from typing import Any
 
+from .probe import Probe
 from .program import Program
 
 HEARTBEAT, IDENTIFY, RESUME = 1, 2, 6
@@ -44,7 +45,7 @@ class Shard:
         if self.is_open:  # After a timeout, some libraries drop a socket without closing it.
             self.on_disconnected()
         self._program.open()
-        self._socket = GatedSocket(socket, self)
+        self._socket = GatedSocket(socket, self, Probe(socket, self._report))
         return self._socket
 
     @property
@@ -66,6 +67,8 @@ class Shard:
             # Libraries that handle READY in another task may have seen the close first.
             self._has_session, self._is_ready = self.is_open, self._is_ready and name == "RESUMED"
             self.loading.is_library_ready &= name == "RESUMED"
+            if self._socket is not None:
+                self._socket.probe.start()
             self._report()
         elif name == "GUILD_MEMBERS_CHUNK":
             # The guilds are there. Their members can take many minutes more, in which the library handles events.
@@ -82,13 +85,17 @@ class Shard:
             self._report()
 
     def _report(self) -> None:
-        if self._has_session:
+        if self._socket is not None and self._socket.probe.is_silent:
+            self._program.send("state", shard=self._id, state="disconnected", close_code=0)
+        elif self._has_session:
             self._program.send_figures()
             self._program.send("state", shard=self._id, state="connected" if self._is_ready else "starting")
             if self._is_ready:
                 self._program.on_ready(self._id)
 
     def on_disconnected(self, close_code: int = 0) -> None:
+        if self._socket is not None:
+            self._socket.probe.stop()
         self._socket, self._has_session = None, False
         self.loading.is_connected = False
         if self._waiting is not None:
@@ -144,8 +151,8 @@ def shards_of(program: Program, is_stopping: Callable[[], bool]) -> dict[int, Sh
 class GatedSocket:
     """Stands in for an `aiohttp.ClientWebSocketResponse`."""
 
-    def __init__(self, socket: Any, shard: Shard) -> None:
-        self._socket, self._shard = socket, shard
+    def __init__(self, socket: Any, shard: Shard, probe: Probe) -> None:
+        self._socket, self._shard, self.probe = socket, shard, probe
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("send"):  # It could identify without a turn.
@@ -162,7 +169,7 @@ class GatedSocket:
 
     async def receive(self, timeout: float | None = None) -> Any:
         try:
-            message = await self._socket.receive(timeout)
+            message = await self.probe.receive(timeout)
         except Exception:
             self._shard.on_closed(self)
             raise
