@@ -16,6 +16,7 @@ from planes import agent_binary, clean_environment
 
 HERE = Path(__file__).resolve().parent
 RECORDINGS = HERE / "interfaces"
+JAVASCRIPT = "javascript "
 TYPES = {dict: "object", list: "array", str: "string", int: "number", float: "number", bool: "boolean", type(None): "null"}
 PHRASES = {"headline", "what", "why", "remedy", "consequences"}
 """The parts of these fields depend on the wording, so they are all recorded under one name."""
@@ -93,6 +94,13 @@ def of_python_package(checkout: Path) -> list[str]:
                                               env=clean_environment({"PYTHONPATH": str(folder)}))
             lines += [f"{name} {line}" for line in printed.splitlines()]
     return lines
+
+
+def of_javascript_package(checkout: Path) -> list[str]:
+    """The names of the discord.js adapter in this checkout. It needs Node.js."""
+    printed = subprocess.check_output(["node", HERE / "javascript_names.js", checkout / "clients" / "discord.js"], text=True,
+                                      timeout=120, env=clean_environment())
+    return [f"{JAVASCRIPT}{line}" for line in printed.splitlines()]
 
 
 def missing(recorded: set[str], offered: set[str]) -> list[str]:

@@ -36,7 +36,7 @@ def of_class(name: str, kind: type) -> Iterator[str]:
             if package in ("builtins", "discord"):
                 yield f"{name} derives from {package}.{base.__name__}"
             continue
-        assigned = re.findall(r"self\.(\w+) = ", inspect.getsource(base))
+        assigned = re.findall(r"self\.(\w+)(?=(?:, self\.\w+)* = )", inspect.getsource(base))
         for member in {*vars(base), *inspect.get_annotations(base), *assigned}:
             if member.startswith("_") and member not in ("__init__", "__aenter__", "__aexit__"):
                 continue

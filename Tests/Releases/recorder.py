@@ -36,7 +36,7 @@ def check_routes(lines: set[str], checkout: Path) -> None:
     paths = yaml.safe_load(document.read_text())["paths"] if document.exists() else {}
     # The stream is recorded event by event, and the names of the page's files are no interface.
     for path in paths.keys() - {"/v1/events", "/assets/{name}"}:
-        pattern = "[A-Z]+ " + re.sub(r"\{\w+\}", "[^/]+", path) + " 2"
+        pattern = "[A-Z]+ " + re.sub(r"\{\w+\}", "[^/]+", path) + " [12]"
         if not any(re.match(pattern, line) for line in lines):
             raise SystemExit(f"{path} was not recorded. Add it to showcase.py.")
 
@@ -48,6 +48,7 @@ def write_interface(directory: Path, release: str, checkout: Path) -> Path:
         print(f"left out, because not every run showed it: {line}")
     check_routes(lines, checkout)
     lines.update(interface.of_python_package(checkout))
+    lines.update(interface.of_javascript_package(checkout))
     path = interface.RECORDINGS / f"{release}.txt"
     path.write_text("".join(f"{line}\n" for line in sorted(lines)))
     return path

@@ -6,7 +6,9 @@ The states last for minutes, so the answers do not depend on the moment at which
 from __future__ import annotations
 
 import json
+import socket
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -26,7 +28,8 @@ GUILDS = 1234
 READS = ["/api/fleet/view", "/api/fleet/cluster?fleet=asia&number=1", "/api/fleet/targets", "/api/config", "/status",
          "/v1/status", "/v1/members", "/v1/fleets", "/v1/overview", "/v1/fleet?name=asia", "/v1/cluster?identity=healthy",
          "/v1/cluster?identity=silent", "/v1/cluster?identity=pending", "/v1/shards", "/v1/scale", "/metrics", "/healthz",
-         "/readyz", "/readyz/joined", "/v1/action", "/"]
+         "/readyz", "/readyz/joined", "/v1/action", "/v1/action/check?kind=drain",
+         "/v1/action/check?kind=restart&all=true", "/"]
 HISTORY_READS = ["/v1/history", "/v1/availability"]
 DRY_RUN_ARGUMENTS = {"restart": ["--all"], "resize": ["8"], "forget": ["lost"]}
 
@@ -62,6 +65,8 @@ class Showcase(Stage):
         self._call(self.founder, "POST /fleet/register", 200, json={"identity": "pending", "fleet": "asia"})
         if "command restart" in self.lines:
             self._stage_actions()
+        if "command call" in self.lines:
+            self._stage_processes()
         self._stage_quarrel()
         self._stage_operations()
         if "command run flag --tls-key-file VALUE" in self.lines:
@@ -155,6 +160,54 @@ class Showcase(Stage):
         run("healthy", gateway_state="connected", guild_count=GUILDS, latency=0.08)
         self._call(node, "POST /v1/evacuate", 202, token=host)
         self._call(node, "POST /v1/undrain", 204, token=host)
+
+    def _stage_processes(self) -> None:
+        """Calls the routes that `exec` and the adapters use, at a node whose only shard is connected."""
+        node = self._mesh(max_shards=1, max_concurrency=1, webhook_url=self.own(Receiver()).url).add("host")
+        eventually("the mesh has its level", lambda: not node.status()["upgrade"]["waiting"], within=30)
+        headers = shards.HEADERS | {"Rollcall-Process": "process", "Rollcall-Place": "0"}
+        session = self._call(node, "GET /connect", 200, headers=headers).json()["session_id"]
+        report = {"session_id": session, "gateway_state": "connected", "guild_count": GUILDS, "has_gate": True}
+        self.heartbeats.add(lambda: node.post("/beat", report, headers=headers))
+        eventually("the bot is up", lambda: node.native("/v1/overview")["bots"] == "up")
+        self._call(node, "GET /totals", 200, headers=shards.HEADERS)
+        self._call(node, "POST /place", 200, headers=shards.HEADERS, params={"fleet": "asia", "look": "yes"},
+                   json={"identity": "host-p0", "snapshot": {"metrics": {}}})
+        self._call(node, "POST /call", 502, headers=shards.HEADERS, json={"name": "greet"})
+        self._call(node, "POST /call", 404, headers=shards.HEADERS, json={"name": "greet", "shard": 1})
+        self._answer_calls(node)
+        self._call(node, "POST /v1/webhooks/test", 200)
+        self._call(node, "POST /v1/shards/default/rebalance", 202, token=node.host_token)
+
+    def _answer_calls(self, node: AgentPlane) -> None:
+        """Serves shard 0 on a connection for calls, and records the node's lines."""
+        with (socket.create_connection((node.host, node.port), timeout=30) as connection,
+              connection.makefile() as incoming, ThreadPoolExecutor() as caller):
+            def send(**fields: Any) -> None:
+                connection.sendall(json.dumps(fields).encode() + b"\n")
+
+            def receive(kind: str) -> dict[str, Any]:
+                fields = next(it for it in map(json.loads, incoming) if it["type"] == kind)
+                self.lines.update(interface.of_json(f"GET /calls 101 {kind} ", fields))
+                return fields
+
+            connection.sendall(f"GET /calls HTTP/1.1\r\nHost: {node.host}\r\nAuthorization: {shards.SECRET}\r\n"
+                               "Connection: Upgrade\r\nUpgrade: rollcall-calls\r\n\r\n".encode())
+            assert incoming.readline().split()[1] == "101"
+            while incoming.readline().strip():
+                pass
+            receive("welcome")
+            send(type="serve", process="host-p0", shards=[[0, 1]])
+            send(type="totals", id=1)
+            receive("answer")
+            call = {"name": "greet", "args": "text"}
+            for status, result in ((200, {"value": "text"}), (502, {"error": "failed", "name": "Error", "message": "text"})):
+                send(type="call", id=status, **call)
+                send(type="result", id=receive("call")["id"], **result)
+                receive("answer")
+                asked = caller.submit(self._call, node, "POST /call", status, headers=shards.HEADERS, json=call)
+                send(type="result", id=receive("call")["id"], **result)
+                asked.result()
 
     def _stage_quarrel(self) -> None:
         mesh = self._mesh(max_shards=1)

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+import shutil
 from datetime import datetime
+from pathlib import Path
 
 import pytest
 
@@ -16,20 +18,37 @@ SUPERSEDED: dict[str, dict[str, str]] = {}
 """For each release, the recorded lines that a later release contradicts, with the reason. The later release stands."""
 
 
-@pytest.mark.parametrize("recording", sorted(interface.RECORDINGS.glob("*.txt")), ids=lambda path: path.stem)
-def test_all_that_a_release_offered_is_still_offered(showcase, recording):
+def promised(recording: Path) -> set[str]:
     recorded = set(recording.read_text().splitlines())
     superseded = SUPERSEDED.get(recording.stem, {}).keys()
     assert superseded <= recorded
-    offered = set(interface.of_python_package(ROOT))
+    return recorded - superseded
+
+
+@pytest.fixture(scope="module")
+def offered() -> set[str]:
+    """The lines seen so far. The recordings share them, because some states end before the last one is compared."""
+    return set(interface.of_python_package(ROOT))
+
+
+@pytest.mark.parametrize("recording", sorted(interface.RECORDINGS.glob("*.txt")), ids=lambda path: path.stem)
+def test_all_that_a_release_offered_is_still_offered(showcase, offered, recording):
+    recorded = {line for line in promised(recording) if not line.startswith(interface.JAVASCRIPT)}
 
     def is_complete() -> bool:
         offered.update(showcase.survey())
-        return not interface.missing(recorded - superseded, offered)
+        return not interface.missing(recorded, offered)
     try:
         eventually("all is offered", is_complete, within=20, every=1)
     except AssertionError as error:
-        pytest.fail("\n".join([str(error), *interface.missing(recorded - superseded, offered)]), pytrace=False)
+        pytest.fail("\n".join([str(error), *interface.missing(recorded, offered)]), pytrace=False)
+
+
+@pytest.mark.skipif(not shutil.which("node"), reason="needs Node.js")
+def test_all_released_javascript_names_are_still_offered():
+    recorded = {line for recording in interface.RECORDINGS.glob("*.txt") for line in promised(recording)
+                if line.startswith(interface.JAVASCRIPT)}
+    assert recorded and not interface.missing(recorded, set(interface.of_javascript_package(ROOT)))
 
 
 def test_a_field_that_is_removed_or_changes_its_type_is_missing():
