@@ -19,7 +19,8 @@ from showcase import number
 from waiting import eventually
 
 STATES = Path(__file__).resolve().parent / "states"
-FILES = ("group.key", "*/state/*.key", "*/state/*.keys", "*/state/*.sqlite", "*/state/*.sqlite-wal", "*/state/alarms.json")
+FILES = ("group.key", "*/state/*.key", "*/state/*.keys", "*/state/*.sqlite", "*/state/*.sqlite-wal", "*/state/alarms.json",
+         "*/state/*.sqlite-mark", "*/state.mesh/peers")
 UNDATED = "2026-12-26T00:00:00Z"
 """The recordings without `stopped_at` were made in the days before."""
 

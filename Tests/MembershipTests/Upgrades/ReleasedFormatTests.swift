@@ -23,7 +23,7 @@ struct ReleasedFormatTests {
         }
     }
 
-    static let releases = ["8cb815e", "0.4.0"]
+    static let releases = ["8cb815e", "0.4.0", "0.5.0"]
 
     /// Checks each datagram, and returns what they held.
     private func read(_ release: String) throws -> (
