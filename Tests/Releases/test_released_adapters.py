@@ -1,0 +1,46 @@
+"""The adapters of former releases work under today's `exec`."""
+
+from __future__ import annotations
+
+import shlex
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from library_pool import bot_command
+from moving import Moving
+from planes import ROOT
+
+COMMITS = {"0.5.0": "af3f4e1b"}
+
+
+@pytest.fixture(params=COMMITS)
+def checkout(request, tmp_path) -> Path:
+    """The adapters of a release, and the bots that were written for them."""
+    commit = COMMITS[request.param]
+    if subprocess.run(["git", "cat-file", "-e", commit], cwd=ROOT, timeout=60).returncode:
+        pytest.skip(f"needs a clone with the commit {commit}")
+    archive = subprocess.check_output(["git", "archive", commit, "clients", "Tests/Libraries"], cwd=ROOT, timeout=60)
+    subprocess.run(["tar", "-x", "-C", tmp_path], input=archive, check=True, timeout=60)
+    assert (tmp_path / "clients/adapters/rollcall_adapters").is_dir(), "Python would import today's adapter"
+    return tmp_path
+
+
+@pytest.mark.parametrize("library", ["discord.py", pytest.param("discord.js", marks=pytest.mark.long)])
+def test_a_bot_starts_and_a_standby_takes_over(own, tmp_path, checkout, library):
+    # The bot in JavaScript finds its adapter by a relative path.
+    program = checkout / "Tests/Libraries" / ("echo_bot.js" if library == "discord.js" else "echo_bot.py")
+    command = ["exec", "env", f"PYTHONPATH={checkout}/clients/adapters", *bot_command(library, "sharded", program)]
+    bots = own(Moving(tmp_path / "bots", library, hosts=1, count=1, shards_each=1, command=shlex.join(command)))
+    bots.fake.control("set", json={"members_window_ms": 1})  # Else the standby waits 30 s for its members.
+    bots.wait_calm(1)
+    bots.talk(20, "mixed")
+
+    assert "Standbys will take over without a gap" in bots.command("restart", "--shard", "0", "--soak", "1s")
+    assert bots.noted("started") == ["active", "standby"] and len(bots.noted("leaving")) == 1
+    assert bots.value("standby") is False
+    tally = bots.tally()
+    assert tally.events > 20 and (tally.lost, tally.doubled) == (0, 0), tally
+    bots.wait_calm(1)
+    bots.check_members()
