@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 
 import discord
+import rollcall_adapters
 
 import sharded_bot
 
@@ -16,4 +17,6 @@ class Bot(sharded_bot.Bot):
 
 
 if __name__ == "__main__":
-    Bot().run(os.environ["DISCORD_TOKEN"])
+    bot = Bot()
+    rollcall_adapters.peers(bot).handle("shards")(lambda _: sorted(bot.shards))
+    bot.run(os.environ["DISCORD_TOKEN"])

@@ -1,4 +1,4 @@
-"""Five nodes whose binaries are exchanged while real bots handle messages. All timings are the defaults."""
+"""Nodes whose binaries are exchanged while real bots handle messages. All timings are the defaults."""
 
 from __future__ import annotations
 
@@ -19,7 +19,8 @@ from showcase import number
 from stage import Stage
 from waiting import eventually, throughout
 
-HOSTS = 5
+EXEC_BOT = ROOT / "Tests/Releases/counting_exec_bot.py"
+PACKAGE_BOT = ROOT / "Tests/Discord/counting_bot.py"
 EVENTS_A_SECOND = 200
 ROLLBACK_WINDOW_SECONDS = 20
 """The only timing that is shortened."""
@@ -51,10 +52,13 @@ class Node(AgentPlane):
 class Rollout(Stage):
     """The nodes, a bot at each, the fake Discord and a webhook. `note` gets the name and the value of each figure."""
 
-    def __init__(self, directory: Path, note: Callable[[str, Any], None]) -> None:
+    harmless: tuple[str, ...] = ()
+    """The counts of `under_load` that may be above 0."""
+
+    def __init__(self, directory: Path, note: Callable[[str, Any], None], hosts: int = 5, shard_count: int = 5) -> None:
         super().__init__(directory, 0,
-                         fake={"shards": HOSTS, "max_concurrency": HOSTS, "guilds": 40, "heartbeat_ms": 41_250})
-        self.note = note
+                         fake={"shards": shard_count, "max_concurrency": shard_count, "guilds": 40, "heartbeat_ms": 41_250})
+        self.note, self.hosts, self.shard_count = note, hosts, shard_count
         self.webhook = self.own(Receiver())
         self.heartbeats = self.own(Heartbeats(seconds=15))
         self.nodes = self.mesh.nodes
@@ -62,23 +66,19 @@ class Rollout(Stage):
         self.numbers: dict[str, tuple[str, int]] = {}
 
     def start(self, nodes: Release, clients: Release) -> None:
-        for _ in range(HOSTS):
+        for _ in range(self.hosts):
             self.add_node(nodes)
         self.mesh.launch()
-        self.mesh.wait_voters(HOSTS)
+        self.mesh.wait_voters(self.hosts)
         self.wait_raised()
-        # `exec` allows a bot 3 s from its start to its identify, so the bots do not start all at once.
-        for index, node in enumerate(self.nodes):
-            self._start_bot(node, clients, uses_exec=index % 2 == 1)
-            eventually("the bot is connected", lambda: len(self.fake.live()) == len(self.bots), within=60, every=0.2)
-            self._add_cluster(node)
+        self._start_bots(clients)
         self.wait_served()
         eventually("the alarms of the start are over", lambda: not self._open_alarms(), within=30)
 
     def add_node(self, release: Release) -> Node:
         name = f"node-{len(self.nodes)}"
-        settings = {"token": TOKEN, "read_limit": 0, "bootstrap_expect": HOSTS, "shard_secret": shards.SECRET,
-                    "max_shards": HOSTS, "max_concurrency": HOSTS, "webhook_url": self.webhook.url}
+        settings = {"token": TOKEN, "read_limit": 0, "bootstrap_expect": self.hosts, "shard_secret": shards.SECRET,
+                    "max_shards": self.shard_count, "max_concurrency": self.shard_count, "webhook_url": self.webhook.url}
         if self.failover:
             settings["failover"] = self.failover
         node = Node(name, self.mesh.directory / name, settings, key_file=self.mesh.key_file,
@@ -93,10 +93,13 @@ class Rollout(Stage):
         node.start()
 
     def replace(self, node: Node, release: Release) -> None:
-        """Restarts a node with this release, and checks that the new mix decides numbers and renews leases."""
         self.restart(node, release)
+        self._check_mix(node)
+
+    def _check_mix(self, node: Node) -> None:
+        """Checks that the mesh decides numbers and renews leases after this node's restart."""
         self.mesh.wait_whole()
-        self.mesh.wait_voters(HOSTS)
+        self.mesh.wait_voters(self.hosts)
         self._add_cluster(node)
         self.wait_served()
 
@@ -124,7 +127,7 @@ class Rollout(Stage):
         """Waits until a further beat of each bot is accepted, and all nodes say that every shard is connected."""
         def last_beats() -> dict[int, str]:
             board = shards.board(self.nodes[0])
-            return {shard: board[shard]["last_beat"] for shard in range(HOSTS)}
+            return {shard: board[shard]["last_beat"] for shard in range(self.shard_count)}
         before = eventually("all shards are held", last_beats, within=30, every=0.5)
         eventually("all leases are renewed", lambda: not before.items() & last_beats().items(), within=30, every=0.5)
         self.mesh.same_everywhere("the bots are up", lambda node: node.native("/v1/overview")["bots"], "up", within=30)
@@ -132,8 +135,9 @@ class Rollout(Stage):
     @contextmanager
     def under_load(self, expected_alarm: str | None = None) -> Iterator[None]:
         """Sends messages during the block and its aftermath, and checks that the bots noticed nothing."""
-        eventually("the history has all grants", lambda: len(self._history(self.nodes[0], "shard")) >= HOSTS)
+        eventually("the history has all grants", lambda: len(self._history(self.nodes[0], "shard")) >= self.shard_count)
         grants, outages = (self._history(self.nodes[0], kind) for kind in ("shard", "outage"))
+        numbered = self.nodes[0].numbers()
         begin, told = time.monotonic(), len(self.webhook.items("notices"))
 
         def alarms() -> list[dict[str, Any]]:
@@ -149,11 +153,12 @@ class Rollout(Stage):
                 self.note(name, count)
             for alarm in alarms():
                 self.note(alarm["kind"], alarm["what"])
-        assert not any(damage.values()), f"{damage} {alarms()}"
+        assert not any(count for name, count in damage.items() if name not in self.harmless), f"{damage} {alarms()}"
         assert handled(self.directory).total() > 0.8 * EVENTS_A_SECOND * (time.monotonic() - begin), "the load was too low"
-        # From 0.5.0 on, the program under `exec` becomes a further cluster, in the fleet of its node.
+        # Programs under `exec` can become further clusters, in the fleet of their node.
         self.mesh.same_everywhere("the numbers are kept", lambda node: {
-            identity: name for identity, name in node.numbers().items() if name != ("default", 1)}, self.numbers)
+            identity: name for identity, name in node.numbers().items() if identity in numbered or name[0] != "default"
+        }, numbered | self.numbers)
         self.mesh.everywhere("the history is kept", lambda node: grants <= self._history(node, "shard"))
         self.note("outages in the history", len(self._history(self.nodes[0], "outage") - outages))
         self._check_alarms_work(alarms)
@@ -192,9 +197,17 @@ class Rollout(Stage):
         self.numbers[identity] = ("asia", following)
         self.heartbeats.add(lambda: node.beat(identity))
 
-    def _start_bot(self, node: Node, release: Release, *, uses_exec: bool) -> None:
-        program = ROOT / "Tests" / ("Releases/counting_exec_bot.py" if uses_exec else "Discord/counting_bot.py")
-        prefix = [str(release.agent), "exec", "--"] if uses_exec else []
+    def _start_bots(self, release: Release) -> None:
+        # `exec` allows a bot 3 s from its start to its identify, so the bots do not start all at once.
+        for index, node in enumerate(self.nodes):
+            if index % 2:
+                self._start_bot(node, release, EXEC_BOT, [str(release.agent), "exec", "--"])
+            else:
+                self._start_bot(node, release, PACKAGE_BOT, [])
+            eventually("the bot is connected", lambda: len(self.fake.live()) == len(self.bots), within=60, every=0.2)
+            self._add_cluster(node)
+
+    def _start_bot(self, node: Node, release: Release, program: Path, prefix: list[str]) -> None:
         self.add_bot(node, program, prefix=prefix, ROLLCALL_HTTP=f"{node.host}:{node.port}",
                      PYTHONPATH=f"{release.package}:{release.package.with_name('adapters')}",
                      HANDLED=str(self.directory / f"handled-{self.next_bot_name}"))
