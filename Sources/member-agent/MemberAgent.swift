@@ -14,7 +14,7 @@ import ShardRunner
 /// 2 (wrong usage or configuration).
 @main
 struct MemberAgent: ParsableCommand {
-    static let version = "0.5.0"
+    static let version = "0.6.0"
 
     static let configuration = CommandConfiguration(
         commandName: "member-agent",

@@ -93,7 +93,7 @@ job "bot" {
       }
 
       config {
-        image        = "rollcall:0.5.0" # in your registry
+        image        = "rollcall:0.6.0" # in your registry
         network_mode = "host"
       }
 
