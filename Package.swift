@@ -79,6 +79,8 @@ let package = Package(
             name: "ShardRunner",
             dependencies: [
                 "CRollcallProcess", "GossipCore", "GossipRuntime", "Membership", "Sharding",
+                .product(name: "Logging", package: "swift-log"),
+                .product(name: "UnixSignals", package: "swift-service-lifecycle"),
                 .product(name: "SystemPackage", package: "swift-system"),
             ],
             exclude: ["README.md"],
@@ -228,7 +230,9 @@ let package = Package(
             swiftSettings: testing),
         .testTarget(
             name: "SimulationTests",
-            dependencies: ["Simulation", "simulate", "GossipCore", "Membership", "Operations", "Sharding"],
+            dependencies: [
+                "Simulation", "simulate", "GossipCore", "Membership", "Operations", "Sharding", "ShardRunner",
+            ],
             swiftSettings: testing),
     ]
 )

@@ -91,9 +91,11 @@ extension Roster {
             clusters.register(id, registration, secret, at: moment, into: &effects)
         case .heartbeat(let id, let heartbeat):
             clusters.heartbeat(id, heartbeat, at: moment, into: &effects)
+        case .host(let application, let message):
+            clusters.take(message, of: application, at: moment, into: &effects)
         case .shard(let id, let request, let fresh):
             switch request {
-            case .connect, .beat: findings.isAskedForShards = true
+            case .connect, .claim, .beat: findings.isAskedForShards = true
             case .disconnect, .identify, .resize, .release, .succeed, .switchOver: break
             }
             let hold = Instant.Span.milliseconds(Int(clamping: settings.shardTerms.holdMilliseconds))
@@ -214,6 +216,9 @@ extension Roster {
                 $0.cutRegion = faults.cutRegion
             }
             poolBoard.read(&shards, at: moment, into: &effects)
+            if shards.coordinatesAny(at: now) {
+                clusters.retireReplaced(in: poolBoard, at: moment.wall, into: &effects)
+            }
         }
         if let due = groupKeys.nextDeadline, due <= now {
             let peers = peerKeys

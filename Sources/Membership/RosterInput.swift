@@ -8,6 +8,8 @@ package enum RosterInput {
     /// generator in the agent, from the seed in the simulator.
     case register(RequestID, Registration, secret: LeaseSecret)
     case heartbeat(RequestID, HeartbeatBody)
+    /// What `exec` says of its clusters. Its requests come as `shard`.
+    case host(ApplicationID, HostMessage)
     /// `name` is a member's name, or its id in hexadecimal.
     case forget(RequestID, name: String)
     case forgetCluster(RequestID, identity: String)

@@ -24,7 +24,7 @@ struct HeldShard: Sendable {
         case givenBack
     }
 
-    private static let beatPeriod = Instant.Span.seconds(5)
+    static let beatPeriod = Instant.Span.seconds(5)
     private static let retryPeriod = Instant.Span.seconds(1)
     /// Limits the beats of a program whose state flaps.
     private static let beatGapMin = Instant.Span.milliseconds(250)
@@ -127,7 +127,10 @@ struct HeldShard: Sendable {
             var pause = isAccepted && !isHurried ? Self.beatPeriod : Self.retryPeriod
             // Its events wait from the switch until it hears of that.
             if grant.isStandby, sent.isReady { pause = Self.beatGapMin }
-            phase = .resting(sent: sent, at: sentAt, next: sentAt + min(pause, (end - now) / 3))
+            if pause > (end - now) / 3 {
+                pause = end - now > .seconds(3) ? Self.retryPeriod : Self.beatGapMin
+            }
+            phase = .resting(sent: sent, at: sentAt, next: sentAt.nextMultiple(of: pause))
         case .switching(id):
             let isOver = answer == .done || now - (switched?.at ?? .zero) > Self.switchPatience
             phase = isOver ? .givenBack : .switchIsDue(now + Self.beatGapMin)
@@ -181,7 +184,7 @@ struct HeldShard: Sendable {
             }
             isLost = refusal.status == 401 || refusal.status == 404
             return false
-        case .granted, .done: return false
+        case .granted, .claimed, .done: return false
         }
     }
 }
@@ -197,5 +200,12 @@ extension [HeldShard] {
     var names: String {
         let numbers = map(\.grant.shard).sorted().map { "\($0)" }.joined(separator: ", ")
         return "shard\(count == 1 ? "" : "s") \(numbers) of \(first?.grant.shards ?? 0)"
+    }
+}
+
+extension Instant {
+    /// Periodic requests are due at these times, so that all those of a host leave together.
+    func nextMultiple(of period: Span) -> Instant {
+        Instant(nanoseconds: (nanoseconds / UInt64(period.nanoseconds) + 1) * UInt64(period.nanoseconds))
     }
 }

@@ -79,6 +79,9 @@ package struct ProgramHealth {
         for shard in notified.keys { notified[shard]?.disconnect(code: nil) }
     }
 
+    /// Whether nothing tells how the program is.
+    var isSilent: Bool { !hasNotified && check.state == nil }
+
     mutating func onChannelEnd() { closedAt = uptime }
 
     mutating func take(_ message: ChannelMessage) {

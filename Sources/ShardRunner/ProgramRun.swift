@@ -128,7 +128,7 @@ struct ProgramRun: Sendable {
         if all[shards].isLost {
             isStopped = true
             // If the node has said why, that is in the log already.
-            if outbox.hasNeighbours, all[shards].end - now > patience * 2 {
+            if outbox.isOfCluster, all[shards].end - now > patience * 2 {
                 return outbox.log(.info, "Stopping the program")
             }
             return outbox.log(

@@ -14,28 +14,20 @@ struct ProgramShards: Sendable {
     /// Those of a dead process become free some seconds apart.
     private static let freePatience = Instant.Span.seconds(15)
     /// During a resize, a node does not know yet whether there will be a shard.
-    private static let resizePatience = Instant.Span.seconds(60)
+    static let resizePatience = Instant.Span.seconds(60)
     /// How often a running program asks for a further shard. Spares ask more often, and need no restart for it. The
     /// coordinator counts the place as a spare for 5 s after each request.
-    private static let furtherShardPeriod = Instant.Span.seconds(4)
+    static let furtherShardPeriod = Instant.Span.seconds(4)
     /// How often a spare asks. A dead bot's shard may be dark for this much longer.
-    private static let sparePeriod = Instant.Span.milliseconds(400)
+    static let sparePeriod = Instant.Span.milliseconds(400)
     /// The shards of one process go to its standby within a second.
     private static let standbyPatience = Instant.Span.seconds(2)
-    /// Before the first request of a reserve.
-    private static let reserveDelay = Instant.Span.seconds(1)
-
     /// In the order of their grants, with those that are lost. Others refer to them by their index.
     var held: [HeldShard] = []
     /// The program has ended, and needs no more shards.
     var isClosed = false
-    /// Whether the node has answered a request for a shard.
-    private(set) var wasAnswered = false
-    /// Since when the node has refused without saying that no shard is free.
-    private var refusedSince: Instant?
-    private var offer = HostShare.Offer()
+    /// Empty for a cluster, which never asks for a further shard.
     private var places: [Place]
-    /// Whether other places of this `exec` ask too. They need not all say that they wait.
     private let isShort: Bool
     /// Whether the program failed on its former shards.
     let hasFailed: Bool
@@ -48,6 +40,11 @@ struct ProgramShards: Sendable {
         places = Array(repeating: .waiting(until: .zero, isSpare: true), count: settings.shardsMax)
         isShort = settings.wantsShortLease
         self.hasFailed = hasFailed
+    }
+
+    init(cluster grants: [ShardGrant], _ settings: Runner.Settings) {
+        (places, isShort, hasFailed) = ([], settings.wantsShortLease, false)
+        held = grants.map { HeldShard($0, place: 0, isShort: settings.wantsShortLease, isSurplus: false) }
     }
 
     subscript(indexes: [Int]) -> [HeldShard] { indexes.map { held[$0] } }
@@ -68,6 +65,7 @@ struct ProgramShards: Sendable {
     /// During a resize, a process may get shards of both sizes of the pool. It runs those of one size and holds the rest,
     /// because the resize goes on only when all new shards are held.
     func settled(at now: Instant) -> [Int]? {
+        if places.isEmpty { return held.isLost ? nil : Array(held.indices) }
         let kept = held.indices.filter { !held[$0].isLost }
         guard let first = kept.first,
             kept.count == places.count || now - lastAt >= (standsBy ? Self.standbyPatience : patience)
@@ -79,18 +77,17 @@ struct ProgramShards: Sendable {
 
     /// Sends what is due.
     mutating func advance(
-        mayAsk: Bool, _ offer: HostShare.Offer, at now: Instant, _ outbox: inout RunnerOutbox
+        mayAsk: Bool, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
         for index in held.indices { held[index].advance(isUnwanted: isClosed, at: now, &outbox) }
-        guard mayAsk, !isClosed, canStandBy || !standsBy, offer.isOpen || !held.isEmpty else { return }
-        if held.isEmpty { follow(offer, at: now) }
+        guard mayAsk, !isClosed, canStandBy || !standsBy else { return }
         for place in places.indices {
             switch places[place] {
             case .waiting(let until, let isSpare) where now >= until || isSpare && !held.isEmpty:
                 places[place] = .asking(
                     outbox.ask(
                         .connect(
-                            place: place, hasFailed: (hasFailed || offer.isReserve) && held.isEmpty,
+                            place: place, hasFailed: hasFailed && held.isEmpty,
                             canStandBy: canStandBy)))
             case .holding(let index) where held[index].isGivenBack:
                 places[place] = .waiting(until: now + Self.furtherShardPeriod, isSpare: false)
@@ -99,26 +96,10 @@ struct ProgramShards: Sendable {
         }
     }
 
-    /// A place that has moved up asks sooner, since there may be more free shards. A reserve leaves other hosts time to ask.
-    private mutating func follow(_ offer: HostShare.Offer, at now: Instant) {
-        let former = exchange(&self.offer, with: offer)
-        let hasMovedUp = offer.isFirst && !former.isFirst || former.isReserve && !offer.isReserve
-        for place in places.indices {
-            guard case .waiting(let until, let isSpare) = places[place] else { continue }
-            if until == .zero, offer.isReserve, !offer.isFirst {
-                places[place] = .waiting(until: now + Self.reserveDelay, isSpare: isSpare)
-            } else if hasMovedUp {
-                let next = offer.isReserve ? now + Self.sparePeriod : now
-                places[place] = .waiting(until: min(until, next), isSpare: isSpare)
-            }
-        }
-    }
-
     mutating func take(_ answer: NodeAnswer, to id: RequestID, at now: Instant, _ outbox: inout RunnerOutbox)
     {
         for index in held.indices { held[index].take(answer, to: id, at: now, &outbox) }
         guard let place = places.firstIndex(of: .asking(id)) else { return }
-        wasAnswered = true
         switch answer {
         case .granted(let grant):
             places[place] = .holding(held.count)
@@ -129,19 +110,11 @@ struct ProgramShards: Sendable {
         case .refused(let refusal):
             let isFull = refusal.status == 401
             patience = isFull ? Self.freePatience : Self.resizePatience
-            refusedSince = isFull ? nil : refusedSince ?? now
-            // In a resize, the node has no answer for a spare most of the time.
-            let isNews =
-                refusal.status != 503 || refusal.isHostDrained
-                || now - (refusedSince ?? now) > Self.resizePatience
-            if held.isEmpty, !outbox.hasNeighbours || offer.isFirst && !isFull && isNews {
-                outbox.note(refusal)
-            }
+            if held.isEmpty { outbox.note(refusal) }
             var pause = isFull && settled(at: now) != nil ? Self.furtherShardPeriod : refusal.retryAfter
             if isFull, place == 0, held.isEmpty { pause = Self.sparePeriod }
-            if isFull, !offer.isFirst, held.isEmpty { pause = Self.furtherShardPeriod }
             places[place] = .waiting(until: now + pause, isSpare: held.isEmpty)
-        case .renewed, .done: preconditionFailure("a connect is granted or refused")
+        case .claimed, .renewed, .done: preconditionFailure("a connect is granted or refused")
         }
     }
 }

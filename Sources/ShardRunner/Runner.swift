@@ -1,7 +1,7 @@
 package import GossipCore
 
-/// `member-agent exec` without input or output (docs/exec.md). It runs a program on the shards that it gets, again and again,
-/// until the program ends in good order or a signal comes.
+/// Runs a program on its shards, for a `Host`. A cluster's runner is given its shards, and ends with the program. Without
+/// `--processes`, the one runner gets shards itself, again and again, until the program ends in good order or a signal comes.
 package struct Runner: Sendable {
     package struct Settings: Sendable {
         /// How many shards the program gets, if so many are free.
@@ -9,8 +9,6 @@ package struct Runner: Sendable {
         var wantsShortLease: Bool
         var watchdog: Instant.Span
         var hasHealthCheck: Bool
-        /// Whether it is one of several places. Then the first failure in a row has no pause.
-        package var hasNeighbours = false
         /// Whether a program that ends with 0 is started again too.
         package var restartsAlways = false
 
@@ -32,7 +30,7 @@ package struct Runner: Sendable {
         case ended
     }
 
-    private enum Outcome {
+    enum Outcome {
         case exited(Int32, after: Instant.Span)
         /// A shard was lost, or a signal came before the program ran.
         case lost
@@ -42,33 +40,28 @@ package struct Runner: Sendable {
 
     package static let tickPeriod = Instant.Span.milliseconds(50)
     /// `exec` gives up after this many failures in a row, each within a minute of the start.
-    private static let failuresMax = 10
-    private static let minute = Instant.Span.seconds(60)
+    static let failuresMax = 10
+    static let minute = Instant.Span.seconds(60)
     /// The exit code if there is no such program.
-    private static let notFound: Int32 = 127
+    static let notFound: Int32 = 127
     /// The pause after a shard was lost while it was not connected, so that a spare gets it.
-    private static let spareHeadStart = Instant.Span.seconds(5)
-
-    /// During a resize the answer takes seconds, in which the other places are needed.
-    private static let returnSpan = Instant.Span.milliseconds(500)
+    static let spareHeadStart = Instant.Span.seconds(5)
 
     /// Whether the last run of the program failed or hung. Every request says so, because the node takes a bot that
     /// gives its shards back, or waits as a spare, for one that may stop.
     package private(set) var hasCrashed = false
-    /// How it asks while it has no shard.
-    package var offer = HostShare.Offer()
     /// Whether the program is known to ask for each turn on its channel. Then it needs no turn to start.
     package var mayStartEarly = false
-    /// False while other places run the same program well, so that one shard does not end them all.
-    package var mayGiveUp = true
+    /// A cluster in back-off does not start before this.
+    var notBefore = Instant.zero
     private let settings: Settings
-    /// Set from the end of a pause until the node has answered, or has had time to.
-    private var returnsUntil: Instant?
     private var phase = Phase.gathering
     private var shards: ProgramShards
     private var outbox = RunnerOutbox()
     /// Of the program; 0 if it never ran.
     private var exitCode: Int32 = 0
+    /// Of the last round; nil during the first.
+    private(set) var outcome: Outcome?
     private var failures = 0
     /// If the previous run notified, a run that hangs before its first notification is detected too.
     private var didNotify = false
@@ -78,26 +71,30 @@ package struct Runner: Sendable {
     package init(_ settings: Settings) {
         self.settings = settings
         shards = ProgramShards(settings, hasFailed: false)
-        outbox.hasNeighbours = settings.hasNeighbours
         outbox.actions = [.status("Waiting for a shard")]
     }
 
-    package var activity: Activity {
-        switch phase {
-        case .gathering where !shards.held.isEmpty, .awaitingTurn, .running: .busy
-        case .gathering: returnsUntil != nil ? .returning(hasFailed: shards.hasFailed) : .free
-        case .givingBack: .returning(hasFailed: false)
-        case .pausing(_, let hasFailed): .returning(hasFailed: hasFailed)
-        case .ended: .ended
-        }
+    /// - Parameter expectsReports: whether the shards count as starting while the program is silent.
+    init(_ settings: Settings, cluster grants: [ShardGrant], expectsReports: Bool) {
+        (self.settings, didNotify) = (settings, expectsReports)
+        shards = ProgramShards(cluster: grants, settings)
+        outbox.isOfCluster = true
+        for index in shards.held.indices where expectsReports { shards.held[index].health = .starting }
     }
+
+    var held: [HeldShard] { shards.held }
+
+    /// nil unless the program runs.
+    var run: ProgramRun? { if case .running(let run) = phase { run } else { nil } }
+
+    var hasEnded: Bool { if case .ended = phase { true } else { false } }
 
     /// The shards on which the program is connected.
     package var connected: [Int] {
         guard case .running(let run) = phase else { return [] }
-        return shards[run.shards].filter { $0.health == .connected }.map(\.grant.shard).filter {
-            !idle.contains($0)
-        }
+        return shards[run.shards].filter {
+            $0.health == .connected && !$0.grant.isStandby && !run.hasSwitched
+        }.map(\.grant.shard)
     }
 
     /// The shards that the program has loaded, and whose events another one handles.
@@ -120,8 +117,7 @@ package struct Runner: Sendable {
         // A grant or a renewal may have come too late to be of use.
         shards.expire(at: now)
         while let next = step(at: now) { phase = next }
-        if shards.wasAnswered || returnsUntil.map({ $0 <= now }) == true { returnsUntil = nil }
-        shards.advance(mayAsk: !mustEnd, offer, at: now, &outbox)
+        shards.advance(mayAsk: !mustEnd, at: now, &outbox)
         return exchange(&outbox.actions, with: [])
     }
 
@@ -180,6 +176,8 @@ package struct Runner: Sendable {
             guard let settled = shards.settled(at: now) else {
                 return shards.held.filter { !$0.isSurplus }.isLost || mustEnd ? giveBack(.lost) : nil
             }
+            if mustEnd { return giveBack(.lost) }
+            guard now >= notBefore else { return nil }
             if mayStartEarly || shards.standsBy {
                 return .running(ProgramRun(on: settled, of: &shards, at: now, &outbox))
             }
@@ -201,10 +199,10 @@ package struct Runner: Sendable {
             phase = .running(run)
         case .givingBack(let outcome) where shards.areGivenBack:
             outbox.actions.append(.cutLifelines)
-            return phase(after: outcome, at: now)
+            return outbox.isOfCluster ? .ended : phase(after: outcome, at: now)
         case .pausing where mustEnd: return exit()
         case .pausing(let until, let hasFailed) where until <= now:
-            (shards, returnsUntil) = (ProgramShards(settings, hasFailed: hasFailed), now + Self.returnSpan)
+            shards = ProgramShards(settings, hasFailed: hasFailed)
             return .gathering
         case .givingBack, .pausing, .ended: break
         }
@@ -234,12 +232,12 @@ package struct Runner: Sendable {
     }
 
     /// A program that a signal for `exec` has ended, as when its terminal is closed, has not failed.
-    private func isFailure(_ code: Int32) -> Bool {
+    func isFailure(_ code: Int32) -> Bool {
         code != 0 && !mustEnd && !signalsPassedOn.contains(code - 128)
     }
 
     private mutating func giveBack(_ outcome: Outcome) -> Phase {
-        shards.isClosed = true
+        (shards.isClosed, self.outcome) = (true, outcome)
         return .givingBack(outcome)
     }
 
@@ -247,29 +245,24 @@ package struct Runner: Sendable {
         exitCode = 0
         switch outcome {
         case .lost:
-            // In a pause, the reserve of another host would get the shard, and a rolling restart would undo the spread.
-            let isPrompt = settings.hasNeighbours && shards.held.contains(where: \.hasProgram)
-            return .pausing(until: now + .seconds(isPrompt ? 0 : 1), hasFailed: false)
+            return .pausing(until: now + .seconds(1), hasFailed: false)
         case .lostOffline: return .pausing(until: now + Self.spareHeadStart, hasFailed: true)
         case .exited(let code, let span):
             exitCode = code
             let isWanted = code == 0 && settings.restartsAlways && !mustEnd
-            guard isWanted || isFailure(code) && (code != Self.notFound || !mayGiveUp) else { return exit() }
+            guard isWanted || isFailure(code) && code != Self.notFound else { return exit() }
             failures = span > Self.minute ? 1 : failures + 1
-            guard failures < Self.failuresMax || isWanted || !mayGiveUp else {
-                outbox.log(
-                    .error,
-                    "The program failed \(failures) times in a row, each time within a minute of its start. Repair it, then start it again."
-                )
+            guard failures < Self.failuresMax || isWanted else {
+                outbox.logGivingUp(after: failures)
                 return exit()
             }
-            let seconds = settings.hasNeighbours && failures == 1 ? 0 : min(1 << min(failures, 6), 60)
-            outbox.log(
-                .warning,
-                "The program ended with \(code). It starts again\(seconds == 0 ? "" : " in \(seconds) s").")
+            let seconds = Self.pauseSeconds(after: failures)
+            outbox.logRestart(after: code, inSeconds: seconds)
             return .pausing(until: now + .seconds(seconds), hasFailed: span <= Self.minute)
         }
     }
+
+    static func pauseSeconds(after failures: Int) -> Int { min(1 << min(failures, 6), 60) }
 
     private mutating func exit() -> Phase {
         outbox.actions.append(.exit(exitCode))

@@ -69,6 +69,7 @@ package struct ShardRefusal: Error, Hashable {
 package enum NodeRequest: Hashable, Sendable {
     /// `place` says which one of its shards the program asks for, from 0. A program that runs cannot become a standby.
     case connect(place: Int, hasFailed: Bool, canStandBy: Bool = true)
+    case claim(ClusterClaim)
     case beat(session: String, ProgramHealth.State?, within: Instant.Span, GateReport = GateReport())
     /// `seconds` is how long the program needs to identify for all of these sessions.
     case identify(sessions: [String], seconds: Int)
@@ -81,6 +82,7 @@ package enum NodeRequest: Hashable, Sendable {
 
 package enum NodeAnswer: Hashable, Sendable {
     case granted(ShardGrant)
+    case claimed([ShardGrant], expectsReports: Bool)
     /// `until` counts from the sending of the beat, because the answer may be read much later than it was given.
     case renewed(
         until: Instant, isAskedToLeave: Bool, restShare: Double? = nil, order: Switching.Order? = nil)
@@ -91,7 +93,7 @@ package enum NodeAnswer: Hashable, Sendable {
 
 extension Runner {
     package enum Input: Sendable {
-        /// Due at least every `tickPeriod`. The runner takes a longer gap for a pause of its process.
+        /// Due several times a second. The runner takes a gap of a second for a pause of its process.
         case tick
         case answer(RequestID, NodeAnswer)
         /// Follows `Action.start` at once. `canNotify` says whether the program has a `NOTIFY_SOCKET`.
@@ -126,16 +128,6 @@ extension Runner {
         case status(String)
         /// The last action: `exec` ends with this code.
         case exit(Int32)
-    }
-
-    /// What a place does, as far as the other places of its host are concerned.
-    package enum Activity: Hashable, Sendable {
-        /// It has no shard.
-        case free
-        case busy
-        /// Its program has ended, and it has not asked for a shard again.
-        case returning(hasFailed: Bool)
-        case ended
     }
 
     package enum Severity: Sendable {

@@ -6,8 +6,8 @@ struct RunnerOutbox: Sendable {
         "A shard is lost. If this repeats, another program may have the same --instance."
 
     var actions: [Runner.Action] = []
-    /// Whether there are other places. Then a shard that is taken back is usually part of a resize.
-    var hasNeighbours = false
+    /// Whether it is for a cluster of a host. Then a shard that is taken back is usually part of a resize.
+    var isOfCluster = false
     private var requestCount: UInt64 = 0
     private var trouble: String?
 
@@ -19,9 +19,23 @@ struct RunnerOutbox: Sendable {
 
     mutating func log(_ severity: Runner.Severity, _ text: String) { actions.append(.log(severity, text)) }
 
+    mutating func logRestart(after code: Int32, inSeconds seconds: Int) {
+        log(
+            .warning,
+            "The program ended with \(code). It starts again\(seconds == 0 ? "" : " in \(seconds) s").")
+    }
+
+    mutating func logGivingUp(after failures: Int) {
+        log(
+            .error,
+            "The program failed \(failures) times in a row, each time within a minute of its start. Repair it, then start it again."
+        )
+    }
+
     mutating func note(_ refusal: ShardRefusal) {
-        if hasNeighbours, refusal.status == 401 || refusal.status == 404 {
-            return log(.notice, "The pool has taken the shard back, as it does in a resize.")
+        if isOfCluster, refusal.status == 401 || refusal.status == 404 {
+            guard exchange(&trouble, with: Self.lost) != Self.lost else { return }
+            return log(.notice, "The pool has taken the cluster back, as it does in a resize.")
         }
         let text =
             switch refusal.status {

@@ -155,7 +155,8 @@ extension Shards {
         into outbox: inout ShardOutbox
     ) {
         switch request {
-        case .connect where isDraining || isYielding, .beat where isYielding, .identify where isYielding,
+        case .connect where isDraining || isYielding, .claim where isDraining || isYielding,
+            .beat where isYielding, .identify where isYielding,
             .resize where isYielding, .release where isYielding, .succeed where isYielding:
             outbox.answers.append((id, .unavailable(retryAfter: 5)))
         case .connect(let application, let instance, let cluster, let abilities, let waiter):
@@ -163,6 +164,7 @@ extension Shards {
                 fresh.request, instance: Self.hash(instance), cluster: Self.hash(cluster), can: abilities,
                 waiter: waiter)
             ask(id, application, question, at: now)
+        case .claim(let application, let claim): ask(id, application, .claim(fresh.request, claim), at: now)
         case .beat(let application, let session, let report):
             ask(id, application, .beat(session, report), at: now)
         case .disconnect(let application, let session, let handover):

@@ -13,6 +13,9 @@ package protocol NodeService: Sendable {
     /// Waits a few seconds if the node is importing numbers, which a registration could take away.
     /// - Returns: false if the import is still running.
     func waitForImport() async -> Bool
+    /// The same, without waiting.
+    var isImporting: Bool { get }
+
     /// Accepts the heartbeat of a known cluster without waiting for the node. Called on an event loop, so it must not
     /// block.
     /// - Returns: false if the node must decide, or if too many heartbeats are waiting. Then call `heartbeat`.
@@ -48,6 +51,8 @@ extension NodeService {
     package func onNextPicture(_ wake: @escaping @Sendable () -> Void) { wake() }
 
     package func waitForImport() async -> Bool { true }
+
+    package var isImporting: Bool { false }
 
     package func testWebhooks() async -> [WebhookTest] { [] }
 }

@@ -1,4 +1,4 @@
-"""`member-agent exec` with several places, and a small program that speaks its channel."""
+"""`member-agent exec` with several processes, and a small program that speaks its channel."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class Places:
         eventually(f"{count} lines have {text!r}", lambda: self.said().count(text) >= count, within=within)
 
     def programs(self) -> dict[str, int]:
-        """The newest process of each place."""
+        """The newest process of each cluster."""
         return {name: int(pid) for name, pid in re.findall(r"^\[(\S+)\] runs as (\d+)$", self.said(), re.MULTILINE)}
 
     def stop(self) -> int:

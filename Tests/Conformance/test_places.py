@@ -50,15 +50,15 @@ def host(tmp_path):
     made.mesh.close()
 
 
-def test_places_are_clusters_that_keep_their_numbers(host):
+def test_clusters_keep_their_numbers(host):
     node = host.node_with(3)
     places = host.run(BOT, "--processes", "auto")
-    names = [f"{host.name}-p{index}" for index in range(3)]
+    names = [f"shard-{shard}" for shard in range(3)]
     eventually("each is in the view", lambda: sorted(host.guilds().values()) == [10, 11, 12], within=30)
     numbers = eventually("each has a number", lambda: len(found := node.numbers()) == 3 and found)
     assert sorted(numbers) == sorted(places.programs()) == names
     assert sorted(numbers.values()) == [("asia", 1), ("asia", 2), ("asia", 3)]
-    eventually("the free places are spares", lambda: "3 spares wait" in shards.operate(node, "status").stdout, within=20)
+    eventually("the room counts as spares", lambda: "3 spares wait" in shards.operate(node, "status").stdout, within=20)
 
     os.kill(places.programs()[names[1]], signal.SIGKILL)
     places.wait_said(f"[{names[1]}] runs as", 2)
@@ -76,16 +76,27 @@ def test_places_are_clusters_that_keep_their_numbers(host):
 
 
 @pytest.mark.long
-def test_killed_programs_keep_their_places_beside_free_ones(host):
+def test_killed_programs_keep_their_indexes_beside_free_ones(host):
     host.node_with(8)
-    places = host.run(BOT, "--processes", "auto")
+    places = host.run(CHANNEL + "print('has index', index)\nconnect()\ntime.sleep(600)", "--processes", "auto")
     places.wait_said("runs as", 8)
-    eventually("the free places are spares", lambda: "8 spares wait" in shards.operate(host.node, "status").stdout)
-    names = set(places.programs())
+    eventually("the room counts as spares", lambda: "8 spares wait" in shards.operate(host.node, "status").stdout)
     for count, process in enumerate(places.programs().values(), 9):
         os.kill(process, signal.SIGKILL)
         places.wait_said("runs as", count)
-    assert set(places.programs()) == names
+    assert len({line for line in places.said().splitlines() if "has index" in line}) == 8
+
+
+def test_a_cluster_that_cannot_start_is_down_and_named(host):
+    node, broken = host.node_with(2), host.directory / "broken"
+    places = host.run(f"import os, time\nif os.path.exists({str(broken)!r}): time.sleep(2); exit(1)" + BOT, "--processes", "auto")
+    eventually("both are up", lambda: len(host.guilds()) == 2, within=30)
+    name = f"asia #{node.numbers()['shard-1'][1]} is down"
+    broken.touch()
+    os.kill(places.programs()["shard-1"], signal.SIGKILL)
+    eventually("doctor names it", lambda: name in shards.operate(node, "doctor").stdout, within=40, every=0.5)
+    throughout("no attempt hides that", seconds=10, probe=lambda: list(host.guilds()) == ["shard-0"] and [
+        it["kind"] for it in node.native("/v1/overview")["problems"] if it["severity"] == "down"] == ["bot down"])
 
 
 def test_a_program_inherits_no_connection_of_its_neighbour(host):
@@ -112,13 +123,14 @@ def test_two_commands_do_not_share_a_name(host):
     assert second.process.wait(30) == 1 and "--instance of its own" in second.said()
 
 
-def test_a_place_that_has_become_free_is_not_down(host):
+def test_a_cluster_whose_shards_are_gone_is_retired(host):
     node = host.node_with(2, heartbeat_interval=2)
     host.run(BOT, "--processes", "2")
     eventually("both are in the view", lambda: len(host.guilds()) == 2, within=30)
     assert shards.operate(node, "resize", "1").returncode == 0
-    eventually("one is free", lambda: sorted(host.guilds().values()) == [0, 10], within=40)
-    throughout("both are up", lambda: len(host.guilds()) == 2, seconds=8)
+    eventually("one is retired", lambda: node.native("/v1/fleet?name=asia")["retired"] == ["shard-1"], within=40)
+    eventually("the other is up", lambda: host.guilds() == {"shard-0": 10}, within=40)
+    throughout("it stays so", lambda: host.guilds() == {"shard-0": 10}, seconds=8)
     assert [it for it in node.native("/v1/overview")["problems"] if it["severity"] != "notice"] == []
 
 
@@ -126,7 +138,7 @@ def test_a_place_that_has_become_free_is_not_down(host):
 def test_a_bot_that_reports_itself_takes_its_cluster_over(host, require_lease):
     node = host.node_with(1, heartbeat_interval=1, ttl_factor=10, **({"require_lease": True} if require_lease else {}))
     places = host.run(CHANNEL + "connect()\nprint('as', os.environ['ARGUS_FLEET_ID'])\ntime.sleep(600)", "--processes", "1")
-    name = f"{host.name}-p0"
+    name = "shard-0"
     places.wait_said(f"as {name}")
     eventually("exec reports", lambda: host.guilds() == {name: 10}, within=30)
     lease = node.register(name, "asia", version="0.4.2").json()["lease"]
@@ -146,14 +158,14 @@ def test_one_program_with_argus_under_an_unknown_name_gets_no_second_cluster(hos
     throughout("it is alone there", lambda: list(node.clusters()) == [f"{host.name}-plain"], seconds=3)
 
 
-def test_output_has_whole_lines_with_the_name_of_their_place(host):
+def test_output_has_whole_lines_with_the_name_of_their_cluster(host):
     host.node_with(2)
     program = ("import os, sys\nfor n in range(2000):\n  os.write(1, b'line '); os.write(1, b'%d\\n' % n)\n"
-               "print('index', os.environ['ROLLCALL_PROCESS_INDEX'], end='', file=sys.stderr)")
+               "print('index', os.environ['SHARD_ID'], end='', file=sys.stderr)")
     places = host.run(program, "--processes", "2")
     assert places.process.wait(30) == 0
     for index in range(2):
-        prefix = f"[{host.name}-p{index}] "
+        prefix = f"[shard-{index}] "
         own = [line.removeprefix(prefix) for line in places.said().splitlines() if line.startswith(prefix)]
         assert [line for line in own if line != f"index {index}"] == [f"line {n}" for n in range(2000)] and len(own) == 2001
 
@@ -189,10 +201,10 @@ def test_only_one_process_of_a_program_gets_its_shards(host):
                          ids=["valid", "answers are never read", "endless line"])
 def test_a_program_that_floods_its_channel_harms_only_itself(host, flood):
     node = host.node_with(2, max_seconds=8)
-    program = CHANNEL + f"connect()\nwhile index == 0: channel.sendall({flood})\nwhile True: send('alive'); time.sleep(1)"
+    program = CHANNEL + f"connect()\nwhile shard == 0: channel.sendall({flood})\nwhile True: send('alive'); time.sleep(1)"
     places = host.run(program, "--processes", "2")
     places.wait_said("runs as", 2)
-    calm = f"{host.name}-p1"
+    calm = "shard-1"
     process = places.programs()[calm]
     throughout("the other program runs on", lambda: os.path.exists(f"/proc/{process}"), seconds=9)
     assert host.guilds()[calm] >= 10 and f"[{calm}] Shard" not in places.said().split(f"[{calm}] Shard", 1)[1]
@@ -234,7 +246,7 @@ def test_a_line_that_is_no_message_gets_an_error_and_changes_nothing(host):
 
 
 @pytest.mark.long
-def test_automatic_places_follow_automatic_growth(host):
+def test_automatic_room_follows_automatic_growth(host):
     node = host.node_with(2, grow_to=4)
     places = host.run(CHANNEL + "connect()\nsend('figures', shards=[{'id': shard, 'guilds': 4400 // int(os.environ["
                       "'SHARD_COUNT'])}])\ntime.sleep(3600)", "--processes", "auto")

@@ -79,7 +79,7 @@ struct ChannelTests {
         "Only a program with an adapter starts before its turn, and it asks after the turn of its start",
         arguments: [false, true])
     func earlyStart(hasAdapter: Bool) {
-        var stage = Stage(hasNeighbours: true)
+        var stage = Stage()
         stage.firstTurnAt = stage.now + .seconds(20)
         stage.run(seconds: 0.5)
         stage.runner.mayStartEarly = hasAdapter
@@ -93,7 +93,7 @@ struct ChannelTests {
 
     @Test("A program that is known to have an adapter asks only for the turns of its shards")
     func startWithoutTurn() {
-        var stage = Stage(hasNeighbours: true)
+        var stage = Stage()
         stage.runner.mayStartEarly = true
         stage.run(seconds: 0.2)
         stage.hand(.messages([.hello(), .identify(shard: 0)]))

@@ -103,6 +103,14 @@ struct RunnerTests {
         #expect(stage.requestsAfterCrash.isEmpty == !hangs)
     }
 
+    @Test("With --restart always, a program that ends with 0 starts again and again, ever more slowly")
+    func restartsAlways() {
+        var stage = Stage(restartsAlways: true)
+        stage.life = (.seconds(1), 0)
+        stage.run(seconds: 600)
+        #expect(stage.exitCode == nil && (11...16).contains(stage.starts.count))
+    }
+
     @Test("A program that fails after more than a minute is started again for ever")
     func rareFailures() {
         var stage = Stage()

@@ -43,10 +43,10 @@ struct Stage {
     var runner: Runner
     private var answers: [(at: Instant, id: RequestID, answer: NodeAnswer)] = []
 
-    init(shardsMax: Int = 1, hasNeighbours: Bool = false, restartsAlways: Bool = false) {
+    init(shardsMax: Int = 1, restartsAlways: Bool = false) {
         var settings = Runner.Settings(
             shardsMax: shardsMax, wantsShortLease: false, watchdog: .seconds(10), hasHealthCheck: false)
-        (settings.hasNeighbours, settings.restartsAlways) = (hasNeighbours, restartsAlways)
+        settings.restartsAlways = restartsAlways
         runner = Runner(settings)
     }
 
@@ -135,6 +135,7 @@ struct Stage {
             guard promises[session] != nil else { return .refused(ShardRefusal(status: 404, text: "")) }
             promises[session]?.until = now + Self.promise
             return .renewed(until: now + Self.promise, isAskedToLeave: asksToLeave, restShare: restShare)
+        case .claim: preconditionFailure("only a host claims")
         case .identify, .turn:
             return now < firstTurnAt ? .refused(ShardRefusal(status: 503, text: "")) : .done
         case .disconnect(let session), .switchOver(let session, _):

@@ -35,4 +35,6 @@ struct Keeping: Sendable {
     var lastSeen: WallTime
     /// The deadline that counts in the queue. Others of this cluster are stale.
     var armed: Instant?
+    /// The last heartbeat of Argus in a cluster that `exec` reports.
+    var argus: (at: Instant, uptime: Double)?
 }

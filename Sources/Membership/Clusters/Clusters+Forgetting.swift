@@ -31,7 +31,7 @@ extension Clusters {
     /// It is written at once, because the node may stop together with the bot. If another node was the home, the next heartbeat
     /// moves the cluster back.
     func mark(_ identity: String, isIdle: Bool, into effects: inout Effects) {
-        guard let index = shown(identity) else { return }
+        guard let index = shown(identity), self[index].entry.block == nil else { return }
         var entry = self[index].entry
         entry.isIdle = isIdle
         // This alone is not worth a move to another home.

@@ -14,9 +14,9 @@ import GossipCore
 struct Clusters: Sendable {
     let own: NodeID
     /// The present run of this node.
-    private let run: UInt32
+    let run: UInt32
     let settings: Settings
-    private var table = ClusterTable()
+    var table = ClusterTable()
     /// Clusters that are not forgotten.
     private(set) var shownCount = 0
     private(set) var homes = Homes()
@@ -91,6 +91,10 @@ struct Clusters: Sendable {
         let record = table[index]
         if record.entry.isDown { return .down(.missedBeats, since: record.entry.since) }
         let state = homes.state(ofClusterAt: record.home, run: record.entry.run)
+        // Nothing proves any more that its shards are connected.
+        if record.entry.block != nil, case .down(.nodeDead, let since) = state {
+            return .down(.missedBeats, since: since)
+        }
         // Down would mean retired, but a spare runs on while its node restarts.
         if record.entry.isIdle, state.downReason != nil, homes.isBrieflyAway(record.home) { return .unknown }
         return state
@@ -122,11 +126,16 @@ extension Clusters {
             guard isAllowed(registration.lease, known), !yields else {
                 return effects.append(.answer(id, .register(.leasedToAnother)))
             }
-            noteHeartbeat(known, at: moment)
+            if table[known].entry.block == nil { noteHeartbeat(known, at: moment) }
         } else if !hasRoom(at: moment.wall) {
             return effects.append(.answer(id, .register(.capReached)))
         }
         var entry = entry(registration, fleet, secret, known, at: moment)
+        if let known, let block = table[known].entry.block {
+            let former = table[known].entry
+            (entry.block, entry.fleet, entry.isIdle) = (block, former.fleet, former.isIdle)
+            (entry.isDown, entry.since) = (state(known) != .up, former.since)
+        }
         if registration.isReservation { (entry.isDown, entry.leases) = (true, nil) }
         effects.append(.register(id, identity, entry, lease: entry.isReservation ? "" : secret.text))
     }
@@ -154,6 +163,10 @@ extension Clusters {
     ) {
         guard let index = shown(heartbeat.identity) else {
             return effects.append(.answer(id, .heartbeat(.unknownIdentity)))
+        }
+        if table[index].entry.block != nil {
+            take(metrics: heartbeat.digest, of: index, at: moment.now, into: &effects)
+            return effects.append(.answer(id, .heartbeat(.accepted)))
         }
         if let refusal = refusal(ofStandIn: heartbeat, index, at: moment.wall) {
             return effects.append(.answer(id, .heartbeat(refusal)))
@@ -222,7 +235,9 @@ extension Clusters {
     /// Whether a request with this lease may act for a cluster.
     private func isAllowed(_ lease: String?, _ index: Int) -> Bool {
         let entry = table[index].entry
-        guard settings.requireLease, !entry.isStandIn, let leases = entry.leases else { return true }
+        guard settings.requireLease, !entry.isStandIn, entry.block == nil, let leases = entry.leases else {
+            return true
+        }
         return leases.accepts(lease)
     }
 
@@ -237,17 +252,21 @@ extension Clusters {
 
 // The time to live.
 extension Clusters {
-    private mutating func noteHeartbeat(_ index: Int, at moment: Moment) {
+    mutating func noteHeartbeat(_ index: Int, at moment: Moment) {
         guard isHome(index) else { return }
         table[index].keeping?.lastBeat = moment.now
         table[index].keeping?.lastSeen = moment.wall
-        arm(index, at: moment.now + settings.timeToLive)
+        arm(index, at: moment.now + timeToLive(index))
+    }
+
+    private func timeToLive(_ index: Int) -> Instant.Span {
+        table[index].entry.block == nil ? settings.timeToLive : Self.hostSilence
     }
 
     /// Begins to wait for heartbeats of a cluster, for one full time to live from `instant`.
     private mutating func keep(_ index: Int, since instant: Instant, lastSeen: WallTime) {
         table[index].keeping = Keeping(lastBeat: instant, lastSeen: lastSeen)
-        if !table[index].entry.isDown { arm(index, at: instant + settings.timeToLive) }
+        if !table[index].entry.isDown { arm(index, at: instant + timeToLive(index)) }
     }
 
     /// Makes sure that `wake` looks at the cluster by `instant`. An earlier deadline in the queue is enough:
@@ -273,7 +292,7 @@ extension Clusters {
             guard let keeping = table[index].keeping, keeping.armed == due else { continue }
             table[index].keeping?.armed = nil
             guard isHome(index), !table[index].entry.isDown else { continue }
-            let end = keeping.lastBeat + settings.timeToLive
+            let end = keeping.lastBeat + timeToLive(index)
             guard end <= moment.now else {
                 arm(index, at: end)
                 continue
@@ -337,7 +356,7 @@ extension Clusters {
             tellNumber(index, into: &effects)
         } else if let keeping = table[index].keeping {
             if registration.isDown, former?.entry.run == run, former?.entry.isReservation == false,
-                moment.now - keeping.lastBeat < settings.timeToLive
+                moment.now - keeping.lastBeat < timeToLive(index), former?.entry.block == nil
             {
                 // A former home, cut off when the cluster moved here, calls it down. But it sends heartbeats
                 // here, in this run.

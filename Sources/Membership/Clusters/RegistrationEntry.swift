@@ -13,7 +13,8 @@ import GossipCore
 ///  if flag 8 is set
 /// ```
 /// Flag 1: down for missed beats. Flag 16: forgotten; former versions show such a cluster as down. Flag 32: idle.
-/// Flag 64: uses a pool. The format is 1. Bytes after the end are of a later version, and are
+/// Flag 64: uses a pool. Flag 128: a `ShardBlock` follows the run.
+/// The format is 1. Bytes after the end are of a later version, and are
 /// kept. The longest is 1 + 1 + 16 + 258 + 65 + 261 + 64 + 4 = 670 bytes (`Limits.entryPayloadBytesMax`).
 struct RegistrationEntry: Hashable, Sendable {
     static let space = Keyspace(rawValue: 1)
@@ -40,12 +41,14 @@ struct RegistrationEntry: Hashable, Sendable {
     var isIdle = false
     /// Whether its bot takes its shards from a pool. Other bots may run shards with the same numbers.
     var usesPool = false
+    /// nil unless `exec` has named it after its shards.
+    var block: ShardBlock?
     /// Flags and trailing fields of a later release, which a rewrite keeps.
     private var unknownFlags: UInt8 = 0
     private var tail: [UInt8] = []
 
     /// Whether it only holds a number for a bot that has not registered (`Registration.isReservation`).
-    var isReservation: Bool { isDown && leases == nil && !isForgotten }
+    var isReservation: Bool { isDown && leases == nil && !isForgotten && block == nil }
 
     /// Whether `exec` reports for it.
     var isStandIn: Bool { version == Registration.standInVersion }
@@ -77,6 +80,7 @@ struct RegistrationEntry: Hashable, Sendable {
         static let forgotten: UInt8 = 16
         static let idle: UInt8 = 32
         static let usesPool: UInt8 = 64
+        static let block: UInt8 = 128
     }
 
     func encoded() -> [UInt8] {
@@ -86,17 +90,20 @@ struct RegistrationEntry: Hashable, Sendable {
             (isDown ? Flag.down : 0) | (leases == nil ? 0 : Flag.lease)
                 | (leases?.former == nil ? 0 : Flag.formerLease) | (run == nil ? 0 : Flag.run)
                 | (isForgotten ? Flag.forgotten : 0) | (isIdle ? Flag.idle : 0)
-                | (usesPool ? Flag.usesPool : 0) | unknownFlags)
+                | (usesPool ? Flag.usesPool : 0) | (block == nil ? 0 : Flag.block) | unknownFlags)
         writer.word64(since.milliseconds)
         writer.word64(lastSeen.milliseconds)
         writer.bytes(fleet.utf8)
         writer.text(version, max: Self.versionBytesMax)
-        writer.text(scrapeTarget, max: Self.scrapeTargetBytesMax)
+        // A block takes up to 105 bytes, which the longest names do not leave.
+        let fits = block == nil || fleet.utf8.count + scrapeTarget.utf8.count <= 400
+        writer.text(fits ? scrapeTarget : "", max: Self.scrapeTargetBytesMax)
         if let leases {
             writer.fixed(leases.current)
             if let former = leases.former { writer.fixed(former) }
         }
         if let run { writer.word32(run) }
+        block?.write(to: &writer)
         // An oversized tail from another writer must not make the map refuse this cluster.
         return writer.bytes.count + tail.count <= Self.bytesMax ? writer.bytes + tail : writer.bytes
     }
@@ -131,8 +138,11 @@ struct RegistrationEntry: Hashable, Sendable {
             isForgotten: flags & Flag.forgotten != 0)
         isIdle = flags & Flag.idle != 0
         usesPool = flags & Flag.usesPool != 0
-        unknownFlags = flags & ~127
         tail = reader.tail()
+        guard flags & Flag.block != 0 else { return }
+        var rest = PayloadReader(tail)
+        block = ShardBlock(from: &rest)
+        if block == nil { unknownFlags = Flag.block } else { tail = rest.tail() }
     }
 
     init(

@@ -91,6 +91,12 @@ extension PoolBoard {
         }
     }
 
+    /// Whether this node coordinates the pool of a cluster, and no shard needs that cluster any more.
+    func isReplaced(_ block: ShardBlock, named identity: ClusterIdentity) -> Bool {
+        feeds[block.application] != nil
+            && tables[block.application]?.isReplaced(block.shards, of: Shards.hash(identity.text)) == true
+    }
+
     /// Answers a node that follows a pool.
     mutating func answer(
         _ node: NodeID, _ application: ApplicationID, run: UInt64, after: UInt64, _ shards: Shards,

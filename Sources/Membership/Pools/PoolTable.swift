@@ -24,6 +24,15 @@ struct PoolTable: Sendable {
 
     var shardCount: Int { summary?.size?.shards ?? 0 }
 
+    /// Whether each of these shards has left the pool, or has a bot of another cluster.
+    func isReplaced(_ shards: [Int], of cluster: UInt64) -> Bool {
+        guard let count = summary?.size?.shards else { return false }
+        return shards.allSatisfy { shard in
+            guard let holding = holdings[shard] else { return shard >= count }
+            return holding.hasBeaten && holding.cluster != cluster
+        }
+    }
+
     /// A new coordinator knows nothing of a bot before its next beat. This adds what the former one said.
     func completing(_ row: ShardRow, at wall: WallTime) -> ShardRow {
         guard case .held(var holding) = row, holding.node == nil, let former = holdings[row.key],
@@ -108,6 +117,7 @@ struct PoolTable: Sendable {
             (holder.shardState, holder.count, holder.connectedAt) = (
                 state, holding.count, holding.connectedAt
             )
+            holder.isRetry = holding.isRetry
             if holding.darkSince.milliseconds > 0 { holder.darkSince = holding.darkSince }
             until = min(until ?? next, end ?? next, next)
             pool.holders.append(holder)

@@ -24,11 +24,13 @@ package enum Feature: String, CaseIterable, Sendable {
     case regions
     case calls
     case standbys
+    case clusters
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
         case .sharedProblems, .actionsInTurn, .regions, .calls, .standbys: FeatureLevel(3)
+        case .clusters: FeatureLevel(4)
         }
     }
 }

@@ -84,6 +84,6 @@ struct FleetPainter: Sendable {
             version: entry.version, scrapeTarget: entry.scrapeTarget, metrics: report?.metrics,
             shards: report?.shards ?? [], history: reports.history(of: record.identity), isUp: state == .up,
             sources: report?.sources ?? MetricSources(), isRetired: entry.isIdle && state.downReason != nil,
-            isWithoutShards: entry.isIdle || isReplaced)
+            isWithoutShards: entry.isIdle || isReplaced, block: entry.block)
     }
 }

@@ -29,6 +29,8 @@ extension FleetPicture {
         package let shards: [DiscordShard]
         /// Up to `History.pointsMax` points, oldest first.
         package let history: History
+        /// nil unless `exec` has named it after its shards.
+        package let block: ShardBlock?
 
         /// Whether it is known to be up, or known to be down.
         package var isKnown: Bool { isUp || down != nil }
@@ -39,9 +41,11 @@ extension FleetPicture {
             identity: String, fleet: String, number: ClusterNumber?, down: DownReason?, since: WallTime,
             lastSeen: WallTime, home: NodeID, version: String, scrapeTarget: String, metrics: Metrics?,
             shards: [DiscordShard], history: History, isUp: Bool? = nil,
-            sources: MetricSources = MetricSources(), isRetired: Bool = false, isWithoutShards: Bool = false
+            sources: MetricSources = MetricSources(), isRetired: Bool = false, isWithoutShards: Bool = false,
+            block: ShardBlock? = nil
         ) {
             self.isRetired = isRetired
+            self.block = block
             isInTotals = down == nil && !isWithoutShards
             self.identity = identity
             self.fleet = fleet

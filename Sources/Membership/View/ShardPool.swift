@@ -87,6 +87,8 @@ package struct ShardPool: Sendable {
         package var shardState: ShardState
         /// Since when its bot has reported no connection.
         package var darkSince: WallTime?
+        /// Whether its cluster has failed, and this is a further attempt to start it.
+        package var isRetry = false
         /// The number of shards that its session has, and when its bot last connected. Only the coordinator knows them.
         package var count = 0
         package var connectedAt: WallTime?

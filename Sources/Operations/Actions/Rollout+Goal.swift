@@ -129,7 +129,7 @@ extension Rollout {
         }
     }
 
-    static let balanced = "No move to a free place would spread the shards more evenly"
+    static let balanced = "No move to a host with room would spread the shards more evenly"
 
     static func whyNoStandbys(
         for holders: [ShardPool.Holder], in pool: ShardPool, _ goal: Goal, _ options: Options,

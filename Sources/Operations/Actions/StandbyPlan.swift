@@ -12,7 +12,7 @@ struct StandbyPlan {
     private var shards: [NodeID: Int] = [:]
     private var room: [NodeID: Int] = [:]
 
-    static let noRoom = "too few places are free for standbys"
+    static let noRoom = "the hosts have no room for standbys"
 
     /// - Parameter closed: the nodes that give out no shards.
     init(_ pool: ShardPool, closed: Set<NodeID>, level: FeatureLevel) {

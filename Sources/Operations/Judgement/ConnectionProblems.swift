@@ -6,13 +6,15 @@ import Sharding
 enum ConnectionProblems {
     /// From a bot's turn to identify until its start counts as stuck.
     private static let startSeconds = 60.0
+    /// How long a cluster is up on trust before that is pointed out.
+    private static let reportSeconds = 20.0
 
     static func find(_ pool: ShardPool, _ evidence: Evidence) -> [Problem] {
         let shards: [Problem?] =
             refused(pool).map { [$0] } ?? [
                 disconnected(pool, evidence), starting(pool, evidence), loops(pool, evidence),
             ]
-        return (shards + [token(pool, evidence)]).compactMap(\.self)
+        return (shards + [token(pool, evidence), unreported(pool, evidence)]).compactMap(\.self)
     }
 
     private static func refused(_ pool: ShardPool) -> Problem? {
@@ -96,7 +98,10 @@ enum ConnectionProblems {
     }
 
     private static func starting(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
-        let starting = pool.holders.filter { $0.shardState == .starting && !isRetrying($0, pool, evidence) }
+        let starting = pool.holders.filter {
+            $0.shardState == .starting && !isRetrying($0, pool, evidence)
+                && !evidence.isRestarting($0, in: pool)
+        }
         // A library may be ready only when all shards of its process have identified.
         let lastTurns = Dictionary(
             starting.filter { $0.report.process != 0 }.map { ($0.report.process, $0.turnAt) },
@@ -132,6 +137,24 @@ enum ConnectionProblems {
                 "The bot at \(evidence.names(of: loops.map(\.node))) crashes or is disconnected after each start. Its identifies are slowed down, to keep enough for the others.",
             remedy:
                 "Read the bot's log. Once it is repaired, restart node \(node: pool.coordinator ?? "") to end the wait. Restart \(command: "member-agent exec") too, if you use it."
+        )
+    }
+
+    private static func unreported(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
+        let clusters = Set(
+            evidence.blocks.lazy.filter { $0.isUp && evidence.age(of: $0.since) >= reportSeconds }.map(
+                \.identity))
+        let mute = pool.holders.filter {
+            $0.shardState == .held && clusters.contains($0.cluster?.identity ?? "")
+        }
+        guard !mute.isEmpty else { return nil }
+        return Problem(
+            .unreported, pool.name, .notice,
+            "The program at \(evidence.location(of: mute)) has never reported a connection",
+            why:
+                "It hangs before its login, or has no adapter. Without one, a library may run all shards in each process, and answer each message several times.",
+            remedy:
+                "Attach the adapter for the bot's library. A program that reads SHARDS itself can report with \(command: "member-agent notify")."
         )
     }
 

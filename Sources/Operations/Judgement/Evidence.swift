@@ -23,6 +23,8 @@ struct Evidence {
     private(set) var partlyConnected: [FleetPicture.Cluster] = []
     /// Clusters for which two bots send heartbeats.
     private(set) var shared: [FleetPicture.Cluster] = []
+    /// Clusters that are blocks of shards. Their problems are those of their pools.
+    private(set) var blocks: [FleetPicture.Cluster] = []
     /// What the judge remembers.
     var meshOnsets = OnsetLog()
     var watches: [ApplicationID: PoolWatch] = [:]
@@ -36,6 +38,11 @@ struct Evidence {
         }
         for fleet in picture.fleets {
             for cluster in fleet.clusters where !cluster.isRetired {
+                if cluster.block != nil {
+                    blocks.append(cluster)
+                    if cluster.number == nil { pending.append(cluster) }
+                    continue
+                }
                 if picture.findings.sharedIdentities.contains(where: {
                     $0.text.utf8.elementsEqual(cluster.identity.utf8)
                 }) {
@@ -122,9 +129,20 @@ struct Evidence {
             let lost = pool.holders.filter { isLost($0) && $0.home == node }.map(\.shard)
             if !lost.isEmpty {
                 losses.append("\(Self.shards(lost, of: pool)) \(lost.count == 1 ? "is" : "are") not heard")
+                losses += clustersDown(with: lost, of: pool)
             }
         }
         return losses
+    }
+
+    /// Names the clusters that are down, and have one of these shards.
+    func clustersDown(with shards: [Int], of pool: ShardPool) -> [Phrase] {
+        let shards = Set(shards)
+        let down = blocks.filter {
+            $0.down == .missedBeats && $0.block?.application == pool.application
+                && !shards.isDisjoint(with: $0.block?.shards ?? [])
+        }
+        return Self.byFleet(down).map(Self.areDown)
     }
 
     /// `asia #3 is down`, `12 clusters of europe are down`.

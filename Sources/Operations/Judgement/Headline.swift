@@ -55,7 +55,8 @@ enum Headline {
         let (running, total) = (tally.running, tally.total)
         let isFailing = problems.contains {
             $0.severity == .down
-                && [.shardDisconnected, .shardStarting, .crashLoop, .identifies].contains($0.kind)
+                && ([.shardDisconnected, .shardStarting, .crashLoop, .identifies].contains($0.kind)
+                    || $0.kind == .botDown && tally.unheard == 0)
         }
         if running == total, let pool = pools.first(where: { $0.resize != nil }), let resize = pool.resize {
             let subject: Phrase = pools.count == 1 ? "The bot" : "The pool of \(pool.name)"

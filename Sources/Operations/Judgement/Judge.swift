@@ -170,8 +170,7 @@ extension Problem.Kind {
     /// How long it must last before it is reported.
     fileprivate var patience: Instant.Span {
         switch self {
-        // A restart takes some seconds. Every node shows the rest within 15 s, since news takes up to 2 s.
-        case .botDown, .shardDisconnected, .clusterDisconnected, .margin: .seconds(13)
+        case .botDown, .shardDisconnected, .clusterDisconnected, .margin: PoolWatch.patience
         // After a partition, nodes probe so seldom that one may get no probe for a while.
         case .unreachable: .seconds(13)
         // The maps are compared every 5 s, so this outlasts a cause such as a full disk.

@@ -9,7 +9,12 @@ enum PoolProblems {
         guard let size = pool.size else { return connections + unknownSize(pool, evidence) }
         // Refused bots exit, so their shards are free. That is no further problem.
         let missing = pool.health.fatalCode == nil ? bots(pool, size, evidence) : []
-        return connections + missing + limits(pool, size) + droppedExtras(pool)
+        let outages = (connections + missing).map { problem in
+            var problem = problem
+            problem.consequences += evidence.clustersDown(with: problem.shards, of: pool)
+            return problem
+        }
+        return outages + limits(pool, size) + droppedExtras(pool)
     }
 
     private static func droppedExtras(_ pool: ShardPool) -> [Problem] {
@@ -63,7 +68,8 @@ enum PoolProblems {
             ?? size.shards
         let missing = (0..<expected).filter { !held.contains($0) }
         let free = missing.count
-        guard pool.wasUsed, !silent.isEmpty || free > 0 else { return [] }
+        let failed = pool.holders.filter { evidence.isRestarting($0, in: pool) }
+        guard pool.wasUsed, !silent.isEmpty || free > 0 || !failed.isEmpty else { return [] }
         let drained = free == 0 ? [] : evidence.drainedNodes
         let undo: Phrase =
             drained.isEmpty
@@ -90,8 +96,14 @@ enum PoolProblems {
                         """)
             ]
         }
-        let count = silent.count + free
+        let offline = (failed + silent).map(\.shard) + missing
+        let count = offline.count
         var what: [Phrase] = []
+        if !failed.isEmpty {
+            what.append(
+                "\(Evidence.shards(failed.map(\.shard), of: pool)) \(failed.count == 1 ? "has" : "have") not come back"
+            )
+        }
         if !silent.isEmpty {
             what.append(
                 "\(Evidence.shards(silent.map(\.shard), of: pool)) \(silent.count == 1 ? "is" : "are") not heard"
@@ -102,7 +114,7 @@ enum PoolProblems {
         }
         var homes: [NodeID] = []
         var unknown = 0
-        for shard in silent.map(\.shard) + missing {
+        for shard in offline {
             guard let home = evidence.watches[pool.application]?.outage(of: shard)?.node else {
                 unknown += 1
                 continue
@@ -112,15 +124,17 @@ enum PoolProblems {
         let trace: Phrase =
             homes.isEmpty ? "" : "Last heard at \(.list(homes.map(evidence.name(of:)))). "
         let restart: Phrase =
-            pool.spares > 0
-            ? "Read the bot's log there. A spare takes over within \(evidence.takeoverSeconds) s of its last beat."
-            : "Read the bot's log there, and restart it, or start it on another host."
+            !failed.isEmpty
+            ? "Its process was started again, and is not connected yet. Read the bot's log there."
+            : pool.spares > 0
+                ? "Read the bot's log there. A spare takes over within \(evidence.takeoverSeconds) s of its last beat."
+                : "Read the bot's log there, and restart it, or start it on another host."
         let start: Phrase = wait ?? "Start \(.count(unknown, "more process", "more processes")) of the bot."
         return [
             Problem(
-                .botDown, pool.name, .down, shards: silent.map(\.shard) + missing, .list(what),
+                .botDown, pool.name, .down, shards: offline, .list(what),
                 why:
-                    "\(trace)The bot \(free == 0 ? "may be" : "is") offline in \(count == 1 ? "its" : "their") guilds.",
+                    "\(trace)The bot \(count == silent.count ? "may be" : "is") offline in \(count == 1 ? "its" : "their") guilds.",
                 remedy: "\(undo)\(unknown == 0 ? restart : homes.isEmpty ? start : "\(restart) \(start)")"
             )
         ]
@@ -222,6 +236,11 @@ enum PoolProblems {
 extension Evidence {
     /// The shard of a bot that is not heard is free after this time.
     var takeoverSeconds: Int { Int((settings.shardTerms.promise + settings.shardTerms.grace).seconds) }
+
+    /// Whether a process is starting on a shard whose cluster has failed.
+    func isRestarting(_ holder: ShardPool.Holder, in pool: ShardPool) -> Bool {
+        holder.shardState == .starting && watches[pool.application]?.hasFailed(holder.shard) == true
+    }
 
     func isSilent(_ holder: ShardPool.Holder, in pool: ShardPool) -> Bool {
         holder.state == .held && !isLost(holder) && holder.shardState == .silent && !holder.isHung

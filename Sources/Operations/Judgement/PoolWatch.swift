@@ -15,6 +15,8 @@ struct PoolWatch: Sendable {
 
     /// Bots could not beat while the coordinator changed, and try again within this time.
     private static let retrySpan = Instant.Span.seconds(6)
+    /// A restart takes some seconds. Every node shows a longer outage within 15 s, since news takes up to 2 s.
+    static let patience = Instant.Span.seconds(13)
     /// Bots also wait while a pool starts or grows. Only one that has waited this long beside a running pool is margin.
     private static let spareAge = Instant.Span.seconds(60)
     /// After this time without a spare, the pool counts as one that has none.
@@ -27,6 +29,9 @@ struct PoolWatch: Sendable {
     /// Whether the bot of a shard has lost its connection, and has not got it back by trying again.
     func isCut(_ shard: Int) -> Bool { log.onsets[key(-2 - shard)] != nil }
 
+    /// Whether the cluster of a shard has failed, and no start has connected it since. The voters remember that for a new coordinator.
+    func hasFailed(_ shard: Int) -> Bool { log.onsets[failureKey(shard)] != nil }
+
     /// Takes a pool that is in view.
     mutating func look(at pool: ShardPool, _ evidence: Evidence) {
         let now = evidence.picture.now
@@ -34,6 +39,7 @@ struct PoolWatch: Sendable {
         if term?.number != pool.term || !log.isCurrent(at: now) { term = (pool.term, now) }
         log.begin(at: now, isInView: true, evidence.findings.testimonies)
         let isNewTerm = term.map { now - $0.since < Self.retrySpan } ?? false
+        let reported = Set(evidence.blocks.isEmpty ? [] : problems.flatMap(\.shards))
         var held: Set<Int> = []
         var isWhole = pool.wasUsed
         for holder in pool.holders where holder.state != .grace {
@@ -47,6 +53,9 @@ struct PoolWatch: Sendable {
             }
             guard !holder.isRunning || evidence.isLost(holder) else { continue }
             watchRetries(of: holder, evidence)
+            if holder.isRetry || log.current(failureKey(holder.shard)) != nil {
+                log.note(failureKey(holder.shard))
+            }
             let isSilent = holder.wasHeard && (holder.shardState == .silent || evidence.isLost(holder))
             if isSilent, isNewTerm, !evidence.isLost(holder), log.known(key(holder.shard)) == nil { continue }
             // A node that was stopped has heard its bots until then, however seldom they beat.
@@ -66,6 +75,12 @@ struct PoolWatch: Sendable {
         }
         for shard in 0..<(pool.wasUsed ? pool.size?.shards ?? 0 : 0) where !held.contains(shard) {
             log.note(key(shard), node: homes[shard])
+            // Once a shard of a cluster is a problem, no grant ends that.
+            if log.current(failureKey(shard)) != nil
+                || reported.contains(shard) && outage(of: shard)?.age(at: now) ?? .zero >= Self.patience
+            {
+                log.note(failureKey(shard))
+            }
             isWhole = false
         }
         watchSpares(of: pool, isWhole: isWhole, at: now)
@@ -91,6 +106,8 @@ struct PoolWatch: Sendable {
         }
         if hasLostSpares || pool.spares > 0 && (isWhole || waiting != nil) { log.note(key(-1)) }
     }
+
+    private func failureKey(_ shard: Int) -> UInt64 { key(shard + 1 << 20) }
 
     /// - Parameter shard: -1 for "spares wait", and `-2 - shard` for "its connection was cut".
     private func key(_ shard: Int) -> UInt64 { application.number &+ UInt64(truncatingIfNeeded: shard) }

@@ -76,6 +76,7 @@ package struct Problem: Hashable, Sendable {
         case spares
         case link
         case calls
+        case unreported
     }
 
     /// Names a problem while it lasts, whatever becomes of it.
@@ -177,7 +178,7 @@ extension Problem.Kind {
     var isOfPool: Bool {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
-            .crashLoop, .botToken, .extra, .spares:
+            .crashLoop, .botToken, .extra, .spares, .unreported:
             true
         default: false
         }

@@ -52,7 +52,12 @@ package final class ChannelSocket {
             + (connections.count < Self.connectionsMax ? [listener] : [])
     }
 
-    /// Call it once a tick.
+    /// Whether lines wait to be read or written, although `descriptors` may have no input.
+    var hasBacklog: Bool {
+        connections.contains { $0.isSpent || !$0.reader.wantsBytes || !$0.unsent.isEmpty }
+    }
+
+    /// Call it when there is input, and once a tick while it `hasBacklog`.
     /// - Parameter isLast: whether the program has ended. Then the rate has no limit.
     /// - Returns: the messages of the owner, whether its connection has ended after them, and new connections for calls, which
     ///   the caller closes.

@@ -58,6 +58,8 @@ package final class GuardedProgram {
 
     deinit { GuardSocket.end(socket) }
 
+    var hasStarted: Bool { program != nil }
+
     /// Allows the program to run until `new`.
     package func run(until new: Instant) {
         end = new

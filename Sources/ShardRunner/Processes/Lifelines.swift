@@ -48,6 +48,7 @@ package final class Lifelines: Sendable {
         guard let offer, let space = offer.firstIndex(of: " ") else { return }
         state.withLock { state in
             // A sidecar never writes, so it has closed a socket that can be read.
+            if let known = state.sockets[offer], !GuardSocket.wait(for: known, milliseconds: 0) { return }
             for (offer, socket) in state.sockets where GuardSocket.wait(for: socket, milliseconds: 0) {
                 close(socket)
                 state.sockets[offer] = nil

@@ -17,7 +17,7 @@ package final class NotifySocket {
     private static let batchMax = 1_024
 
     package let path: String
-    private let descriptor: Int32
+    let descriptor: Int32
 
     package init(in directory: SocketDirectory) throws(Errno) {
         (descriptor, path) = try directory.bind(isStream: false)

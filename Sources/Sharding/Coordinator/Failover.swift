@@ -8,6 +8,11 @@ struct Failover: Sendable {
         var abilities: BotAbilities
         /// Tells bots without an instance apart; zero if nothing does.
         var waiter: UInt32 = 0
+        /// nil unless it is a host with room for clusters.
+        var claim: ClusterClaim?
+
+        /// How many shards it could take.
+        var shards: Int { claim.map { $0.room * $0.size } ?? 1 }
 
         /// A bot is listed again when its abilities change, or when it asks at another node.
         fileprivate var identity: Spare {
@@ -41,6 +46,8 @@ struct Failover: Sendable {
     /// Spares ask at least every 2 s, and a running `exec` every 4 s for a further shard; in release 0.4.0 every 10 s.
     private static let spareLife = Instant.Span.seconds(15)
     private static let eagerSpareLife = Instant.Span.seconds(5)
+    /// A host repeats its claim at least once a second.
+    private static let claimLife = Instant.Span.milliseconds(1_500)
     private static let reportLife = Instant.Span.seconds(3)
     private static let returnsMax = 4
     private static let failureMemory = Instant.Span.seconds(3_600)
@@ -59,12 +66,21 @@ struct Failover: Sendable {
     func spareCounts(ableTo needed: BotAbilities = [], at now: Instant) -> [NodeID: Int] {
         let waiting = spares.lazy.filter { now - $0.value < Self.eagerSpareLife }
             .map {
-                ($0.key.identity, (at: $0.value, node: $0.key.place.node, can: $0.key.abilities.rawValue))
+                (
+                    $0.key.identity,
+                    (
+                        at: $0.value, node: $0.key.place.node, can: $0.key.abilities.rawValue,
+                        shards: $0.key.shards
+                    )
+                )
             }
         return Dictionary(waiting) { $0 < $1 ? $1 : $0 }.values.reduce(into: [:]) {
-            if BotAbilities(rawValue: $1.can).contains(needed) { $0[$1.node, default: 0] += 1 }
+            if BotAbilities(rawValue: $1.can).contains(needed) { $0[$1.node, default: 0] += $1.shards }
         }
     }
+
+    /// How many shards the spares could take.
+    private var room: Int { spares.keys.reduce(0) { $0 + $1.shards } }
 
     func wasVacated(_ shard: Int) -> Bool { vacated[shard] != nil }
 
@@ -80,7 +96,16 @@ struct Failover: Sendable {
     }
 
     mutating func onSpare(_ bot: Spare, at now: Instant) {
+        if bot.claim != nil, spares[bot] == nil { forget(bot) }
         if spares.count < PoolSize.shardsMax { spares[bot] = now }
+    }
+
+    /// A host has got a cluster, and is about to ask for the next one.
+    mutating func onClaimServed(_ host: Spare, at now: Instant) {
+        forget(host)
+        guard let claim = host.claim?.afterGrant, claim.room > 0 else { return }
+        onSpare(
+            Spare(place: host.place, abilities: host.abilities.union(claim.abilities), claim: claim), at: now)
     }
 
     /// The bot has become a standby.
@@ -117,6 +142,19 @@ struct Failover: Sendable {
         }
         return spares.contains {
             now - $1 < Self.eagerSpareLife && $0.abilities.contains(needed) && record(of: $0) < own
+                && $0.claim?.avoided.contains(where: leases.isFree) != true
+        }
+    }
+
+    /// Whether a spare with a better record, or a host with fewer shards, is about to ask for this cluster.
+    func prefersAnother(to host: Spare, for shards: [Int], at now: Instant) -> Bool {
+        let own = record(of: host)
+        return spares.contains { other, askedAt in
+            guard let claim = other.claim else {
+                return shards.count == 1 && now - askedAt < Self.eagerSpareLife && record(of: other) < own
+            }
+            guard now - askedAt < Self.claimLife, claim.accepts(shards) else { return false }
+            return record(of: other) < own || record(of: other) == own && claim.load < host.claim?.load ?? 0
         }
     }
 
@@ -164,7 +202,8 @@ struct Failover: Sendable {
         for lease in candidates + (trial.map { [$0] } ?? [])
         where lease.session == trial?.session || isDue(lease, backoff, patience, at: now) {
             if lease.health.isBanned,
-                spares.keys.count(where: { bans[$0.place.node] == nil }) <= vacated.count
+                spares.keys.filter({ bans[$0.place.node] == nil }).reduce(0, { $0 + $1.shards })
+                    <= vacated.count
             {
                 continue
             }
@@ -195,7 +234,7 @@ struct Failover: Sendable {
     /// If all shards fail at one host, only a move tells that host from Discord. One shard is tried, once, and late enough
     /// that its session could hardly be resumed anyway. If it connects, the failure is local.
     private func trial(among cut: [Lease], _ patience: Instant.Span, at now: Instant) -> Lease? {
-        guard moves.isEmpty, spares.count > vacated.count, Set(cut.map(\.node)).count == 1 else { return nil }
+        guard moves.isEmpty, room > vacated.count, Set(cut.map(\.node)).count == 1 else { return nil }
         return cut.first { mayMove($0, at: now) && now - ($0.health.darkSince ?? now) >= patience * 4 }
     }
 
@@ -224,7 +263,7 @@ struct Failover: Sendable {
     {
         let (shard, health) = (lease.session.shard, lease.health)
         guard mayMove(lease, at: now) else { return false }
-        let hasSpare = spares.count > vacated.count
+        let hasSpare = room > vacated.count
         if hasSpare, health.isSlowed || isStarved(lease),
             spares.keys.contains(where: {
                 $0.place != lease.bot && !$0.abilities.contains(.lastResort)

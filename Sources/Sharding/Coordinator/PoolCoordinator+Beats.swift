@@ -39,6 +39,10 @@ extension PoolCoordinator {
                 lease.report.switching = known
             }
         }
+        if report.cluster != 0 {
+            clocks.onBeat(report.gateway, of: session, at: now)
+            if report.cluster != lease.cluster { leases.name(session.shard, cluster: report.cluster) }
+        }
         supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
         supervisor.backoff.onBeat(report.gateway, of: session.shard)
         switch resize.step(on: session.shard, leases, at: now) {
@@ -154,7 +158,8 @@ extension PoolCoordinator {
         if let standby = standbys.standby(of: request), standby.report == nil {
             standbys.drop(standby.session.shard, hasFailed: false, &leases, at: now)
         }
-        guard let shard = leases.shard(of: request), let lease = leases[shard], !lease.hasBeaten else {
+        guard let shard = leases.cluster(of: request).first, let lease = leases[shard], !lease.hasBeaten
+        else {
             return leases.isRead ? .ended : nil
         }
         switch lease.phase {

@@ -5,13 +5,17 @@ import OrderedCollections
 extension PoolCoordinator {
     mutating func connect(
         _ request: SessionID, instance: UInt64, cluster: UInt64, can abilities: BotAbilities = [],
-        waiter: UInt32 = 0, for asker: Asker, at now: Instant
+        waiter: UInt32 = 0, claim: ClusterClaim? = nil, for asker: Asker, at now: Instant
     ) -> CoordinatorAnswer? {
         guard connects.count < PoolSize.shardsMax || connects[request] != nil else { return .later(5_000) }
-        if resize.isUnderWay, connects[request] == nil { forgetGivenUp(of: asker.node) }
+        if let claim {
+            connects.removeAll { $1.isGivenUp && $1.claim?.host == claim.host }
+        } else if resize.isUnderWay, connects[request] == nil {
+            forgetGivenUp(of: asker.node)
+        }
         let connect = Connect(
             asker: asker, instance: instance, cluster: cluster, abilities: abilities, waiter: waiter,
-            askedAt: now)
+            claim: claim, askedAt: now)
         let answer = serve(request, connect, at: now)
         connects[request] = answer == nil ? connect : nil
         // Tells the node to keep this request for the bot's next one.
@@ -44,6 +48,7 @@ extension PoolCoordinator {
     ) -> CoordinatorAnswer? {
         guard let size else { return .later(5_000) }
         guard leases.isRead else { return nil }
+        if let claim = connect.claim { return serve(claim, request, connect, size, at: now) }
         if let shard = leases.shard(of: request), let lease = leases[shard] {
             return answer(lease, to: connect, size, at: now)
         }
@@ -77,23 +82,29 @@ extension PoolCoordinator {
             }
             if !pacer.isCovered(turn.end) { needsRenewal = true }
         }
+        let isShort =
+            connect.abilities.contains(.shortLease) && conditions.mayExtendRegisters
+            && leases.allowsShortLease(on: shard)
+        grant(session, to: connect, isShort: isShort, at: now)
+        return nil
+    }
+
+    mutating func grant(_ session: SessionID, to connect: Connect, isShort: Bool, at now: Instant) {
+        let shard = session.shard
         var lease = Lease(
             session: session, instance: connect.instance, cluster: connect.cluster, phase: .granting,
             isTold: false, deadline: now, promisedUntil: now)
-        lease.isShort =
-            connect.abilities.contains(.shortLease) && conditions.mayExtendRegisters
-            && leases.allowsShortLease(on: shard)
+        lease.isShort = isShort
         lease.promise(terms, at: now)
         lease.node = connect.asker.node
         leases.grant(lease)
         released.remove(shard)
         supervisor.onGrant(of: shard, to: connect.spare)
         if supervisor.discountSpare(at: connect.asker.node) { changed.insert(ShardRow.poolKey) }
-        return nil
     }
 
     /// The answer to a bot while no identify is left to give out.
-    private mutating func waitForPermits() -> CoordinatorAnswer? {
+    mutating func waitForPermits() -> CoordinatorAnswer? {
         if pacer.isSpent { return .later(60_000) }
         needsRenewal = true
         return nil
@@ -130,7 +141,7 @@ extension PoolCoordinator {
     }
 
     /// Tells a bot of its shard, as soon as the registers say so.
-    private mutating func answer(
+    mutating func answer(
         _ lease: Lease, to connect: Connect, _ size: PoolSize, at now: Instant
     ) -> CoordinatorAnswer? {
         switch lease.phase {

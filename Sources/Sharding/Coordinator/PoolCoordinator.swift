@@ -23,13 +23,15 @@ struct PoolCoordinator: Sendable {
         var cluster: UInt64
         var abilities: BotAbilities
         var waiter: UInt32
+        /// nil unless a host asks for a whole cluster.
+        var claim: ClusterClaim?
         var askedAt: Instant
         /// The bot was told to ask again. Until it does, it still counts as one that waits.
         var isGivenUp = false
 
         var bot: BotPlace { BotPlace(node: asker.node, instance: instance) }
         var spare: Failover.Spare {
-            Failover.Spare(place: bot, abilities: abilities, waiter: instance == 0 ? waiter : 0)
+            Failover.Spare(place: bot, abilities: abilities, waiter: instance == 0 ? waiter : 0, claim: claim)
         }
     }
 
@@ -44,6 +46,7 @@ struct PoolCoordinator: Sendable {
     var connects: OrderedDictionary<SessionID, Connect> = [:]
     var handovers = Handovers()
     var standbys = Standbys()
+    var clocks = ShardClocks()
     /// Nothing is granted before this.
     let grantsFrom: Instant
     /// Until then a promise of a former coordinator may run that is longer than those of this node.
@@ -143,10 +146,10 @@ struct PoolCoordinator: Sendable {
         hasReadAll = hasReadAll || leases.isRead
         promoteStandbys(at: now)
         if resize.isUnderWay {
-            let waiting = connects.count { request, connect in
+            let waiting = connects.filter { request, connect in
                 leases.shard(of: request) == nil && (!resize.isLive || connect.abilities.contains(.standBy))
             }
-            resize.beginPass(waiting: waiting, at: now)
+            resize.beginPass(waiting: waiting.reduce(0) { $0 + $1.value.spare.shards }, at: now)
         }
         for request in Array(connects.keys) {
             guard let connect = connects[request] else { continue }
@@ -251,6 +254,7 @@ struct PoolCoordinator: Sendable {
         // Under another count, a shard's number stands for other guilds.
         if size?.shards != record.size?.shards {
             supervisor.forgetShards()
+            clocks.onResize(to: record.generation)
         }
         size = record.size
         resize.adopt(record, at: askedAt)

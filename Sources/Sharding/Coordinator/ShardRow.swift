@@ -52,9 +52,12 @@ package struct ShardHolding: Hashable, Sendable {
     package var isFromSnapshot = false
     /// Since when the bot has not been connected; zero if it is, or does not report.
     package var darkSince = WallTime(milliseconds: 0)
+    /// `LeaseHealth.isRetry`.
+    package var isRetry = false
     /// As in `ShardPool.Holder`. They are not sent.
     package var count = 0
     package var connectedAt: WallTime?
+    package var hasBeaten = false
 
     /// - Parameter moment: ties the two clocks together.
     init(_ lease: Lease, at moment: Moment) {
@@ -74,6 +77,7 @@ package struct ShardHolding: Hashable, Sendable {
         report = lease.report
         report.gateway = lease.health.shown(at: moment.now)
         isFromSnapshot = lease.health.isFromSnapshot
+        (isRetry, hasBeaten) = (lease.health.isRetry, lease.hasBeaten)
         connectedAt = lease.health.connectedAt.map(wall)
         if let since = lease.health.darkSince { darkSince = wall(since) }
     }
@@ -83,7 +87,7 @@ package struct ShardHolding: Hashable, Sendable {
 /// 1 pool   size and Discord's answer, each: 1 if there, then it | term varint
 ///          resize likewise: former, moved, missing, unable varint
 ///          idle since likewise: varint ms | clock varint ms | health
-/// 2 held   session 16 | flags 1 (1 over, 2 node) | node 16 | cluster 8 | heard, end, free: varint ms | report
+/// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry) | node 16 | cluster 8 | heard, end, free: varint ms | report
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
 ///          if known: process 4 | readiness
 /// 3 free   shard varint
@@ -111,7 +115,7 @@ extension ShardRow {
         case .held(let holding):
             writer.byte(2)
             writer.session(holding.session)
-            writer.byte((holding.isOver ? 1 : 0) | (holding.node == nil ? 0 : 2))
+            writer.byte((holding.isOver ? 1 : 0) | (holding.node == nil ? 0 : 2) | (holding.isRetry ? 4 : 0))
             if let node = holding.node { writer.node(node) }
             writer.word64(holding.cluster)
             for time in [holding.heardAt, holding.endsAt, holding.freeAt] { writer.varint(time.milliseconds) }
@@ -199,6 +203,7 @@ extension ShardHolding {
         else { return nil }
         self.session = session
         isOver = flags & 1 != 0
+        isRetry = flags & 4 != 0
         self.cluster = cluster
         (self.heardAt, self.endsAt) = (WallTime(milliseconds: heardAt), WallTime(milliseconds: endsAt))
         self.freeAt = WallTime(milliseconds: freeAt)

@@ -105,6 +105,10 @@ struct Pool: Sendable {
             answer = coordinator?.connect(
                 request, instance: instance, cluster: cluster, can: abilities, waiter: waiter, for: asker,
                 at: now)
+        case .claim(let request, let claim):
+            answer = coordinator?.connect(
+                request, instance: claim.host, cluster: 0, can: claim.abilities.union(.askForTurn),
+                claim: claim, for: asker, at: now)
         case .identify(let session, let age, let turn):
             answer = coordinator?.identify(session, turn, age: age, for: asker, at: now)
         case .resize(let shards, let mode):

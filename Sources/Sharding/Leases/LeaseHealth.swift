@@ -25,6 +25,9 @@ struct LeaseHealth: Sendable {
     /// The part of that time that counts towards a move.
     private(set) var darkFor = Instant.Span.zero
 
+    /// Whether an earlier process has failed on this shard, and none has been connected since.
+    private(set) var isRetry = false
+
     /// Three Argus heartbeats.
     private static let snapshotLife = Instant.Span.seconds(45)
     /// A bot asks for its turn again within this time after it was told to.
@@ -96,10 +99,19 @@ struct LeaseHealth: Sendable {
         if isDark, !isExcused(at: now), !(isOwedTurn && isWaiting(at: now)) { darkFor = darkFor + span }
     }
 
+    /// The shard has been dark since before this lease.
+    mutating func retry(since: Instant) {
+        (isRetry, darkSince, reported, isStarting) = (true, since, .starting, true)
+    }
+
     mutating func restartClock() { (darkFor, isOwedTurn) = (.zero, true) }
 
     private mutating func settle(at now: Instant) {
-        if isDark { darkSince = darkSince ?? now } else { (darkSince, darkFor) = (nil, .zero) }
+        if isDark {
+            darkSince = darkSince ?? now
+        } else {
+            (darkSince, darkFor, isRetry) = (nil, .zero, false)
+        }
         if gateway == .connected { (firstTurn, isSlowed) = (nil, false) }
     }
 }

@@ -45,6 +45,8 @@ struct LeaseTable: Sendable {
     private var lowestFree = 0
     /// No lease ends before this.
     private var nextExpiry = Instant.zero
+    /// The shards that have ended with their clusters since the last `expire`.
+    private var endedAlong: [Int] = []
 
     /// How many registers may have a change under way.
     private static let askedMax = 64
@@ -103,6 +105,11 @@ struct LeaseTable: Sendable {
 
     /// The shard that the same request to connect got.
     func shard(of request: SessionID) -> Int? { shards[request.request] }
+
+    /// The shards that were granted together with this session, or to this request, ascending.
+    func cluster(of session: SessionID) -> [Int] {
+        (0..<ClusterClaim.shardsMax).compactMap { shards[session.member($0)] }.sorted()
+    }
 
     /// Whether a request to connect has had its session in this term, or was refused. It gets none again.
     func hasEnded(_ request: SessionID) -> Bool { ended.contains(request.request) }
@@ -173,6 +180,12 @@ struct LeaseTable: Sendable {
         enqueue(shard / SlotBlock.shards)
     }
 
+    /// A host names its cluster once it knows the shards.
+    mutating func name(_ shard: Int, cluster: UInt64) {
+        leases[shard]?.cluster = cluster
+        enqueue(shard / SlotBlock.shards)
+    }
+
     /// The standby on a shard knows when to begin.
     mutating func onBegin(of shard: Int) {
         leases[shard]?.beginsAt = 0
@@ -184,8 +197,24 @@ struct LeaseTable: Sendable {
         ended.insert(lease.session.request)
     }
 
-    /// Ends a session for good. Its shard is free at `deadline`.
+    /// Ends a session for good, and so the others of its cluster. Its shard is free at `deadline`, and theirs at their own.
     mutating func end(_ shard: Int, deadline: Instant) {
+        endAlone(shard, deadline: deadline)
+        endCluster(of: shard)
+    }
+
+    private mutating func endCluster(of shard: Int) {
+        for other in leases[shard].map({ cluster(of: $0.session) }) ?? [] {
+            guard let lease = leases[other], lease.phase == .held || lease.phase == .granting else {
+                continue
+            }
+            endAlone(other, deadline: lease.deadline)
+            endedAlong.append(other)
+        }
+    }
+
+    /// For a switch, which the other shards of the cluster report themselves.
+    mutating func endAlone(_ shard: Int, deadline: Instant) {
         update(shard) { lease in
             lease.phase = .over
             lease.deadline = deadline
@@ -193,16 +222,19 @@ struct LeaseTable: Sendable {
         nextExpiry = min(nextExpiry, deadline)
     }
 
-    /// Takes back a shard of which no bot ever heard.
+    /// Takes back a shard, or a cluster, of which no bot ever heard.
     mutating func giveBack(_ shard: Int, at now: Instant) {
         guard let lease = leases[shard] else { return }
-        end(shard, deadline: max(now, lease.formerDeadline))
+        for shard in cluster(of: lease.session) where !isFree(shard) {
+            end(shard, deadline: max(now, leases[shard]?.formerDeadline ?? now))
+            leases[shard]?.isTold = false
+        }
     }
 
     /// Frees the shards whose time is over.
     /// - Returns: those that changed.
     mutating func expire(at now: Instant) -> [Int] {
-        guard nextExpiry <= now else { return [] }
+        guard nextExpiry <= now else { return exchange(&endedAlong, with: []) }
         var expired: [Int] = []
         nextExpiry = Instant(nanoseconds: .max)
         for shard in leases.indices {
@@ -214,11 +246,12 @@ struct LeaseTable: Sendable {
                 nextExpiry = min(nextExpiry, lease.expiry)
             }
         }
-        return expired
+        return expired + exchange(&endedAlong, with: [])
     }
 
     private mutating func free(_ shard: Int) {
         leases[shard]?.phase = .freeing
+        endCluster(of: shard)
         lowestFree = min(lowestFree, shard)
         enqueue(shard / SlotBlock.shards)
     }

@@ -94,7 +94,7 @@ struct BotRequests: Sendable {
         _ id: RequestID?, _ application: ApplicationID, _ question: ShardQuestion, at now: Instant
     ) -> Message? {
         if let session = question.endedSession { confirmed?.forget(session) }
-        if case .connect(_, _, _, let abilities, _) = question, abilities.contains(.shortLease) {
+        if question.wish?.abilities.contains(.shortLease) == true {
             self[route: application].hasShortLeases = true
         }
         let parked = unpark(question, of: application)
@@ -108,15 +108,9 @@ struct BotRequests: Sendable {
 
     /// Lets a connect go on where a parked one of an equal bot stands. It gets a new number, so that only later answers count.
     private mutating func unpark(_ question: ShardQuestion, of application: ApplicationID) -> ShardQuestion? {
-        guard case .connect(_, let instance, let cluster, let abilities, let waiter) = question else {
-            return nil
-        }
-        let parked = requests.values.firstIndex { request in
-            guard request.isParked, case .connect(_, instance, cluster, abilities, waiter) = request.question
-            else {
-                return false
-            }
-            return request.application == application
+        guard question.wish != nil else { return nil }
+        let parked = requests.values.firstIndex {
+            $0.isParked && $0.application == application && $0.question.isFromSameBot(as: question)
         }
         return parked.map { requests.remove(at: $0).value.question }
     }
@@ -174,6 +168,9 @@ struct BotRequests: Sendable {
                 session, shard: session.shard, shards: Int(clamping: shards),
                 sleepSeconds: Double(sleep) / 1e3,
                 promise: .milliseconds(Int(clamping: promise)), handover: handover, isStandby: isStandby)
+        case .claimed(let grant):
+            guard !request.isParked else { return (nil, nil) }
+            verdict = .claimed(grant)
         case .renewed(let promise, let order, let restShare):
             let promise = Instant.Span.milliseconds(Int(clamping: promise))
             if promise <= ShortLease.promise { self[route: request.application].hasShortLeases = true }
@@ -183,7 +180,7 @@ struct BotRequests: Sendable {
         case .noShards: verdict = .noShards
         case .later(let milliseconds): verdict = Self.later(milliseconds)
         case .turn(let milliseconds):
-            if case .connect = request.question { requests[key]?.isBeingGranted = true }
+            if request.question.wish != nil { requests[key]?.isBeingGranted = true }
             // Let the bot wait, unless its turn is further away than it would wait.
             let patience = Self.identifyPatience.nanoseconds / 1_000_000
             guard milliseconds > UInt64(patience) else { return (nil, nil) }
@@ -231,7 +228,7 @@ struct BotRequests: Sendable {
     /// Gives back what a request to connect may have got, because its bot is told to ask again: the answer may be
     /// lost, or too late for its turn to identify.
     private mutating func giveBack(_ request: Request, at now: Instant) -> Message? {
-        guard case .connect(let session, _, _, _, _) = request.question else { return nil }
+        guard let session = request.question.wish?.request else { return nil }
         return ask(nil, request.application, .giveBack(session), at: now)
     }
 
@@ -241,7 +238,7 @@ struct BotRequests: Sendable {
         return now - askedAt <= IdentifyPacer.delivery
     }
 
-    private static func later(_ milliseconds: UInt64) -> ShardAnswer {
+    static func later(_ milliseconds: UInt64) -> ShardAnswer {
         .unavailable(retryAfter: max(1, Int(clamping: (min(milliseconds, 3_600_000) + 999) / 1_000)))
     }
 
@@ -283,7 +280,7 @@ struct BotRequests: Sendable {
 
     /// When hundreds of bots start, repeating their connects would keep the voters from answering them.
     private func period(of request: Request) -> Instant.Span {
-        guard isBusy, case .connect = request.question else { return Self.repetitionPeriod }
+        guard isBusy, request.question.wish != nil else { return Self.repetitionPeriod }
         return Self.repetitionPeriod * 3
     }
 }

@@ -18,19 +18,21 @@ package struct SessionReport: Hashable, Sendable {
     package var process: UInt32 = 0
     /// nil unless the bot wants a share of Discord's global limit. It follows `process` in the tail of a beat.
     package var rest: RestDemand?
-    /// Whether the bot can stop or begin to handle events at a given time. This and the next two end the tail.
+    /// Whether the bot can stop or begin to handle events at a given time. This and the next two follow in the tail.
     package var hasGate = false
     /// How many guilds its library has yet to load; zero once that is ready.
     package var loadingGuilds: UInt32 = 0
     /// nil unless the bot stands by for the holder of its shard.
     package var standby: StandbyReport?
+    /// A hash of the cluster that `exec` has named after its shards, zero for other bots. It ends the tail of a beat.
+    package var cluster: UInt64 = 0
 
     package init() {}
 }
 
 /// `guilds: there 1, then varint | latency, loop delay likewise | extra: count varint, bytes | switching: there 1, then it`
 extension SessionReport {
-    var hasReadiness: Bool { hasGate || loadingGuilds > 0 || standby != nil }
+    var hasReadiness: Bool { hasGate || loadingGuilds > 0 || standby != nil || cluster != 0 }
 
     /// `gate 1 | loading guilds varint | standby: there 1, then it`
     func writeReadiness(to writer: inout PayloadWriter) {

@@ -6,6 +6,8 @@ package enum ShardAnswer: Hashable, Sendable {
     case connected(
         SessionID, shard: Int, shards: Int, sleepSeconds: Double, promise: Instant.Span,
         handover: [UInt8] = [], isStandby: Bool = false)
+    /// To a claim.
+    case claimed(ClusterGrant)
     /// 204 to `/beat`: run on for so long from the moment that the beat was sent. `restShare` is as in `RestShares`.
     case renewed(promise: Instant.Span, Switching.Order? = nil, restShare: Int? = nil)
     /// 204 to `/disconnect`.

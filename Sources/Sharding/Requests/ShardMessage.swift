@@ -23,7 +23,7 @@ package enum ShardMessage: Hashable, Sendable {
         switch self {
         case .question(let number, let application, .beat(let session, var report)):
             (report.gateway, report.process, report.rest) = (nil, 0, nil)
-            (report.hasGate, report.loadingGuilds, report.standby) = (false, 0, nil)
+            (report.hasGate, report.loadingGuilds, report.standby, report.cluster) = (false, 0, nil, 0)
             return .question(number, application, .beat(session, report))
         case .question(
             let number, let application, .connect(let request, let instance, let cluster, let abilities, _)):
@@ -41,6 +41,8 @@ package enum ShardQuestion: Hashable, Sendable {
     /// The time and the random bits of the session name the request; its shard and term do not matter.
     /// `instance`, `cluster` and `waiter` are hashes, zero without one.
     case connect(SessionID, instance: UInt64, cluster: UInt64, can: BotAbilities = [], waiter: UInt32 = 0)
+    /// The same for a whole cluster. It needs `Feature.clusters` at all voters.
+    case claim(SessionID, ClusterClaim)
     case beat(SessionID, SessionReport)
     /// The bot says that nobody runs the session any more, and may leave something for the next one (`Handovers`).
     case end(SessionID, handover: [UInt8] = [])
@@ -57,6 +59,28 @@ package enum ShardQuestion: Hashable, Sendable {
     /// The bot leaves the events from this time on to its standbys.
     case switchOver(SessionID, from: UInt64)
 
+    /// What a connect and a claim have in common.
+    var wish: (request: SessionID, abilities: BotAbilities)? {
+        switch self {
+        case .connect(let request, _, _, let abilities, _): (request, abilities)
+        case .claim(let request, let claim): (request, claim.abilities)
+        default: nil
+        }
+    }
+
+    /// Whether both are connects of equal bots, or claims of one host.
+    func isFromSameBot(as other: ShardQuestion) -> Bool {
+        switch (self, other) {
+        case (
+            .connect(_, let instance, let cluster, let abilities, let waiter),
+            .connect(let request, _, _, _, _)
+        ):
+            other == .connect(request, instance: instance, cluster: cluster, can: abilities, waiter: waiter)
+        case (.claim(_, let one), .claim(_, let other)): one.host == other.host
+        default: false
+        }
+    }
+
     /// The session that its bot gives up with this.
     var endedSession: SessionID? {
         switch self {
@@ -72,6 +96,7 @@ package enum CoordinatorAnswer: Hashable, Sendable {
     case connected(
         SessionID, shards: UInt64, promise: UInt64, sleep: UInt64, handover: [UInt8] = [],
         isStandby: Bool = false)
+    case claimed(ClusterGrant)
     case renewed(promise: UInt64, Switching.Order? = nil, restShare: Int? = nil)
     case ended
     /// No such session holds a shard.
@@ -179,7 +204,7 @@ extension ShardMessage {
 }
 
 extension ShardQuestion {
-    fileprivate func write(to writer: inout PayloadWriter) {
+    func write(to writer: inout PayloadWriter) {
         switch self {
         case .connect(let request, let instance, let cluster, let abilities, let waiter):
             writer.byte(1)
@@ -199,6 +224,11 @@ extension ShardQuestion {
                 for number in [report.rest?.limit, report.rest?.demand] { writer.varint(UInt64(number ?? 0)) }
             }
             if report.hasReadiness { report.writeReadiness(to: &writer) }
+            if report.cluster != 0 { writer.word64(report.cluster) }
+        case .claim(let request, let claim):
+            writer.byte(10)
+            writer.session(request)
+            claim.write(to: &writer)
         case .end(let session, let handover):
             writer.byte(3)
             writer.session(session)
@@ -236,7 +266,7 @@ extension ShardQuestion {
         }
     }
 
-    fileprivate init?(from reader: inout PayloadReader) {
+    init?(from reader: inout PayloadReader) {
         guard let kind = reader.byte() else { return nil }
         if kind == 6 {
             guard let shards = reader.varint(), 1...UInt64(PoolSize.shardsMax) ~= shards,
@@ -275,6 +305,7 @@ extension ShardQuestion {
                 report.rest = RestDemand(limit: limit, demand: demand)
             }
             report.readReadiness(from: &reader)
+            report.cluster = reader.word64() ?? 0
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }
@@ -295,13 +326,16 @@ extension ShardQuestion {
         case 9:
             guard let time = reader.varint() else { return nil }
             self = .switchOver(session, from: time)
+        case 10:
+            guard let claim = ClusterClaim(from: &reader) else { return nil }
+            self = .claim(session, claim)
         default: return nil
         }
     }
 }
 
 extension CoordinatorAnswer {
-    fileprivate func write(to writer: inout PayloadWriter) {
+    func write(to writer: inout PayloadWriter) {
         switch self {
         case .connected(let session, let shards, let promise, let sleep, let handover, let isStandby):
             writer.byte(1)
@@ -329,10 +363,13 @@ extension CoordinatorAnswer {
             writer.byte(reply.verdict.rawValue)
             writer.varint(UInt64(reply.from))
             writer.varint(UInt64(reply.to))
+        case .claimed(let grant):
+            writer.byte(10)
+            grant.write(to: &writer)
         }
     }
 
-    fileprivate init?(from reader: inout PayloadReader) {
+    init?(from reader: inout PayloadReader) {
         guard let kind = reader.byte() else { return nil }
         switch kind {
         case 1:
@@ -364,6 +401,9 @@ extension CoordinatorAnswer {
                 let from = reader.varint(), let to = reader.varint()
             else { return nil }
             self = .resize(ResizeReply(verdict, from: Int(clamping: from), to: Int(clamping: to)))
+        case 10:
+            guard let grant = ClusterGrant(from: &reader) else { return nil }
+            self = .claimed(grant)
         default: return nil
         }
     }

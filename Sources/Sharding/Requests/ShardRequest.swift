@@ -6,6 +6,8 @@ package enum ShardRequest: Hashable, Sendable {
     /// apart; it is zero if the bot does not name its process.
     case connect(
         ApplicationID, instance: String?, cluster: String? = nil, can: BotAbilities = [], waiter: UInt32 = 0)
+    /// A host wants one more cluster.
+    case claim(ApplicationID, ClusterClaim)
     /// `POST /beat`.
     case beat(ApplicationID, SessionID, SessionReport)
     /// `GET /disconnect`, or `POST /handover` with JSON for the next bot on the shard.

@@ -41,7 +41,7 @@ struct Resize: Sendable {
     private var cursor: Int?
     private var passedAt = Instant.zero
     /// Bots without a shard.
-    private var waiting = 0
+    private(set) var waiting = 0
 
     /// The longest time between a bot's announcement and the end of its former connection. Until then, new bots of its
     /// group must stand by.
@@ -56,6 +56,9 @@ struct Resize: Sendable {
     private static let passPeriod = Instant.Span.milliseconds(100)
 
     var isUnderWay: Bool { counts.former != nil }
+    var isGrowing: Bool { counts.current > counts.former ?? .max }
+    /// Whether the bots that wait have been counted.
+    var isInPass: Bool { cursor != nil }
 
     // MARK: The register
 
@@ -188,10 +191,22 @@ struct Resize: Sendable {
         return counts.current > counts.former ?? 0 ? .later : .none
     }
 
+    /// The generation under which a host may get a shard now; nil if it may not.
+    /// - Parameter prefersFormer: decides for a group without any session.
+    func generation(of shard: Int, prefersFormer: Bool, _ leases: LeaseTable, at now: Instant) -> UInt8? {
+        place(shard, canStandBy: false, prefersFormer: prefersFormer, leases, at: now)?.generation
+    }
+
+    func hasLeftFormerCount(_ group: Int, _ leases: LeaseTable) -> Bool {
+        !hasFormerCount(group, prefersFormer: true, leases)
+    }
+
+    mutating func onGrant(ofShards count: Int) { waiting -= count }
+
     /// The place of a shard under the count that its group has now; nil if the group has no such shard, or if
     /// another session may share guilds with it.
     private func place(
-        _ shard: Int, canStandBy: Bool, _ leases: LeaseTable, at now: Instant
+        _ shard: Int, canStandBy: Bool, prefersFormer: Bool? = nil, _ leases: LeaseTable, at now: Instant
     ) -> Place? {
         let group = shard % counts.groups
         if let first = leases[group], first.phase != .freeing, !hasSucceeded(first),
@@ -202,7 +217,7 @@ struct Resize: Sendable {
             let canSwitch = first.phase == .held && first.report.switching != nil
             return canStandBy && canSwitch && shard < counts.current ? (shard, counts.generation) : nil
         }
-        let isFormer = hasFormerCount(group, leases)
+        let isFormer = hasFormerCount(group, prefersFormer: prefersFormer, leases)
         guard shard < (isFormer ? counts.former ?? 0 : counts.current) else { return nil }
         for place in counts.places(of: group) where place != shard {
             guard let lease = leases[place] else { continue }
@@ -218,7 +233,7 @@ struct Resize: Sendable {
     }
 
     /// Whether the shards of a group are still granted under the former count.
-    private func hasFormerCount(_ group: Int, _ leases: LeaseTable) -> Bool {
+    private func hasFormerCount(_ group: Int, prefersFormer: Bool?, _ leases: LeaseTable) -> Bool {
         if state.isEnding || state.moving.contains(group) { return false }
         var hasFormer = false
         for place in counts.places(of: group) {
@@ -226,7 +241,7 @@ struct Resize: Sendable {
             if !counts.isFormer(lease.session) { return false }
             hasFormer = true
         }
-        return hasFormer || waiting < counts.size(of: group)
+        return hasFormer || prefersFormer ?? (waiting < counts.size(of: group))
     }
 
     // MARK: Moving
@@ -284,6 +299,20 @@ struct Resize: Sendable {
             left -= UInt64(size)
         }
         return changed
+    }
+
+    /// Stops the former bots of these groups, because a new cluster with dark shards needs them. The last ones that were
+    /// stopped must run again first, or the whole pool would go dark at once.
+    /// - Returns: their shards.
+    func clear(_ groups: Set<Int>, _ leases: inout LeaseTable, at now: Instant) -> [Int] {
+        let running = groups.sorted().flatMap { census(of: $0, leases).former }
+        guard !running.isEmpty,
+            (0..<leases.reach).compactMap({ leases[$0] }).allSatisfy({
+                $0.phase == .held && (counts.isFormer($0.session) || $0.health.hasStarted(at: now))
+            })
+        else { return [] }
+        for shard in running { leases.end(shard, deadline: leases[shard]?.deadline ?? now) }
+        return running
     }
 
     /// Whether the identifies are also enough for the other shards of the processes that stop.

@@ -77,7 +77,7 @@ extension PoolCoordinator {
         }
         guard lease.switchedAt == nil else { return nil }
         pacer.end(session, at: now)
-        leases.end(session.shard, deadline: now + Self.switchSpan)
+        leases.endAlone(session.shard, deadline: now + Self.switchSpan)
         leases.update(session.shard) { $0.switchedAt = time }
         return nil
     }
@@ -91,7 +91,8 @@ extension PoolCoordinator {
                 Standbys.fits(standby.session, standby.terms, resize), let begin = begin(on: shard, at: now)
             else { continue }
             var lease = Lease(
-                session: standby.session, instance: standby.terms.instance, cluster: standby.terms.cluster,
+                session: standby.session, instance: standby.terms.instance,
+                cluster: report.standby?.cluster ?? standby.terms.cluster,
                 phase: .granting, isTold: true, deadline: now, promisedUntil: now)
             (lease.isShort, lease.beginsAt) = (standby.terms.wantsShortLease, begin)
             (lease.node, lease.heardAt, lease.report) = (standby.node, now, report)

@@ -65,6 +65,13 @@ struct Standbys: Sendable {
         table.values.first { $0.session.request == request.request }
     }
 
+    /// The standbys that began together with this session, or from this request, by ascending shard.
+    func cluster(of session: SessionID) -> [Standby] {
+        table.values.filter { $0.session.isInCluster(of: session) }.sorted {
+            $0.session.shard < $1.session.shard
+        }
+    }
+
     mutating func want(_ holder: SessionID, _ order: StandbyOrder, at now: Instant) {
         if failure?.serial != order.serial { failure = nil }
         wishes[holder.shard] = Wish(order: order, holder: holder, askedAt: now)
@@ -81,15 +88,39 @@ struct Standbys: Sendable {
         guard let place = open.firstIndex(where: { wishes[$0]?.order.node ?? node == node }) else {
             return nil
         }
-        // A host with more processes offers more places, and would get ever more of them.
-        if let load = loads[node], taker?.cluster != cluster,
-            room().keys.contains(where: { loads[$0] ?? 0 < load && $0 != failure?.node })
-        {
-            return nil
-        }
+        if taker?.cluster != cluster, isAhead(node, room: room()) { return nil }
         if wishes[open[place]] == nil { loads[node, default: 0] += 1 }
         taker = (cluster, now)
         return open.remove(at: place)
+    }
+
+    /// - Returns: the shards for which one process of this host is to stand by: those of their holder, or a block of the new count.
+    mutating func take(
+        for claim: ClusterClaim, at node: NodeID, room: [NodeID: Int], _ leases: LeaseTable, _ resize: Resize,
+        _ now: Instant
+    ) -> [Int] {
+        guard now >= opensAt, !isAhead(node, room: room) else { return [] }
+        guard resize.isLive else {
+            return Array(open.filter { wishes[$0]?.order.node == node }.prefix(claim.size))
+        }
+        let (counts, needed) = (resize.counts, Set(open))
+        func isSettled(_ shard: Int) -> Bool {
+            needed.contains(shard) || table[shard] != nil
+                || leases[shard % counts.groups]?.report.switching != nil
+                || leases[shard].map { $0.phase == .held && !counts.isFormer($0.session) } == true
+        }
+        let block = open.lazy.map { claim.block(of: $0, count: counts.current) }.first {
+            $0.allSatisfy(isSettled)
+        }
+        let shards = block?.filter(needed.contains) ?? []
+        loads[node, default: 0] += shards.count
+        return shards
+    }
+
+    /// A host with more processes offers more room, and would get ever more of them.
+    private func isAhead(_ node: NodeID, room: @autoclosure () -> [NodeID: Int]) -> Bool {
+        guard let load = loads[node] else { return false }
+        return room().keys.contains { loads[$0] ?? 0 < load && $0 != failure?.node }
     }
 
     mutating func add(_ session: SessionID, _ terms: StandbyReport, at node: NodeID, _ now: Instant) {
@@ -132,10 +163,13 @@ struct Standbys: Sendable {
         if failure?.shard == shard { (failure, pause.span) = (nil, .zero) }
     }
 
-    /// Ends a standby. If its program had begun to run, that ends its order too.
+    /// Ends a standby, with the others of its cluster. If its program had begun to run, that ends its order too.
     mutating func drop(_ shard: Int, hasFailed: Bool, _ leases: inout LeaseTable, at now: Instant) {
-        guard let standby = table.removeValue(forKey: shard) else { return }
-        leases.refuse(standby.session)
+        guard let standby = table[shard] else { return }
+        for member in cluster(of: standby.session) {
+            table[member.session.shard] = nil
+            leases.refuse(member.session)
+        }
         guard hasFailed, standby.report != nil else { return }
         open = []
         guard failure == nil || now >= pause.until else { return }

@@ -74,6 +74,9 @@ extension Responder {
     }
 
     func beat(_ call: Call, _ body: ByteBuffer, _ loop: any EventLoop) -> Answering {
+        if call.head.headers.first(name: "content-type") == HostMessage.contentType {
+            return host(call, body, loop)
+        }
         let beat: BeatBody
         do throws(BeatProblems) { beat = try Self.beatBody(call, body) } catch {
             return .now(.unprocessable(error.all.map { RequestProblem($0) }))
@@ -203,8 +206,8 @@ extension Responder {
             connected(session, shard, shards, sleepSeconds, promise, handover, isStandby)
         case .permit(let seconds): permit(seconds)
         case .noShards: .detail("No Shards Available", .unauthorized)
-        // An answer to an operator, who has a route of his own.
-        case .notFound, .resize: notFound
+        // Operators and hosts have answers of their own.
+        case .notFound, .resize, .claimed: notFound
         case .unavailable(let seconds):
             .detail(
                 unavailableDetail(for: route), .serviceUnavailable,

@@ -4,14 +4,11 @@ import NIOCore
 import NIOHTTP1
 import Sharding
 
-/// `POST /place`: `exec` reports for one of its places, which is a cluster, and learns what it needs for its share of the pool.
+/// `POST /place`: `exec` reports a cluster under a name of its own choice, as it does without `--processes`.
 extension Responder {
-    /// `exec` does not know `--namespace`.
-    private static let placeSamples = SampleNames(namespace: "discord")
-
     func place(_ call: Call, _ body: ByteBuffer, _ loop: any EventLoop) -> Answering {
         var beat: HeartbeatBody
-        do { beat = try HeartbeatBody.parse(body.readableBytesSpan, names: Self.placeSamples) } catch {
+        do { beat = try HeartbeatBody.parse(body.readableBytesSpan, names: HostedCluster.samples) } catch {
             return .now(.detail(error.sentence, .badRequest))
         }
         let fleet = call.target.first("fleet") ?? service.picture.status.own.region
@@ -39,17 +36,14 @@ extension Responder {
     }
 
     private func share(of application: ApplicationID, fleet: String) -> Reply {
-        let picture = service.picture
-        let living = picture.members.map(\.record).filter { !$0.state.isGone }
-        let drained = picture.nodeNotices.values(of: living) { $0.isDrained }.count { $0 == true }
-        let pool = picture.pools.first { $0.application == application }
+        let facts = HostFacts(service.picture, application)
         var document = JSONWriter(capacity: 128)
         document.object { json in
             json.field("fleet", fleet)
-            json.field("nodes", living.count - drained)
+            json.field("nodes", facts.nodes)
             json.field("heartbeat_interval", configuration.heartbeatInterval)
             json.key("shards")
-            if let size = pool?.size, pool?.source != .stale { json.number(size.shards) } else { json.null() }
+            if let shards = facts.shards { json.number(shards) } else { json.null() }
         }
         return .json(document)
     }

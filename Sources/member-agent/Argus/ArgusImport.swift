@@ -36,6 +36,8 @@ final class ArgusImport: Sendable {
         self.log = log
     }
 
+    var isRunning: Bool { !isOver.load(ordering: .acquiring) }
+
     /// Waits a few seconds for the end of the import.
     /// - Returns: whether it is over.
     func wait() async -> Bool {

@@ -35,6 +35,21 @@ extension HTTPClient.Configuration {
     }
 }
 
+extension HTTPClient {
+    /// A client for the rest of this process, which keeps its connections open.
+    static func lasting(tls: TransportSecurity?) -> HTTPClient {
+        var configuration = Configuration(tls: tls?.configuration, connectTimeout: .seconds(3))
+        // A node closes them after 75 s.
+        configuration.connectionPool.idleTimeout = .seconds(20)
+        // Each shard may wait for its turn on a connection, and no beat may queue behind those.
+        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 8_192
+        let client = HTTPClient(
+            eventLoopGroup: MultiThreadedEventLoopGroup.singleton.next(), configuration: configuration)
+        // A client must not be released without a shutdown.
+        return Unmanaged.passRetained(client).takeUnretainedValue()
+    }
+}
+
 extension HTTPRequest {
     /// Sends it on a connection of its own, without a proxy.
     /// - Parameter origin: such as `http://127.0.0.1:9190`.
@@ -55,7 +70,9 @@ extension HTTPRequest {
     {
         var outgoing = try HTTPClient.Request(url: url, method: method, headers: headers)
         if let token { outgoing.headers.add(name: "Authorization", value: "Bearer " + token) }
-        if method == .POST { outgoing.headers.add(name: "Content-Type", value: "application/json") }
+        if method == .POST, !headers.contains(name: "Content-Type") {
+            outgoing.headers.add(name: "Content-Type", value: "application/json")
+        }
         if !body.isEmpty { outgoing.body = .bytes(body) }
         // Unlike that of the async interface, this deadline covers the body too.
         let task = client.execute(

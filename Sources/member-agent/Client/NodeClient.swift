@@ -25,6 +25,8 @@ struct NodeClient: Sendable {
     var patience = TimeAmount.seconds(10)
     /// What to send if a token is refused: nodes before 0.4 take quotes for a part of it.
     var verbatimTokens: [String: String] = [:]
+    /// nil if each request has a connection of its own.
+    var connections: HTTPClient?
 
     func get(_ path: String, allowing: Set<Int> = []) async throws(Failure) -> HTTPResponse {
         try await checked(HTTPRequest(path: path, token: token), allowing: allowing)
@@ -73,10 +75,15 @@ struct NodeClient: Sendable {
     private func sendOnce(_ request: HTTPRequest, within limit: TimeAmount) async throws(Failure)
         -> HTTPResponse
     {
+        let origin = "\(security == .none ? "http" : "https")://\(endpoint)"
         let tls = protection()
         do {
+            if let connections {
+                return try await request.send(
+                    to: origin + request.path, with: connections, answerBytesMax: 4 << 20, within: limit)
+            }
             return try await request.send(
-                to: "\(tls == nil ? "http" : "https")://\(endpoint)", tls: tls,
+                to: origin, tls: tls,
                 connectTimeout: min(limit, .seconds(3)), within: limit)
         } catch  where tls != nil && (try? tls?.makeContext()) == nil {
             throw .failed(

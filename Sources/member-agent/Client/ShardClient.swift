@@ -1,3 +1,4 @@
+import AsyncHTTPClient
 import FoundationEssentials
 import GossipCore
 import GossipRuntime
@@ -20,77 +21,85 @@ struct ShardClient: Sendable {
     /// The first is preferred. The next one is asked when one fails.
     let nodes: [NodeClient]
     let secret: Secret
-    /// Names the program, if it has a name.
-    var instance: String?
-    /// The identity under which the program reports to Argus's routes, if it is known.
-    var cluster: String?
-    /// Tells this round of the program from all others: its shards are given back together.
-    var process: String?
-    /// `Runner.hasCrashed`.
-    var hasCrashed = false
-    /// Further fields for a beat, each after a comma.
-    var figures = ""
-    var wantsShortLease = false
-    /// Whether the host offers more places when the pool grows.
-    var isElastic = false
-    var lifelines: Lifelines?
+    /// Of the request at hand.
+    var sender = NodeCall.Sender()
     let choice = Choice()
 
     /// The first node may answer its probe, and still give out no shard.
     private static let returnSpan = Instant.Span.seconds(60)
 
-    func ask(_ request: NodeRequest) async -> NodeAnswer {
-        do {
-            switch request {
+    var chosenNode: Int { choice.place.load(ordering: .relaxed) }
+
+    func keepingConnections() -> ShardClient {
+        var nodes = nodes
+        for index in nodes.indices { nodes[index].connections = .lasting(tls: nodes[index].protection()) }
+        return ShardClient(nodes: nodes, secret: secret)
+    }
+
+    func ask(_ call: NodeCall) async -> NodeReply {
+        var client = self
+        client.sender = call.sender
+        let (answer, lifelines) = await client.answer(to: call)
+        return NodeReply(to: call, answer, lifelines: lifelines)
+    }
+
+    private func answer(to call: NodeCall) async -> (NodeAnswer, lifelines: [String]) {
+        do throws(ShardRefusal) {
+            switch call.request {
             case .connect(let place, let hasFailed, let canStandBy):
-                return .granted(try await connect(place, hasFailed: hasFailed, canStandBy: canStandBy))
+                let (grant, lifelines) = try await connect(
+                    place, hasFailed: hasFailed, canStandBy: canStandBy)
+                return (.granted(grant), lifelines)
+            case .claim: throw ShardRefusal(status: 503, text: "it grants no clusters")
             case .beat(let session, let health, let limit, let gate):
-                return try await beat(session, health: health, gate: gate, within: limit)
+                return try await beat(
+                    session, health: health, gate: gate, figures: call.report, within: limit)
             case .switchOver(let session, let time):
                 let path = "/disconnect?session_id=\(PercentEncoding.segment(session))&switched_at=\(time)"
                 _ = try await send(HTTPRequest(path: path), within: .seconds(4))
             case .identify(let sessions, let seconds): try await identify(sessions, seconds: seconds)
             case .turn(let session, let isFirst): try await identify([session], seconds: 1, isFirst: isFirst)
-            case .disconnect(let session): await disconnect(session)
+            case .disconnect(let session): try await disconnect(session)
             }
-            return .done
+            return (.done, [])
         } catch {
-            return .refused(error)
+            return (.refused(error), [])
         }
     }
 
     /// - Parameter place: which one of its shards the program asks for, from 0.
     func connect(_ place: Int, hasFailed: Bool = false, canStandBy: Bool = false) async throws(ShardRefusal)
-        -> ShardGrant
+        -> (ShardGrant, lifelines: [String])
     {
         await returnIfDue()
         var headers: HTTPHeaders = ["Rollcall-Identify": "ask", "Rollcall-Place": "\(place)"]
         if hasFailed { headers.add(name: "Rollcall-Failed", value: "1") }
-        if canStandBy { headers.add(name: "Rollcall-Room", value: isElastic ? "elastic" : "1") }
+        if canStandBy { headers.add(name: "Rollcall-Room", value: sender.isElastic ? "elastic" : "1") }
         headers.add(contentsOf: terms(of: place))
         let (answer, end) = try await send(
             HTTPRequest(path: "/connect", headers: headers), within: .seconds(10))
         guard let shard = ConnectAnswer(answer.body) else {
-            throw ShardRefusal(status: answer.status, text: "it sent an unexpected answer")
+            throw .unexpected
         }
-        lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
         var grant = ShardGrant(
             session: shard.sessionId, shard: shard.shardId, shards: shard.maxShards, end: end,
             span: ConnectAnswer.span(in: answer))
         grant.hold = answer.headers.contains(name: "Rollcall-Hold-Seconds") ? ShortLease.lapse : .zero
         grant.isStandby = shard.standby == true
-        return grant
+        return (grant, answer.headers["Rollcall-Lifeline"])
     }
 
     /// The headers that a standby repeats in its beats, for the next coordinator.
     private func terms(of place: Int) -> HTTPHeaders {
-        var headers: HTTPHeaders = wantsShortLease ? ["Rollcall-Lease": "short"] : [:]
-        if let instance { headers.add(name: "Rollcall-Instance", value: "\(instance)/\(place)") }
+        var headers: HTTPHeaders = sender.wantsShortLease ? ["Rollcall-Lease": "short"] : [:]
+        if let instance = sender.instance {
+            headers.add(name: "Rollcall-Instance", value: "\(instance)/\(place)")
+        }
         return headers
     }
 
     /// A spare goes back to the first node after a while, and at once if that has drained this host.
-    private func returnIfDue() async {
+    func returnIfDue() async {
         guard choice.place.load(ordering: .relaxed) != 0 else { return }
         let now = Clocks.monotonic()
         let isDue = choice.triedAt.withLock { triedAt in
@@ -115,9 +124,10 @@ struct ShardClient: Sendable {
 
     func beat(
         _ session: String, health: ProgramHealth.State?, gate: GateReport = GateReport(),
+        figures: SessionReport = SessionReport(),
         within limit: Instant.Span
     )
-        async throws(ShardRefusal) -> NodeAnswer
+        async throws(ShardRefusal) -> (NodeAnswer, lifelines: [String])
     {
         var fields =
             switch health {
@@ -131,7 +141,13 @@ struct ShardClient: Sendable {
         if gate.hasGate { fields += #","has_gate":true"# }
         if gate.loadingGuilds > 0 { fields += #","loading_guilds":\#(gate.loadingGuilds)"# }
         if let standby = gate.standby { fields += #","standby_for":\#(standby.shards)"# }
-        let body = Array("{\"session_id\":\(JSONText.quoted(session))\(fields)\(figures)}".utf8)
+        if let guilds = figures.guilds { fields += #","guild_count":\#(guilds)"# }
+        if let latency = figures.latency { fields += #","latency":\#(Double(latency) / 1e6)"# }
+        if !figures.extra.isEmpty { fields += #","extra":"# + String(decoding: figures.extra, as: UTF8.self) }
+        if let rest = figures.rest {
+            fields += #","rest_limit":\#(rest.limit),"rest_demand":\#(rest.demand)"#
+        }
+        let body = Array("{\"session_id\":\(JSONText.quoted(session))\(fields)}".utf8)
         let request = HTTPRequest(
             method: .POST, path: "/beat", headers: gate.standby.map { terms(of: $0.place) } ?? [:], body: body
         )
@@ -143,57 +159,52 @@ struct ShardClient: Sendable {
             }
         }
         let (answer, end) = try await send(request, within: .nanoseconds(limit.nanoseconds))
-        lifelines?.tie(answer.headers.first(name: "Rollcall-Lifeline"))
         let share = answer.headers.first(name: "Rollcall-Rest-Share").flatMap(Double.init)
-        return .renewed(
+        let renewal = NodeAnswer.renewed(
             until: end, isAskedToLeave: answer.headers.contains(name: "Rollcall-Leave"),
             restShare: share.flatMap { $0 > 0 && $0.isFinite ? $0 : nil },
             order: answer.headers.first(name: "Rollcall-Switch").flatMap {
                 $0 == "now" ? .now : $0.hasPrefix("at ") ? UInt64($0.dropFirst(3)).map { .at($0) } : nil
             })
-    }
-
-    /// Sends the report of a place. A failure does not change which node is asked for shards.
-    /// - Returns: nil without an answer, as from a node before 0.5.0.
-    func report(_ request: HTTPRequest) async -> PlaceAnswer? {
-        let node = nodes[choice.place.load(ordering: .relaxed)]
-        guard let (answer, _) = try? await send(request, to: node, within: .seconds(10)) else { return nil }
-        return try? NodeClient.decode(PlaceAnswer.self, from: answer)
+        return (renewal, answer.headers["Rollcall-Lifeline"])
     }
 
     /// Gives the shard back. If that fails, it becomes free by itself.
-    func disconnect(_ session: String) async {
+    func disconnect(_ session: String) async throws(ShardRefusal) {
         let path = "/disconnect?session_id=" + PercentEncoding.segment(session)
-        for _ in nodes {
+        for left in nodes.indices.reversed() {
             do {
                 _ = try await send(HTTPRequest(path: path), within: .seconds(5))
                 return
-            } catch { if !error.isOfNode { return } }
+            } catch { if !error.isOfNode || left == 0 { throw error } }
         }
     }
 
     private func send(
         _ request: HTTPRequest, within limit: TimeAmount
     ) async throws(ShardRefusal) -> (answer: HTTPResponse, end: Instant) {
-        let place = choice.place.load(ordering: .relaxed)
+        let place = chosenNode
         do { return try await send(request, to: nodes[place], within: limit) } catch {
-            if error.isOfNode {
-                choice.triedAt.withLock { $0 = Clocks.monotonic() }
-                _ = choice.place.compareExchange(
-                    expected: place, desired: (place + 1) % nodes.count, ordering: .relaxed)
-            }
+            if error.isOfNode { leave(place) }
             throw error
         }
     }
 
-    private func send(
+    /// The next node is asked from now on.
+    func leave(_ place: Int) {
+        choice.triedAt.withLock { $0 = Clocks.monotonic() }
+        _ = choice.place.compareExchange(
+            expected: place, desired: (place + 1) % nodes.count, ordering: .relaxed)
+    }
+
+    func send(
         _ request: HTTPRequest, to node: NodeClient, within limit: TimeAmount
     ) async throws(ShardRefusal) -> (answer: HTTPResponse, end: Instant) {
         var request = request
         request.headers.add(name: "Authorization", value: secret.text)
-        if let cluster { request.headers.add(name: "Rollcall-Cluster", value: cluster) }
-        if let process { request.headers.add(name: "Rollcall-Process", value: process) }
-        if hasCrashed { request.headers.add(name: "Rollcall-Crashed", value: "1") }
+        if let cluster = sender.cluster { request.headers.add(name: "Rollcall-Cluster", value: cluster) }
+        if let process = sender.process { request.headers.add(name: "Rollcall-Process", value: process) }
+        if sender.hasCrashed { request.headers.add(name: "Rollcall-Crashed", value: "1") }
         // A lease counts from here, because the answer may be read much later than it was given.
         let sentAt = Clocks.monotonic()
         let answer: HTTPResponse

@@ -51,6 +51,6 @@ struct ExecCommand: AsyncParsableCommand {
         let (environment, sidecar) = (
             RunSettings.Host.environment, Sidecar(http: http, shardSecretFile: shardSecretFile)
         )
-        await ProgramOptions.run(try options.plan(named: "exec", sidecar, environment, client: environment))
+        try await ProgramOptions.run(options.plan(named: "exec", sidecar, environment, client: environment))
     }
 }

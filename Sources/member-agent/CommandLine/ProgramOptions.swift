@@ -3,6 +3,7 @@ import GossipCore
 import GossipRuntime
 import Logging
 import Membership
+import NIOCore
 import NIOSSL
 import ShardRunner
 import Sharding
@@ -22,8 +23,8 @@ struct ProgramOptions: ParsableArguments {
     @Option(
         help: .init(
             """
-            Run up to this many programs, each on shards of its own. With auto, twice this host's even share of the pool. \
-            A place without a shard is a spare, and runs nothing.
+            Run up to this many programs, each for one cluster of --shards shards. With auto, twice this host's even share \
+            of the pool, which leaves room for failovers and standbys.
             """, valueName: "count|auto"))
     var processes: String?
 
@@ -39,15 +40,15 @@ struct ProgramOptions: ParsableArguments {
         help: .init(
             """
             A name that no other running bot has. With it the bot gets the same shard again, at once. With --processes \
-            it precedes the names of the places, instead of the host name. [ROLLCALL_INSTANCE]
+            it precedes the names of the processes, instead of the host name. [ROLLCALL_INSTANCE]
             """, valueName: "name"))
     var instance: String?
 
     @Option(
         help: .init(
             """
-            How many shards one process runs, up to \(IdentifyTurn.othersMax + 1). It starts with fewer if no further one \
-            becomes free within 15 seconds. [ROLLCALL_SHARDS_PER_PROCESS; default: 1]
+            How many shards one process runs, up to \(IdentifyTurn.othersMax + 1). Without --processes, it starts with fewer if \
+            no further one becomes free within 15 seconds. [ROLLCALL_SHARDS_PER_PROCESS; default: 1]
             """, valueName: "count"))
     var shards: Int?
 
@@ -132,26 +133,25 @@ struct ProgramOptions: ParsableArguments {
         var runner = Runner.Settings(
             shardsMax: shards, wantsShortLease: shortLease, watchdog: .seconds(watchdog),
             hasHealthCheck: check != nil)
-        (runner.hasNeighbours, runner.restartsAlways) = (limit != nil, restart == "always")
-        var client = try sidecar.client(variables)
-        client.wantsShortLease = shortLease || limit != nil
-        if case .automatic = limit { client.isElastic = true }
+        runner.restartsAlways = restart == "always"
+        let client = try sidecar.client(variables).keepingConnections()
         return ProgramPlan(
-            command: program, runner: runner, shardsMax: shards, limit: limit, watchdog: .seconds(watchdog),
-            check: check,
+            command: program, runner: runner, limit: limit, check: check,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 },
             environment: environment, sidecar: sidecar, client: client,
             restLimit: restLimit == 0 ? nil : restLimit)
     }
 
     /// Runs the programs, and ends this process.
-    static func run(_ plan: ProgramPlan, node: () -> LocalNode? = { nil }) async -> Never {
+    static func run(_ plan: ProgramPlan, node: @escaping @Sendable () -> (any OwnNode)? = { nil })
+        async throws -> Never
+    {
         ProcessLog.start(LogSettings(format: .text, level: .info))
         // The guard of a program may end before this process notices it.
         signal(SIGPIPE, SIG_IGN)
         // If it were ignored, as some parents leave it, nobody would learn that a program has ended.
         signal(SIGCHLD, SIG_DFL)
-        let code = await Supervisor(plan).run(beside: node())
+        let code = try await Supervisor.run(plan, beside: node)
         NamedOutput.finish()
         MemberAgent.end(code)
     }
@@ -184,6 +184,7 @@ struct ProgramOptions: ParsableArguments {
         guard let address = WebAddress(healthUrl) else {
             throw Failure.usage("--health-url must be a URL such as http://127.0.0.1:8080/health.")
         }
-        return .url(address, address.isSecure ? TransportSecurity(trust: .default) : nil)
+        let security = address.isSecure ? TransportSecurity(trust: .default) : nil
+        return .url { await HealthURL.request(address, security, within: .nanoseconds($0.nanoseconds)) }
     }
 }

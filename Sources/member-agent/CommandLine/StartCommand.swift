@@ -68,10 +68,10 @@ struct StartCommand: AsyncParsableCommand {
         let region =
             own["ROLLCALL_REGION"] == nil ? state.settings?.region ?? settings.region : settings.region
         own["ROLLCALL_REGION"] = region
-        // With a name, a place need not wait for its former lease after a power cut. No other host can have that name here.
+        // With a name, the host need not wait for its former leases after a power cut. No other host can have that name here.
         plan.instance = plan.instance ?? plan.argusIdentity ?? RunSettings.Host.current(environment: own).name
         // A released adapter asks the node itself.
         plan.sidecar.http = "\(plan.client.nodes[0].endpoint)"
-        await ProgramOptions.run(plan) { LocalNode(own, state: state, region: region) }
+        try await ProgramOptions.run(plan) { [own] in LocalNode(own, state: state, region: region) }
     }
 }

@@ -1,5 +1,7 @@
 import GossipCore
 import GossipRuntime
+import ShardRunner
+import Sharding
 
 /// The simulated activity of a sample bot: guilds come and go, commands are used, a few fail, and now and then a shard
 /// reconnects. Each bot has its own seed.
@@ -32,9 +34,13 @@ struct BotLife {
         (now - born).seconds.truncatingRemainder(dividingBy: period + length) > period
     }
 
-    /// The figures of one shard, as fields of a beat.
-    mutating func figures() -> String {
-        #","guild_count":\#(Int(guilds) / SampleBot.shardCount),"latency":\#(0.06 + Double(random.below(90)) / 1_000)"#
+    /// The figures of one shard, for a beat.
+    mutating func figures() -> SessionReport {
+        var report = SessionReport()
+        (report.guilds, report.latency) = (
+            UInt64(max(Int(guilds), 0) / SampleBot.shardCount), UInt64(60 + random.below(90)) * 1_000
+        )
+        return report
     }
 
     /// The current metrics.

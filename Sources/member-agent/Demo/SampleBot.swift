@@ -21,8 +21,8 @@ struct SampleBot: Sendable {
     func run() async {
         var life = BotLife(identity: identity, seed: identity.utf8.reduce(7) { $0 &* 31 &+ UInt64($1) })
         let node = NodeClient(endpoint: home, token: nil)
-        var client = ShardClient(
-            nodes: [node], secret: Secret(Demo.shardSecret), instance: identity, cluster: identity)
+        var client = ShardClient(nodes: [node], secret: Secret(Demo.shardSecret))
+        (client.sender.instance, client.sender.cluster) = (identity, identity)
         var grants = [ShardGrant?](repeating: nil, count: Self.shardCount)
         var isRegistered = false
         repeat {
@@ -30,11 +30,12 @@ struct SampleBot: Sendable {
             if !isRegistered { isRegistered = (try? await node.send(registration))?.status == 200 }
             life.advance()
             for place in grants.indices {
-                if grants[place] == nil { grants[place] = try? await client.connect(place) }
+                if grants[place] == nil { grants[place] = try? await client.connect(place).0 }
                 guard let grant = grants[place] else { break }
-                client.figures = life.figures()
-                let answer = await client.ask(.beat(session: grant.session, .connected, within: .seconds(4)))
-                if case .refused(let refusal) = answer, !refusal.isOfNode { grants[place] = nil }
+                do {
+                    _ = try await client.beat(
+                        grant.session, health: .connected, figures: life.figures(), within: .seconds(4))
+                } catch { if !error.isOfNode { grants[place] = nil } }
             }
             let snapshot = life.snapshot(of: grants.compactMap { $0?.shard }.sorted())
             if (try? await node.send(heartbeat(snapshot)))?.status == 404 { isRegistered = false }

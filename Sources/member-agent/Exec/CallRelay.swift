@@ -7,16 +7,13 @@ import Synchronization
 /// Joins a program's connection for calls with one to its node, and copies bytes between them (docs/channel.md, Calls). All
 /// relays share a thread, so calls hold up no beat.
 final class CallRelay: Sendable {
-    /// Which of the nodes of `exec` it leads to.
-    let place: Int
     private let program: EventLoopFuture<any Channel>
 
     private static let thread = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
     /// - Parameter descriptor: of the program's connection, which ends with the relay.
     init(_ descriptor: Int32, to client: ShardClient) {
-        place = client.choice.place.load(ordering: .relaxed)
-        let (node, secret) = (client.nodes[place], client.secret)
+        let (node, secret) = (client.nodes[client.chosenNode], client.secret)
         program = ClientBootstrap(group: Self.thread).channelOption(.autoRead, value: false)
             .withConnectedSocket(
                 descriptor)

@@ -5,7 +5,7 @@ import ShardRunner
 import Synchronization
 
 /// The node that `member-agent start` runs beside its programs. A guard ends it if the command is killed.
-final class LocalNode {
+final class LocalNode: OwnNode {
     private enum Phase { case starting, ready, failed }
 
     private final class Progress: Sendable {
@@ -34,11 +34,8 @@ final class LocalNode {
         Task { await LocalNode.watch(progress, state, region: region) }
     }
 
-    /// Whether it knows the number of shards.
     var isReady: Bool { progress.phase.withLock { $0 == .ready } }
 
-    /// Starts the node, and again after it has ended.
-    /// - Returns: false if it has never become ready, and will not.
     func poll(_ exits: [ChildProcesses.Exit], among children: ChildProcesses) -> Bool {
         let now = Clocks.monotonic()
         if let code = process?.poll(exits) {
@@ -56,12 +53,12 @@ final class LocalNode {
                 [ProcessStart.ownExecutable, "run"], environment, patience: Self.stopPatience,
                 until: Self.never,
                 lifelines: nil, name: "node", among: children)
+            restartAt = now + Self.restartPause
             if process == nil { return false }
         }
         return progress.phase.withLock { $0 != .failed }
     }
 
-    /// - Returns: whether the node has ended.
     func stop() -> Bool {
         if !exchange(&isStopping, with: true) { process?.run(until: Clocks.monotonic() + Self.stopPatience) }
         return process == nil

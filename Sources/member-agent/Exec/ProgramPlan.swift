@@ -2,14 +2,11 @@ import GossipCore
 import ShardRunner
 
 /// What `exec` runs, and how.
-struct ProgramPlan {
+struct ProgramPlan: ExecPlan {
     var command: [String]
     var runner: Runner.Settings
-    /// How many shards a program gets, if so many are free.
-    var shardsMax: Int
     /// nil for one program that shares the output of `exec`.
     var limit: HostShare.Limit?
-    var watchdog: Instant.Span
     var check: HealthCheck.Target?
     var instance: String?
     var environment: [String: String]
@@ -24,35 +21,51 @@ struct ProgramPlan {
             .first { !$0.isEmpty && $0 == TerminalText.printable($0) }
     }
 
-    /// The name of the next place.
-    func name(after former: PlaceName?) -> PlaceName {
-        let given = limit == nil ? argusIdentity ?? instance : instance ?? argusIdentity
-        if limit == nil, let given { return PlaceName(exactly: TerminalText.printable(given)) }
-        let base = TerminalText.printable(given ?? RunSettings.Host.current(environment: environment).name)
-        return PlaceName(
-            after: base, from: former.map { $0.index + 1 } ?? 0, at: "\(client.nodes[0].endpoint)")
+    var node: any NodeLink { client }
+
+    private var givenName: String? { limit == nil ? argusIdentity ?? instance : instance ?? argusIdentity }
+    private var baseName: String {
+        TerminalText.printable(givenName ?? RunSettings.Host.current(environment: environment).name)
     }
 
-    func environment(at place: PlaceName, in fleet: String?, on grants: [ShardGrant]) -> [String: String] {
+    func name(after former: ProcessName?) -> ProcessName {
+        if limit == nil, givenName != nil { return ProcessName(exactly: baseName) }
+        return ProcessName(
+            after: baseName, from: former.map { $0.index + 1 } ?? 0, at: "\(client.nodes[0].endpoint)")
+    }
+
+    func settings(firstName: ProcessName) -> Host.Settings {
+        var settings = Host.Settings(runner, limit: limit, name: limit == nil ? firstName.text : baseName)
+        (settings.instance, settings.restLimit, settings.isNameShared) = (
+            instance, restLimit, argusIdentity != nil
+        )
+        settings.fleet = environment["ARGUS_FLEET_GROUP"].flatMap { $0.isEmpty ? nil : $0 }
+        return settings
+    }
+
+    func releaseMemory() { UnusedCode.release() }
+
+    func environment(of launch: Host.Launch, named name: ProcessName) -> [String: String] {
+        let grants = launch.grants
         let numbers = grants.map(\.shard).sorted().map { "\($0)" }
         var environment = environment
         environment["SHARD_ID"] = numbers.count == 1 ? numbers[0] : nil
         environment["SHARD_COUNT"] = grants.first.map { "\($0.shards)" }
         environment["SHARDS"] = "[\(numbers.joined(separator: ","))]"
         environment["ROLLCALL_STANDBY"] = grants.contains(where: \.isStandby) ? "1" : nil
-        environment["ROLLCALL_PROCESS_NAME"] = place.text
-        environment["ROLLCALL_PROCESS_INDEX"] = "\(place.index)"
+        environment["ROLLCALL_PROCESS_NAME"] = name.text
+        environment["ROLLCALL_PROCESS_INDEX"] = "\(name.index)"
         environment[ProgramSessions.variable] = ProgramSessions(grants, sidecar).json
         // So that the program finds `member-agent identify`.
         environment["PATH"] = [
             environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin", ProcessStart.ownDirectory,
         ]
         .compactMap(\.self).joined(separator: ":")
-        guard limit != nil else { return environment }
+        guard let cluster = launch.cluster else { return environment }
         // So that Argus in the program reports as the same cluster.
-        environment["ARGUS_FLEET_ID"] = place.text
-        if let fleet { environment["ARGUS_FLEET_GROUP"] = fleet }
-        if environment["ARGUS_CLUSTER_ID"] != nil { environment["ARGUS_CLUSTER_ID"] = place.text }
+        environment["ARGUS_FLEET_ID"] = cluster
+        if let fleet = launch.fleet { environment["ARGUS_FLEET_GROUP"] = fleet }
+        if environment["ARGUS_CLUSTER_ID"] != nil { environment["ARGUS_CLUSTER_ID"] = cluster }
         // Python would hold its output back, since that goes to a pipe.
         environment["PYTHONUNBUFFERED"] = environment["PYTHONUNBUFFERED"] ?? "1"
         return environment

@@ -34,6 +34,8 @@ struct AgentNodeService: NodeService {
 
     func waitForImport() async -> Bool { await argusImport?.wait() ?? true }
 
+    var isImporting: Bool { argusImport?.isRunning ?? false }
+
     func takeHeartbeat(_ beat: HeartbeatBody) -> Bool {
         guard let identity = ClusterIdentity(beat.identity), gossip.known.contains(identity) else {
             return false

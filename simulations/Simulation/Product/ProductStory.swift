@@ -19,6 +19,8 @@ enum ProductStory: String, CaseIterable {
     case bans
     /// Planned moves under the real logic of `exec`, with a death halfway.
     case standbys
+    /// Faults and actions under the real logic of `exec`, judged by what Discord sees.
+    case clusters
     /// The grant to a healthy spare comes too late, while a broken one waits.
     case lateSpare
     /// Brief moments in which a judge could err.
@@ -35,6 +37,7 @@ enum ProductStory: String, CaseIterable {
             case .failover: FailoverRun.run(seed: seed, sink: sink)
             case .bans: BansRun.run(seed: seed, sink: sink)
             case .standbys: StandbysRun.run(seed: seed, sink: sink)
+            case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
             }

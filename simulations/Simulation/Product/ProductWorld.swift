@@ -19,6 +19,8 @@ struct ProductWorld {
     var hosts: [HostTruth]
     var bots: [GatewayBot] = []
     var calls = BotCalls()
+    /// A story has either those bots, which use the routes of single shards, or this one.
+    var hosted = HostedBot()
     /// While set, Discord closes every connection with this code.
     var closeCode: CloseCode?
     /// Those whose requests Discord's REST API refuses.
@@ -52,7 +54,7 @@ struct ProductWorld {
     ///   - identifies: `--identifies-per-day`.
     init(
         seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false,
-        identifies: Int? = nil, geography: Geography? = nil
+        identifies: Int? = nil, geography: Geography? = nil, level: FeatureLevel = .current
     ) {
         (self.shards, self.buckets, self.geography) = (shards, buckets, geography)
         random = SeededGenerator(seed: seed)
@@ -65,6 +67,7 @@ struct ProductWorld {
         options.settings.mainRegion = geography?.main
         mesh = World(options: options)
         geography?.place(&mesh.hosts)
+        for host in 0..<count { mesh.hosts[host].level = level }
         mesh.startAll()
         operations = Array(repeating: NodeOperations(), count: count)
         hosts = Array(repeating: HostTruth(), count: count)
@@ -85,9 +88,9 @@ struct ProductWorld {
 
     private mutating func advance() {
         now += Self.step
-        mesh.run(for: .seconds(Self.step))
+        if hosted.execs.isEmpty { mesh.run(for: .seconds(Self.step)) } else { for _ in 0..<5 { stepExecs() } }
         deliverChanges()
-        runBots()
+        if hosted.execs.isEmpty { runBots() }
         for host in hosts.indices { operations[host].step(at: host, in: &mesh) }
         observeHosts()
         checker.observe(bots, at: now)

@@ -125,7 +125,7 @@ extension ShardWorld {
                 high: request.high, low: request.low | UInt64(random.below(options.shards)))
             answer = .connected(session, shards: UInt64(options.shards), promise: 600_000, sleep: 0)
         case .identify: answer = .permit
-        case .end, .giveBack, .resize, .release, .succeed, .switchOver: return
+        case .claim, .end, .giveBack, .resize, .release, .succeed, .switchOver: return
         }
         facts.count("lies")
         let liar = NodeID(high: 0xBAD, low: 1)

@@ -1,9 +1,4 @@
-import AsyncHTTPClient
-import FoundationEssentials
-import GossipCore
-import NIOCore
-import NIOHTTP1
-import ShardRunner
+package import GossipCore
 import Synchronization
 
 #if canImport(Glibc)
@@ -15,9 +10,9 @@ import Synchronization
 #endif
 
 /// Runs `--health-url` or `--health-command` repeatedly, one attempt at a time.
-final class HealthCheck {
-    enum Target: Sendable {
-        case url(WebAddress, TransportSecurity?)
+package final class HealthCheck {
+    package enum Target: Sendable {
+        case url(request: @Sendable (_ limit: Instant.Span) async -> ProgramHealth.CheckResult)
         case command(String)
     }
 
@@ -30,10 +25,6 @@ final class HealthCheck {
 
     private final class PendingResult: Sendable {
         let value = Mutex<ProgramHealth.CheckResult?>(nil)
-    }
-
-    private struct FailureBody: Decodable {
-        var closeCode: Int?
     }
 
     private static let pause = Instant.Span.seconds(2)
@@ -81,10 +72,10 @@ final class HealthCheck {
 
     private func start(at now: Instant) -> Phase {
         switch target {
-        case .url(let address, let security):
-            let (pending, limit) = (PendingResult(), TimeAmount.nanoseconds(timeout.nanoseconds))
+        case .url(let request):
+            let (pending, limit) = (PendingResult(), timeout)
             Task {
-                let result = await HealthCheck.request(address, security, within: limit)
+                let result = await request(limit)
                 pending.value.withLock { $0 = result }
             }
             return .requesting(pending)
@@ -97,24 +88,4 @@ final class HealthCheck {
         }
     }
 
-    private static func request(
-        _ address: WebAddress, _ security: TransportSecurity?, within limit: TimeAmount
-    ) async -> ProgramHealth.CheckResult {
-        do {
-            let answer = try await HTTPRequest(path: address.path).send(
-                to: "\(address)", tls: security, connectTimeout: limit, within: limit)
-            if (200..<300).contains(answer.status) { return .passed }
-            let decoder = JSONDecoder()
-            decoder.keyDecodingStrategy = .convertFromSnakeCase
-            return .failed(
-                closeCode: (try? decoder.decode(FailureBody.self, from: Data(answer.body)))?.closeCode)
-        } catch let error as HTTPClientError
-            where [.deadlineExceeded, .connectTimeout, .tlsHandshakeTimeout, .getConnectionFromPoolTimeout]
-            .contains(error)
-        {
-            return .timedOut
-        } catch {
-            return .failed(closeCode: nil)
-        }
-    }
 }

@@ -9,8 +9,8 @@ import SystemPackage
     import Darwin
 #endif
 
-/// The name of a place, such as `tokyo-1-p3`. It stays taken on this host until `exec` ends, however it ends.
-package struct PlaceName: Sendable {
+/// `ROLLCALL_PROCESS_NAME`, such as `tokyo-1-p3`. It stays taken on this host until `exec` ends, however it ends.
+package struct ProcessName: Sendable {
     package let text: String
     package let index: Int
 

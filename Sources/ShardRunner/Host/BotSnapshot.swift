@@ -1,5 +1,5 @@
 /// A snapshot of metrics in the form that `argus-dpy` sends: families of samples.
-struct BotSnapshot: Encodable {
+package struct BotSnapshot: Encodable {
     struct Sample: Encodable {
         var name: String
         var labels: [String: String]
@@ -13,16 +13,18 @@ struct BotSnapshot: Encodable {
 
     private(set) var metrics: [String: Family] = [:]
 
-    mutating func gauge(_ name: String, _ samples: [([String: String], Double)]) {
+    package init() {}
+
+    package mutating func gauge(_ name: String, _ samples: [([String: String], Double)]) {
         add(name, type: "gauge", samples.map { Sample(name: name, labels: $0, value: $1) })
     }
 
-    mutating func counter(_ name: String, _ samples: [([String: String], Double)]) {
+    package mutating func counter(_ name: String, _ samples: [([String: String], Double)]) {
         add(name, type: "counter", samples.map { Sample(name: name + "_total", labels: $0, value: $1) })
     }
 
     /// - Parameter buckets: upper bounds as text, each with the count at or below it.
-    mutating func histogram(_ name: String, labels: [String: String], buckets: [(String, Double)]) {
+    package mutating func histogram(_ name: String, labels: [String: String], buckets: [(String, Double)]) {
         let samples = buckets.map { bound, count in
             Sample(name: name + "_bucket", labels: labels.merging(["le": bound]) { $1 }, value: count)
         }

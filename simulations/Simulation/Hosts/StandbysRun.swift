@@ -17,45 +17,61 @@ enum StandbysRun {
         case holderDiesAtSwitch
         case standbyDiesAtSwitch
         case holderHostDies
+        case holderDiesWhenAsked
+        case standbyDiesAsItBegins
 
         /// Whether a program dies that has the right to events. Then those are lost, as in any crash.
         var costsEvents: Bool {
-            [.holderDiesEarly, .holderDiesAtSwitch, .standbyDiesAtSwitch, .holderHostDies].contains(self)
+            [
+                .holderDiesEarly, .holderDiesAtSwitch, .standbyDiesAtSwitch, .holderHostDies,
+                .holderDiesWhenAsked, .standbyDiesAsItBegins,
+            ].contains(self)
         }
     }
 
     enum Move: CaseIterable { case restart, evacuation, doubling }
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
-        let (fault, move) = (Fault.allCases[Int(seed % 10)], Move.allCases[Int(seed / 10 % 3)])
+        let (fault, move) = (Fault.allCases[Int(seed % 12)], Move.allCases[Int(seed / 12 % 3)])
         var random = SeededGenerator(seed: ~seed)
-        var world = ExecWorld(
-            seed: seed, hosts: 3, shards: [3, 6][random.below(2)], shardsEach: [1, 2, 4][random.below(3)],
-            isShort: random.below(2) == 0)
-        world.product.sink = sink
+        var world = ProductWorld(seed: seed, hosts: 3, shards: [3, 6][random.below(2)], buckets: 2)
+        let size = [1, 2, 4][random.below(3)]
+        world.hosted.execs = (0..<3).map { SimulatedExec(name: "host-\($0)", shards: size) }
+        (world.hosted.hasShortLeases, world.sink) = (random.below(2) == 0, sink)
         world.note("\(fault)", "\(move)")
-        world.product.run(seconds: 20)
+        world.run(seconds: 20)
+        for host in 0..<3 { world.startExec(host) }
         world.settle()
-        for _ in 0..<2 where world.violation == nil {
-            let first = world.events.count
+        for _ in 0..<2 where world.checker.violation == nil {
+            let first = world.hosted.discord.events.count
             world.perform(move, with: fault)
             world.settle()
             if !fault.costsEvents {
                 world.checkEvents(from: first, arePrompt: !"\(fault)".hasPrefix("coordinator"))
             }
         }
-        return world.product.outcome(seed: seed)
+        return world.outcome(seed: seed)
     }
 }
 
-extension ExecWorld {
+extension ProductWorld {
+    private var programs: [GatedProgram] { hosted.programs.map(\.program) }
+
+    private mutating func fail(_ text: String) { checker.fail(text, now) }
+
+    /// - Returns: whether the condition came true.
+    private mutating func reaches(within seconds: Double, _ isReached: (ProductWorld) -> Bool) -> Bool {
+        run(seconds: seconds, until: isReached)
+        return isReached(self)
+    }
+
     fileprivate mutating func settle() {
-        if !run(seconds: 900, until: \.isCalm) { fail("INV-19: the programs do not come to rest") }
+        if !reaches(within: 900, \.hosted.isCalm) { fail("INV-19: the programs do not come to rest") }
         run(seconds: 15)
     }
 
     fileprivate mutating func checkEvents(from first: Int, arePrompt: Bool) {
-        for (event, handledAt) in events[first...] where now - event.at > 3_000 {
+        for (event, handledAt) in hosted.discord.events[first...] where milliseconds - event.at > 3_000 {
             guard let handledAt else {
                 return fail("INV-19: an event of guild \(event.guild) from \(event.at) ms has no handler")
             }
@@ -63,16 +79,22 @@ extension ExecWorld {
                 return fail("INV-19: an event from \(event.at) ms has waited for over 3 s")
             }
         }
-        product.facts.count("events", events.count - first)
+        facts.count("events", hosted.discord.events.count - first)
     }
 
     fileprivate mutating func perform(_ move: StandbysRun.Move, with fault: StandbysRun.Fault) {
-        let busy = places.filter { $0.program != nil }.map(\.host)
+        let busy = hosted.programs.map(\.at.host)
         let leader =
-            busy.first { $0 != product.coordinator } ?? (move == .evacuation ? busy[0] : (busy[0] + 1) % 3)
-        let (name, began, shards) = (ProductWorld.applicationName, now, (programs.first?.count ?? 0) * 2)
-        code = (fault == .slowVersion ? 250_000 : UInt64(product.random.below(8_000)), nil)
-        if fault == .brokenVersion { code = (20_000, UInt64(product.random.below(15_000))) }
+            busy.first { $0 != coordinator } ?? (move == .evacuation ? busy[0] : (busy[0] + 1) % 3)
+        let (name, began, shards) = (
+            ProductWorld.applicationName, milliseconds, (programs.first?.count ?? 0) * 2
+        )
+        (hosted.code.loadSpan, hosted.code.life) = (
+            fault == .slowVersion ? 250_000 : UInt64(random.below(8_000)), nil
+        )
+        if fault == .brokenVersion {
+            (hosted.code.loadSpan, hosted.code.life) = (20_000, UInt64(random.below(15_000)))
+        }
         let goal: Rollout.Goal =
             switch move {
             case .restart: .restart(application: name, shard: nil)
@@ -83,7 +105,7 @@ extension ExecWorld {
         if fault == .brokenVersion, move == .restart {
             // Across the moment at which the first process is chosen.
             run(seconds: 4)
-            reconnectsUntil = now + 10_000
+            hosted.reconnectsUntil = milliseconds + 10_000
         }
         inject(fault)
         var rollout = result(at: leader)
@@ -95,13 +117,11 @@ extension ExecWorld {
             fail("INV-19: a broken version is not reported: \"\(rollout?.message ?? "")\"")
         }
         if fault == .brokenVersion { run(seconds: 60) }
-        code.life = nil
-        for host in darkHosts { product.startNode(host) }
-        darkHosts = []
+        hosted.code.life = nil
         if move == .doubling, rollout?.state == .done {
-            let isDone = run(seconds: 3_000) { world in
-                world.isCalm && world.programs.allSatisfy { $0.count == shards }
-                    && world.product.record?.formerShards == nil
+            let isDone = reaches(within: 3_000) { world in
+                world.hosted.isCalm && world.programs.allSatisfy { $0.count == shards }
+                    && world.record?.formerShards == nil
             }
             if !isDone { fail("INV-19: the resize does not end") }
             if fault == .none || fault == .slowVersion, !isBalanced {
@@ -112,9 +132,9 @@ extension ExecWorld {
         {
             fail("INV-19: a program has not restarted")
         } else if move == .evacuation {
-            let isEmpty = !places.contains { $0.host == leader && $0.program?.served.isEmpty == false }
+            let isEmpty = !hosted.programs.contains { $0.at.host == leader && !$0.program.served.isEmpty }
             if rollout?.state == .done, !isEmpty { fail("INV-19: a shard still runs at the evacuated host") }
-            product.mesh.input(.undrain, to: leader)
+            mesh.input(.undrain, to: leader)
             settle()
             begin(.rebalance(application: name), at: leader)
             rollout = result(at: leader)
@@ -127,7 +147,7 @@ extension ExecWorld {
     /// The shards of each host.
     private var loads: [Int] {
         (0..<3).map { host in
-            places.filter { $0.host == host }.reduce(0) { $0 + ($1.program?.served.count ?? 0) }
+            hosted.execs[host].programs.reduce(0) { $0 + $1.program.served.count }
         }
     }
 
@@ -137,13 +157,13 @@ extension ExecWorld {
 
     private mutating func begin(_ goal: Rollout.Goal, at host: Int) {
         for _ in 0..<3 {
-            product.mesh.request(at: host) { .look($0, nil) }
+            mesh.request(at: host) { .look($0, nil) }
             run(seconds: 1)
         }
-        guard let assessment = product.mesh.assessment(host) else { return }
+        guard let assessment = mesh.assessment(host) else { return }
         do {
-            let clock = product.mesh.monotonic(at: host)
-            product.operations[host].begin(try Rollout(goal, Rollout.Options(), assessment, at: clock))
+            let clock = mesh.monotonic(at: host)
+            operations[host].begin(try Rollout(goal, Rollout.Options(), assessment, at: clock))
         } catch {
             fail("INV-19: the \(goal.kind) is refused: \(error.reason)")
         }
@@ -151,8 +171,8 @@ extension ExecWorld {
 
     /// - Returns: nil if the node has restarted, which ends its action.
     private mutating func result(at host: Int) -> Rollout? {
-        run(seconds: 6_000) { $0.product.operations[host].rollout?.state != .running }
-        let rollout = product.operations[host].rollout
+        run(seconds: 6_000) { $0.operations[host].rollout?.state != .running }
+        let rollout = operations[host].rollout
         if let rollout {
             note("\(rollout.goal.kind) \(rollout.state)", "\(rollout.steps) \(rollout.message)")
         }
@@ -160,32 +180,39 @@ extension ExecWorld {
     }
 
     private mutating func inject(_ fault: StandbysRun.Fault) {
-        let standby = { (world: ExecWorld) in world.places.firstIndex { $0.program?.isStandby == true } }
-        guard run(seconds: 60, until: { standby($0) != nil }), let place = standby(self) else {
+        let standby = { (world: ProductWorld) in world.hosted.programs.first { $0.program.isStandby }?.at }
+        guard reaches(within: 60, { standby($0) != nil }), let address = standby(self) else {
             return fail("INV-19: no standby starts")
         }
-        let holder = places.firstIndex { $0.program?.served.isEmpty == false } ?? place
-        run(seconds: UInt64(product.random.below(3)))
+        let holder = hosted.programs.first { !$0.program.served.isEmpty }?.at ?? address
+        run(seconds: Double(random.below(3)))
         switch fault {
         case .none, .slowVersion, .brokenVersion: return
-        case .standbyDies: return kill(place)
-        case .holderDiesEarly: return kill(holder)
+        case .standbyDies: return endProgram(address)
+        case .holderDiesEarly: return endProgram(holder)
         case .holderHostDies:
-            cutPower(of: places[holder].host)
+            cutPower(of: holder.host)
             run(seconds: 100)
-            for host in darkHosts { product.startNode(host) }
-            return darkHosts = []
-        case .coordinatorDiesEarly: product.coordinator.map { product.killNode($0) }
-        case .holderDiesAtSwitch: onSwitch = { world, place in world.kill(place) }
-        case .standbyDiesAtSwitch: onSwitch = { world, _ in standby(world).map { world.kill($0) } }
+            return powerOn(holder.host)
+        case .coordinatorDiesEarly: if let coordinator { killNode(coordinator) }
+        case .holderDiesWhenAsked: hosted.ambush = (.asked, { $0.endProgram($1) })
+        case .holderDiesAtSwitch: hosted.ambush = (.switched, { $0.endProgram($1) })
+        case .standbyDiesAsItBegins: hosted.ambush = (.begun, { $0.endProgram($1) })
+        case .standbyDiesAtSwitch:
+            hosted.ambush = (
+                .switched, { world, _ in if let address = standby(world) { world.endProgram(address) } }
+            )
         case .coordinatorDiesAtSwitch:
-            onSwitch = { world, _ in
-                world.product.mesh.run(for: .milliseconds(world.product.random.below(30)))
-                world.product.coordinator.map { world.product.killNode($0) }
-            }
+            hosted.ambush = (
+                .switched,
+                { world, _ in
+                    world.mesh.run(for: .milliseconds(world.random.below(30)))
+                    if let coordinator = world.coordinator { world.killNode(coordinator) }
+                }
+            )
         }
-        run(seconds: 300) { $0.onSwitch == nil }
+        run(seconds: 300) { $0.hosted.ambush == nil }
         run(seconds: 2)
-        for host in 0..<3 where !product.mesh.hosts[host].isUp { product.startNode(host) }
+        for host in 0..<3 where !mesh.hosts[host].isUp { startNode(host) }
     }
 }

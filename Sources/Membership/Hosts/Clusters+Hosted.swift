@@ -1,0 +1,115 @@
+import GossipCore
+import Sharding
+
+// Clusters that are blocks of shards (docs/clusters.md). Only `exec` says whether such a cluster is up, and where. Argus in its
+// program supplies nothing but metrics, so a standby can share the identity.
+extension Clusters {
+    /// `exec` reports every 5 s, and may miss one.
+    static let hostSilence = Instant.Span.seconds(11)
+
+    mutating func take(
+        _ message: HostMessage, of application: ApplicationID, at moment: Moment, into effects: inout Effects
+    ) {
+        for cluster in message.clusters { take(cluster, of: application, at: moment, into: &effects) }
+        guard !message.startedAs.isEmpty else { return }
+        let prefix = Array((message.startedAs + "-p").utf8)
+        for index in all where self[index].entry.usesPool && (isHome(index) || state(index).downReason != nil)
+        {
+            let name = self[index].identity.text.utf8
+            if name.starts(with: prefix),
+                UInt(String(decoding: name.dropFirst(prefix.count), as: UTF8.self)) != nil
+            {
+                retire(index, at: moment.wall, into: &effects)
+            }
+        }
+    }
+
+    private mutating func take(
+        _ cluster: HostedCluster, of application: ApplicationID, at moment: Moment,
+        into effects: inout Effects
+    ) {
+        guard let identity = ClusterIdentity(cluster.identity), let fleet = FleetName(cluster.fleet) else {
+            return
+        }
+        let known = shown(cluster.identity)
+        let isHere = known.map { isHome($0) && !self[$0].entry.isIdle } ?? false
+        guard known != nil || hasRoom(at: moment.wall), cluster.state != .lost || isHere else { return }
+        let (former, isDown) = (known.map { self[$0].entry }, cluster.state != .up)
+        var entry =
+            former
+            ?? RegistrationEntry(
+                fleet: fleet, isDown: isDown, since: moment.wall, lastSeen: moment.wall,
+                version: Registration.standInVersion, scrapeTarget: "", leases: nil)
+        if case .down(_, let since) = known.map(state) {
+            entry.since = isDown ? since ?? entry.lastSeen : moment.wall
+        } else if isDown {
+            entry.since = moment.wall
+        }
+        (entry.fleet, entry.isDown, entry.isIdle, entry.run) = (fleet, isDown, false, run)
+        entry.block = ShardBlock(application: application, shards: cluster.shards)
+        let isChange = entry != former || !isHere
+        if isChange || moment.wall.age(of: entry.lastSeen) > Self.dayMilliseconds {
+            entry.lastSeen = moment.wall
+            put(entry, of: identity, into: &effects)
+        }
+        let digest = (try? HeartbeatBody.parse(cluster.figures.span.bytes, names: HostedCluster.samples))?
+            .digest
+        if let known {
+            if cluster.state != .lost { noteHeartbeat(known, at: moment) }
+            if table[known].keeping?.prefersArgus(to: digest, for: settings.timeToLive, at: moment.now)
+                == true
+            {
+                return
+            }
+        }
+        if digest != nil { effects.append(.report(identity, digest, isUrgent: isChange)) }
+    }
+
+    /// A heartbeat of Argus in the cluster's program, or in its standby.
+    mutating func take(
+        metrics digest: SnapshotDigest?, of index: Int, at now: Instant, into effects: inout Effects
+    ) {
+        guard let digest, table[index].keeping?.admitsArgus(uptime: digest.uptimeSeconds, at: now) == true
+        else { return }
+        effects.append(.report(self[index].identity, digest, isUrgent: false))
+    }
+
+    /// Retires the clusters whose shards no longer exist, or belong to other clusters. The coordinator of their pool does this.
+    func retireReplaced(in pools: PoolBoard, at wall: WallTime, into effects: inout Effects) {
+        for index in all
+        where self[index].entry.block != nil && !self[index].entry.isIdle && state(index).downReason != nil {
+            guard let block = self[index].entry.block, pools.isReplaced(block, named: self[index].identity)
+            else { continue }
+            retire(index, at: wall, into: &effects)
+        }
+    }
+
+    private func retire(_ index: Int, at wall: WallTime, into effects: inout Effects) {
+        var entry = self[index].entry
+        guard !entry.isIdle || !entry.isDown else { return }
+        (entry.isIdle, entry.isDown, entry.since) = (true, true, wall)
+        put(entry, of: self[index].identity, into: &effects)
+    }
+}
+
+extension Keeping {
+    /// Whether Argus's metrics stand, because they are recent and of the process that runs the cluster.
+    fileprivate mutating func prefersArgus(
+        to digest: SnapshotDigest?, for span: Instant.Span, at now: Instant
+    ) -> Bool {
+        // `exec` rounds the uptime, and started the process before Argus began to count.
+        if let last = argus,
+            now - last.at > span || digest.map({ $0.uptimeSeconds + 2 < last.uptime }) == true
+        {
+            argus = nil
+        }
+        return argus != nil
+    }
+
+    /// A standby is younger than the process that it is to replace.
+    fileprivate mutating func admitsArgus(uptime: Double, at now: Instant) -> Bool {
+        guard uptime >= argus?.uptime ?? 0 else { return false }
+        argus = (now, uptime)
+        return true
+    }
+}

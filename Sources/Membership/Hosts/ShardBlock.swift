@@ -1,0 +1,43 @@
+import GossipCore
+package import Sharding
+
+/// The shards of a cluster that `exec` runs. The cluster is named after them, so the name outlives processes and hosts.
+package struct ShardBlock: Hashable, Sendable {
+    package var application: ApplicationID
+    /// Ascending.
+    package var shards: [Int]
+
+    /// `shard-3`, `shards-4-7`, or `music-shards-4-7` in a further application. Scattered shards give `shards-1_4-5`.
+    /// - Parameters:
+    ///   - size: of a full cluster. The pool's last one is named as if it were full, so that it can grow.
+    ///   - count: the size of the pool.
+    package static func identity(of shards: [Int], size: Int, count: Int, application: String) -> String {
+        var runs: [ClosedRange<Int>] = []
+        for shard in shards.sorted() {
+            runs.append(
+                runs.last?.upperBound == shard - 1 ? runs.removeLast().lowerBound...shard : shard...shard)
+        }
+        if let run = runs.first, run.upperBound == count - 1, run.lowerBound.isMultiple(of: size) {
+            runs = [run.lowerBound...run.lowerBound + size - 1]
+        }
+        let prefix = application == ShardApplication.defaultName ? "" : application + "-"
+        return prefix + (runs.joined().count == 1 ? "shard-" : "shards-")
+            + runs.map { $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound)-\($0.upperBound)" }.joined(
+                separator: "_")
+    }
+}
+
+/// `application 8 | shards: count, then each, varint`
+extension ShardBlock {
+    func write(to writer: inout PayloadWriter) {
+        writer.word64(application.number)
+        writer.shards(shards)
+    }
+
+    init?(from reader: inout PayloadReader) {
+        guard let number = reader.word64(), let shards = reader.shards(max: ClusterClaim.shardsMax) else {
+            return nil
+        }
+        self.init(application: ApplicationID(number: number), shards: shards)
+    }
+}

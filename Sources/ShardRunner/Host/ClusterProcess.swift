@@ -1,0 +1,69 @@
+import GossipCore
+import Membership
+
+/// One attempt to run a cluster, from its grant until its shards are given back. It says whether the cluster is up.
+struct ClusterProcess: Sendable {
+    /// A program that does not report counts as up after this time. Argus in it has registered by then.
+    static let trustSpan = Instant.Span.seconds(10)
+    private static let reportPatience = Instant.Span.seconds(30)
+
+    let identity: String
+    let shards: [Int]
+    var program: HostedProgram
+    /// Whether it has been up for a minute, which ends a row of failures.
+    private(set) var hasRunWell = false
+    /// Whether it is up, and nothing is about to change.
+    var isSteady: Bool { told?.state == .up && !program.runner.held.contains(where: \.isAskedToSwitch) }
+    /// Whether its program runs, or is about to.
+    var takesRoom: Bool { program.runner.outcome == nil }
+    private var told: (state: HostedCluster.State, since: Instant, hasFigures: Bool)?
+    private var due = (state: Instant.zero, figures: Instant.zero)
+    private var hasWarned = false
+
+    init(_ identity: String, shards: [Int], _ program: HostedProgram) {
+        (self.identity, self.shards, self.program) = (identity, shards, program)
+    }
+
+    /// Whether it has the right to its events.
+    var holdsCluster: Bool { told.map { $0.state != .lost } ?? false }
+
+    /// Tells the node of a change at once, and otherwise along with the beats.
+    mutating func report(figuresEvery period: Instant.Span, at now: Instant, _ outbox: inout HostOutbox) {
+        warnIfSilent(at: now, &outbox)
+        guard let state = state(at: now), let fleet = program.fleet else { return told = nil }
+        if let told, told.state == .up, now - told.since >= Runner.minute { hasRunWell = true }
+        let hasFigures = program.metrics?.figures != nil
+        let isChange = told?.state != state || state == .up && told?.hasFigures != hasFigures
+        guard isChange || state != .lost && now >= min(due.state, due.figures) else { return }
+        told = (state, told?.state == state ? told?.since ?? now : now, hasFigures)
+        due.state = now.nextMultiple(of: HeldShard.beatPeriod)
+        var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
+        if isChange || now >= due.figures {
+            cluster.figures = ProgramMetrics.heartbeat(as: identity, program.metrics, program.runner, at: now)
+            due.figures = isChange ? due.state : now.nextMultiple(of: period)
+        }
+        outbox.pending.message.clusters.append(cluster)
+    }
+
+    /// - Returns: nil while another process speaks for the cluster.
+    private func state(at now: Instant) -> HostedCluster.State? {
+        let (held, run) = (program.runner.held, program.runner.run)
+        if run?.hasSwitched == true || held.contains(where: \.grant.isStandby) { return nil }
+        if held.contains(where: { $0.isLost || $0.grant.end <= now }) { return told == nil ? nil : .lost }
+        guard let run else { return .down }
+        let isTrusted = now - run.startedAt >= Self.trustSpan
+        return held.allSatisfy { $0.health == .connected || $0.health == nil && isTrusted } ? .up : .down
+    }
+
+    private mutating func warnIfSilent(at now: Instant, _ outbox: inout HostOutbox) {
+        guard !hasWarned, !program.hasSaidHello, let run = program.runner.run, run.health?.isSilent == true,
+            now - run.startedAt >= Self.reportPatience
+        else { return }
+        hasWarned = true
+        let text = """
+            The program has reported nothing for \(Int(Self.reportPatience.seconds)) s. It hangs before its login, or lacks \
+            Rollcall's adapter. Without the adapter, it must run only the shards in SHARDS, or messages are answered several times.
+            """
+        program.carryOut([.log(.warning, text)], at: now, &outbox)
+    }
+}

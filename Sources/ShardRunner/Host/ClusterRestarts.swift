@@ -1,0 +1,71 @@
+import GossipCore
+
+/// What a host remembers of each cluster between two starts. A back-off concerns one cluster, and never the host.
+struct ClusterRestarts: Sendable {
+    struct Record: Sendable {
+        var shard: Int
+        /// Of its last process. The next one gets the same, and so the same port.
+        var index: Int
+        var starts: Int
+        /// In a row, without a minute of being up.
+        var failures = 0
+        var notBefore = Instant.zero
+        /// Whether its last program ended without a hello, so that the next one may lack the adapter too.
+        var wasSilent = false
+    }
+
+    enum Verdict: Equatable {
+        case goOn
+        /// The program has ended with 0, and is not replaced.
+        case finished
+        case giveUp(Int32)
+    }
+
+    /// After this time without an attempt here, the cluster has run elsewhere.
+    private static let memory = Instant.Span.seconds(600)
+
+    private var records: [String: Record] = [:]
+    private let restartsAlways: Bool
+
+    init(restartsAlways: Bool) { self.restartsAlways = restartsAlways }
+
+    subscript(identity: String) -> Record? { records[identity] }
+
+    /// A shard of each cluster that this host does not want now.
+    func avoided(at now: Instant) -> [Int] {
+        records.values.filter { now < $0.notBefore }.map(\.shard).sorted()
+    }
+
+    /// - Parameter mayGiveUp: false while other clusters run the same program well, so that one does not end them all.
+    mutating func onEnd(
+        of process: ClusterProcess, mayGiveUp: Bool, at now: Instant, _ log: inout RunnerOutbox
+    ) -> Verdict {
+        let (program, former) = (process.program, records[process.identity])
+        var record = Record(
+            shard: process.shards[0], index: program.index, starts: program.starts, notBefore: now)
+        record.wasSilent = !program.hasSaidHello
+        if let former, !process.hasRunWell, now - former.notBefore < Self.memory {
+            record.failures = former.failures
+        }
+        defer { records[process.identity] = record }
+        switch program.runner.outcome {
+        case .lost, nil: break
+        case .lostOffline: record.notBefore = now + Runner.spareHeadStart
+        case .exited(let code, let span):
+            let isWanted = code == 0 && restartsAlways
+            guard isWanted || program.runner.isFailure(code) else {
+                return code == 0 ? .finished : .giveUp(code)
+            }
+            record.failures += 1
+            if mayGiveUp, code == Runner.notFound { return .giveUp(code) }
+            if mayGiveUp, !isWanted, span <= Runner.minute, record.failures >= Runner.failuresMax {
+                log.logGivingUp(after: record.failures)
+                return .giveUp(code)
+            }
+            let seconds = record.failures == 1 ? 0 : Runner.pauseSeconds(after: record.failures)
+            record.notBefore = now + .seconds(seconds)
+            log.logRestart(after: code, inSeconds: seconds)
+        }
+        return .goOn
+    }
+}

@@ -1,0 +1,235 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// The clusters of an `exec` with `--processes`: it claims them while it has room, and runs a process for each.
+struct HostClusters: Sendable {
+    private enum Phase: Equatable {
+        case running
+        case ending(code: Int32)
+        case ended
+    }
+
+    /// The `ProcessID` of the requests that belong to no process.
+    private static let own = 0
+
+    private let settings: Host.Settings
+    private let host: UInt64
+    private var phase = Phase.running
+    private var processes: [ClusterProcess] = []
+    private var lastID = own
+    private var share: HostShare
+    private var intake = ClusterIntake()
+    private var restarts: ClusterRestarts
+    private var facts: HostFacts?
+    private var fleet: String?
+    private var factsDueAt = Instant.zero
+    private var hasToldName = false
+    /// The indexes whose programs have ended with 0. Each costs the room for one process.
+    private var finished: Set<Int> = []
+    /// The sessions of ended programs that no coordinator has taken back yet.
+    private var unreturned: [(session: String, dueAt: Instant)] = []
+    /// Whether any program has said hello, and whether any has reported at all.
+    private var hasAdapter = false
+    private var expectsReports = false
+    private var status: [Int] = []
+
+    init(_ settings: Host.Settings, _ limit: HostShare.Limit, host: UInt64) {
+        (self.settings, self.host, fleet) = (settings, host, settings.fleet)
+        share = HostShare(limit, shardsEach: settings.runner.shardsMax)
+        restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
+    }
+
+    var isCalm: Bool { processes.indices.allSatisfy { processes[$0].isSteady } }
+
+    mutating func handle(_ event: Host.Event, at now: Instant, _ outbox: inout HostOutbox) {
+        guard phase != .ended else { return }
+        switch event {
+        case .tick: for place in processes.indices { hand(.tick, to: place, at: now, &outbox) }
+        case .end: end(code: 0, at: now, &outbox)
+        case .signal(let number):
+            for place in processes.indices { hand(.signal(number), to: place, at: now, &outbox) }
+        case .program(let id, let input):
+            if let place = place(of: id) { hand(input, to: place, at: now, &outbox) }
+            if case .messages = input { return }
+        case .usage(let id, let usage):
+            if let place = place(of: id) { processes[place].program.metrics?.measure(usage, at: now) }
+            return
+        case .replies(let replies, let facts):
+            if let facts { take(facts, &outbox) }
+            for reply in replies { take(reply, at: now, &outbox) }
+        }
+        advance(at: now, &outbox)
+    }
+
+    private func place(of id: Host.ProcessID) -> Int? {
+        processes.indices.first { processes[$0].program.id == id }
+    }
+
+    private var running: Int { processes.indices.count { processes[$0].takesRoom } }
+    private var room: Int { share.capacity(running: running + finished.count) - running - finished.count }
+
+    // MARK: The node
+
+    private mutating func take(_ facts: HostFacts, _ outbox: inout HostOutbox) {
+        (self.facts, fleet) = (facts, fleet ?? (facts.fleet.isEmpty ? nil : facts.fleet))
+        for place in processes.indices where processes[place].program.fleet == nil {
+            processes[place].program.fleet = fleet
+        }
+        intake.grantsClusters = facts.grantsClusters
+        share.take(facts)
+        guard !exchange(&hasToldName, with: true) else { return }
+        (outbox.pending.message.startedAs, outbox.wantsFacts) = (settings.name, true)
+    }
+
+    private mutating func take(_ reply: NodeReply, at now: Instant, _ outbox: inout HostOutbox) {
+        let id = reply.call.id
+        share.take(reply.answer, at: now)
+        if case .disconnect(let session) = reply.call.request {
+            if case .refused(let refusal) = reply.answer, refusal.isOfNode {
+                unreturned.append((session, now.nextMultiple(of: .seconds(1))))
+            } else {
+                intake.hurry()
+            }
+        }
+        if let place = place(of: id.process) {
+            if !reply.lifelines.isEmpty, processes[place].takesRoom {
+                outbox.effects.append(.tie(id.process, lifelines: reply.lifelines))
+            }
+            hand(.answer(id.request, reply.answer), to: place, at: now, &outbox)
+        } else if id.process == Self.own, let cluster = intake.take(reply.answer, to: id.request, at: now) {
+            outbox.effects.append(.tie(lastID + 1, lifelines: reply.lifelines))
+            begin(cluster, at: now, &outbox)
+        }
+    }
+
+    private mutating func advance(at now: Instant, _ outbox: inout HostOutbox) {
+        while let cluster = intake.gathered(size: settings.runner.shardsMax, at: now) {
+            begin(cluster, at: now, &outbox)
+        }
+        processes.removeAll { $0.program.runner.hasEnded }
+        if running == 0, room <= 0 { end(code: 0, at: now, &outbox) }
+        if let claim = claim(at: now) { intake.ask(claim, at: now) }
+        for (session, dueAt) in unreturned where dueAt <= now {
+            _ = intake.outbox.ask(.disconnect(session: session))
+        }
+        unreturned.removeAll { $0.dueAt <= now }
+        for action in exchange(&intake.outbox.actions, with: []) {
+            if case .log(let severity, let text) = action { outbox.effects.append(.log(severity, text)) }
+            guard case .ask(let id, let request) = action else { continue }
+            outbox.ask(NodeCall(id: .init(process: Self.own, request: id), request: request, sender: sender))
+        }
+        outbox.pending.message.looks = share.doubtsSize
+        if now >= factsDueAt, share.doubtsSize || !intake.grantsClusters {
+            (outbox.wantsFacts, factsDueAt) = (true, now.nextMultiple(of: .seconds(1)))
+        }
+        if exchange(&status, with: [running, max(room, 0)]) != status {
+            outbox.effects.append(.status("Processes: \(status[0]). Room for \(status[1]) more."))
+        }
+        if case .ending(let code) = phase, processes.isEmpty, intake.isIdle {
+            phase = .ended
+            outbox.effects.append(.exit(code))
+        }
+    }
+
+    private var isElastic: Bool { if case .automatic = share.limit { true } else { false } }
+
+    private var sender: NodeCall.Sender {
+        var sender = NodeCall.Sender()
+        let name = String(host, radix: 36)
+        (sender.cluster, sender.process, sender.wantsShortLease, sender.isElastic) = (
+            name, name, true, isElastic
+        )
+        return sender
+    }
+
+    private func claim(at now: Instant) -> ClusterClaim? {
+        var (holding, load) = (0, 0)
+        for place in processes.indices where processes[place].takesRoom {
+            // A claim would take the lapsed lease from the process that is about to renew it.
+            if processes[place].program.runner.held.contains(where: { !$0.isLost && $0.grant.end <= now }) {
+                return nil
+            }
+            if processes[place].holdsCluster {
+                (holding, load) = (holding + 1, load + processes[place].shards.count)
+            }
+        }
+        guard phase == .running, room > 0, share.mayAsk(running: holding, at: now) else { return nil }
+        var claim = ClusterClaim(host: host, size: settings.runner.shardsMax, room: room)
+        (claim.load, claim.avoided) = (load, restarts.avoided(at: now))
+        claim.abilities = [
+            .succeed, .shortLease, isElastic ? .multiply : [],
+            share.isFull(running: holding) ? .lastResort : [],
+        ]
+        return claim
+    }
+
+    // MARK: Processes
+
+    private mutating func begin(_ cluster: ClusterIntake.Cluster, at now: Instant, _ outbox: inout HostOutbox)
+    {
+        let (shards, first) = (cluster.grants.map(\.shard), cluster.grants[0])
+        let identity = ShardBlock.identity(
+            of: shards, size: settings.runner.shardsMax, count: first.shards,
+            application: facts?.application ?? ShardApplication.defaultName)
+        let (record, isWanted) = (restarts[identity], phase == .running && room > 0)
+        var runner = Runner(
+            settings.runner, cluster: cluster.grants, expectsReports: expectsReports || cluster.expectsReports
+        )
+        if let record, !first.isStandby { runner.notBefore = record.notBefore }
+        let taken = finished.union(processes.filter(\.takesRoom).map(\.program.index))
+        let index = ([record?.index ?? 0] + (0...taken.count)).first { !taken.contains($0) } ?? 0
+        lastID += 1
+        var program = HostedProgram(
+            lastID, runner, cluster: identity, index: index, starts: record?.starts ?? 0, settings, host: host
+        )
+        program.fleet = fleet
+        processes.append(ClusterProcess(identity, shards: shards, program))
+        hand(isWanted ? .tick : .end, to: processes.count - 1, at: now, &outbox)
+    }
+
+    private mutating func hand(
+        _ input: Runner.Input, to place: Int, at now: Instant, _ outbox: inout HostOutbox
+    ) {
+        let tookRoom = processes[place].takesRoom
+        if tookRoom, processes[place].program.metrics == nil {
+            processes[place].program.runner.mayStartEarly = mayStartEarly(place)
+        }
+        processes[place].program.handle(input, at: now, &outbox)
+        hasAdapter = hasAdapter || processes[place].program.hasSaidHello
+        expectsReports = expectsReports || processes[place].program.runner.run?.health?.hasNotified == true
+        processes[place].report(figuresEvery: facts?.figurePeriod ?? HeldShard.beatPeriod, at: now, &outbox)
+        if tookRoom, !processes[place].takesRoom, phase == .running { onEnd(of: place, at: now, &outbox) }
+    }
+
+    /// A program with an adapter asks for each turn, and needs none to start. A new version may lack the adapter, so only one
+    /// program at a time gets that credit.
+    private func mayStartEarly(_ place: Int) -> Bool {
+        hasAdapter && restarts[processes[place].identity]?.wasSilent != true
+            && !processes.contains {
+                $0.program.metrics != nil && $0.program.runner.mayStartEarly && !$0.program.hasSaidHello
+            }
+    }
+
+    private mutating func onEnd(of place: Int, at now: Instant, _ outbox: inout HostOutbox) {
+        var log = RunnerOutbox()
+        let mayGiveUp = !processes.contains { now - ($0.program.metrics?.startedAt ?? now) > Runner.minute }
+        let verdict = restarts.onEnd(of: processes[place], mayGiveUp: mayGiveUp, at: now, &log)
+        if verdict == .finished {
+            finished.insert(processes[place].program.index)
+            log.log(
+                .notice,
+                "The program ended with 0, so this host runs one process less. `--restart always` starts it again."
+            )
+        }
+        processes[place].program.carryOut(log.actions, at: now, &outbox)
+        if case .giveUp(let code) = verdict { end(code: code, at: now, &outbox) }
+    }
+
+    private mutating func end(code: Int32, at now: Instant, _ outbox: inout HostOutbox) {
+        guard phase == .running else { return }
+        phase = .ending(code: code)
+        if running > 0 { outbox.effects.append(.log(.info, "Stopping all programs")) }
+        for place in processes.indices { hand(.end, to: place, at: now, &outbox) }
+    }
+}

@@ -1,0 +1,73 @@
+package import GossipCore
+package import Membership
+
+// What passes between a `Host` and its driver.
+extension Host {
+    package struct Settings: Sendable {
+        package var runner: Runner.Settings
+        /// nil without `--processes`.
+        package var limit: HostShare.Limit?
+        /// Of the host; without `--processes`, of its one cluster.
+        package var name: String
+        package var instance: String?
+        /// nil for the region of the first node that answers. So another node's region does not renumber the clusters.
+        package var fleet: String?
+        /// Whether Argus in a program without `--processes` would report as `name`.
+        package var isNameShared = false
+        /// Discord's global limit, if it is to be shared.
+        package var restLimit: Int?
+
+        package init(_ runner: Runner.Settings, limit: HostShare.Limit?, name: String) {
+            (self.runner, self.limit, self.name) = (runner, limit, name)
+        }
+    }
+
+    /// Names a runner and its program. No number is used twice.
+    package typealias ProcessID = Int
+
+    package enum Event: Sendable {
+        /// Due at `nextTick`.
+        case tick
+        /// Somebody wants the programs and `exec` to end.
+        case end
+        /// A signal for all programs.
+        case signal(Int32)
+        case program(ProcessID, Runner.Input)
+        case usage(ProcessID, ProcessTable.Usage)
+        /// Follows each `ask`, `exchange` and `report` exactly once, with a reply for each call.
+        case replies([NodeReply], HostFacts?)
+    }
+
+    package enum Effect: Sendable {
+        /// A request of docs/bots.md.
+        case ask(NodeCall)
+        case exchange(NodeExchange)
+        /// `POST /place`, for the program of an `exec` without `--processes`.
+        case report(body: [UInt8], fleet: String?)
+        /// `Runner.Input.started` or `exited` has to follow at once.
+        case start(ProcessID, Launch)
+        /// Move the end of a running program.
+        case allow(ProcessID, until: Instant)
+        case signal(ProcessID, Int32)
+        case tell(ProcessID, ChannelNews)
+        case tie(ProcessID, lifelines: [String])
+        case cutLifelines(ProcessID)
+        case log(Runner.Severity, String)
+        /// For the service manager.
+        case status(String)
+        /// The last effect.
+        case exit(Int32)
+    }
+
+    package struct Launch: Sendable {
+        /// The identity of its cluster; nil without `--processes`.
+        package var cluster: String?
+        package var fleet: String?
+        /// No other program of this host has it at the same time.
+        package var index: Int
+        package var grants: [ShardGrant]
+        /// The guard sends SIGTERM this long before `until`, and SIGKILL then.
+        package var patience: Instant.Span
+        package var until: Instant
+    }
+}

@@ -1,0 +1,29 @@
+import GossipCore
+import Membership
+
+/// Collects the effects of one event, and puts the requests that can travel together into one exchange.
+struct HostOutbox: Sendable {
+    var effects: [Host.Effect] = []
+    var pending = NodeExchange()
+    /// Whether the exchange leaves even if it is empty, for the facts in its answer.
+    var wantsFacts = false
+    private let isBatching: Bool
+
+    init(isBatching: Bool) { self.isBatching = isBatching }
+
+    mutating func ask(_ call: NodeCall) {
+        guard isBatching, let request = call.hostRequest else { return effects.append(.ask(call)) }
+        guard call.request.isClaim else { return pending.add(call, as: request) }
+        // In a resize, its answer takes seconds. No beat may wait for that.
+        var claim = NodeExchange()
+        claim.add(call, as: request)
+        effects.append(.exchange(claim))
+    }
+
+    mutating func take() -> [Host.Effect] {
+        if exchange(&wantsFacts, with: false) || !pending.calls.isEmpty || !pending.message.clusters.isEmpty {
+            effects.append(.exchange(exchange(&pending, with: NodeExchange())))
+        }
+        return exchange(&effects, with: [])
+    }
+}

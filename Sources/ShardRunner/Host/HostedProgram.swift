@@ -1,0 +1,112 @@
+import GossipCore
+import Sharding
+
+/// A runner as its host sees it: with a name, figures, and actions that become the host's effects.
+struct HostedProgram: Sendable {
+    let id: Host.ProcessID
+    let index: Int
+    var runner: Runner
+    var fleet: String?
+    /// nil while no program runs.
+    var metrics: ProgramMetrics?
+    /// Of its cluster on this host.
+    private(set) var starts: Int
+    private(set) var hasSaidHello = false
+    /// nil without `--processes`.
+    private let cluster: String?
+    private let restLimit: Int?
+    /// `ClusterClaim.host`.
+    private let host: UInt64
+    private var sender = NodeCall.Sender()
+    private var rounds = 0
+    /// What all of its beats have in common.
+    private var common = SessionReport()
+
+    init(
+        _ id: Host.ProcessID, _ runner: Runner, cluster: String?, index: Int = 0, starts: Int = 0,
+        _ settings: Host.Settings, host: UInt64
+    ) {
+        (self.id, self.runner, self.cluster, self.index, self.starts) = (id, runner, cluster, index, starts)
+        (self.host, restLimit, fleet) = (host, settings.restLimit, settings.fleet)
+        (sender.cluster, sender.instance) = (
+            cluster ?? settings.name, cluster == nil ? settings.instance : nil
+        )
+        sender.wantsShortLease = settings.runner.wantsShortLease || cluster != nil
+        common.cluster = Shards.hash(cluster)
+        beginRound()
+    }
+
+    private mutating func beginRound() {
+        rounds += 1
+        let name = "\(String(host, radix: 36))-\(id)-\(rounds)"
+        (sender.process, common.process) = (name, Shards.tag(name))
+    }
+
+    mutating func handle(_ input: Runner.Input, at now: Instant, _ outbox: inout HostOutbox) {
+        if case .exited = input { metrics = nil }
+        if case .messages(let messages) = input {
+            for message in messages {
+                if case .hello = message { hasSaidHello = true }
+                if case .figures(let figures) = message { metrics?.take(figures) }
+            }
+        }
+        carryOut(runner.handle(input, at: now), at: now, &outbox)
+    }
+
+    mutating func carryOut(_ actions: [Runner.Action], at now: Instant, _ outbox: inout HostOutbox) {
+        for action in actions {
+            switch action {
+            case .ask(let number, let request): outbox.ask(call(number, request))
+            case .start(let grants, let patience, let until):
+                (metrics, starts) = (ProgramMetrics(on: grants, restarts: starts, at: now), starts + 1)
+                let launch = Host.Launch(
+                    cluster: cluster, fleet: fleet, index: index, grants: grants, patience: patience,
+                    until: until)
+                outbox.effects.append(.start(id, launch))
+            case .allow(let end): outbox.effects.append(.allow(id, until: end))
+            case .signal(let number): outbox.effects.append(.signal(id, number))
+            case .tell(let news): outbox.effects.append(.tell(id, news))
+            case .cutLifelines:
+                beginRound()
+                outbox.effects.append(.cutLifelines(id))
+            case .log(let severity, let text):
+                outbox.effects.append(.log(severity, (cluster.map { "[\($0)] " } ?? "") + text))
+            case .status(let text): if cluster == nil { outbox.effects.append(.status(text)) }
+            case .exit(let code): outbox.effects.append(.exit(code))
+            }
+        }
+    }
+
+    private func call(_ number: RequestID, _ request: NodeRequest) -> NodeCall {
+        var (sender, report) = (sender, common)
+        sender.hasCrashed = runner.hasCrashed
+        if case .beat(let session, let health, _, let gate) = request {
+            (report.gateway, report.hasGate, report.loadingGuilds) = (
+                health?.reported, gate.hasGate, gate.loadingGuilds
+            )
+            if var terms = gate.standby.map({ StandbyReport(shards: $0.shards) }) {
+                (terms.instance, terms.cluster, terms.wantsShortLease) = (
+                    host, common.cluster, sender.wantsShortLease
+                )
+                report.standby = terms
+            }
+            if let restLimit, let demand = runner.restDemand {
+                report.rest = RestDemand(limit: UInt64(restLimit), demand: UInt64(demand))
+            }
+            metrics?.fill(&report, of: session)
+        }
+        return NodeCall(
+            id: .init(process: id, request: number), request: request, sender: sender, report: report)
+    }
+}
+
+extension ProgramHealth.State {
+    fileprivate var reported: GatewayState {
+        switch self {
+        case .starting: .starting
+        case .connected: .connected
+        case .disconnected(let code): .disconnected(code.flatMap { CloseCode(UInt64(clamping: $0)) })
+        case .hung(let seconds): .hung(seconds: UInt16(clamping: seconds))
+        }
+    }
+}

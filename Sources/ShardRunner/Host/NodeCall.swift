@@ -1,0 +1,132 @@
+package import GossipCore
+package import Membership
+package import Sharding
+
+/// A request to the node, with all that is said of its sender.
+package struct NodeCall: Sendable {
+    package struct ID: Hashable, Sendable {
+        var process: Host.ProcessID
+        var request: RequestID
+    }
+
+    /// The headers of docs/bots.md.
+    package struct Sender: Sendable {
+        package var instance: String?
+        package var cluster: String?
+        /// Tells this round of the program from all others: its shards are given back together.
+        package var process: String?
+        /// `Runner.hasCrashed`.
+        package var hasCrashed = false
+        package var wantsShortLease = false
+        /// Whether the host offers more room when the pool grows.
+        package var isElastic = false
+
+        package init() {}
+    }
+
+    package let id: ID
+    package let request: NodeRequest
+    package let sender: Sender
+    /// All of a beat.
+    package var report = SessionReport()
+
+    /// nil for a request that needs a route of its own. The answer to an identify can take 45 s.
+    var hostRequest: HostRequest? {
+        switch request {
+        case .claim(let claim): .claim(claim)
+        case .beat(let session, _, _, _): SessionID(session).map { .beat($0, report) }
+        case .disconnect(let session): SessionID(session).map { .disconnect($0) }
+        case .switchOver(let session, let time): SessionID(session).map { .switchOver($0, from: time) }
+        case .connect, .identify, .turn: nil
+        }
+    }
+}
+
+package struct NodeReply: Sendable {
+    let call: NodeCall
+    package let answer: NodeAnswer
+    /// The values of `Rollcall-Lifeline`.
+    let lifelines: [String]
+
+    package init(to call: NodeCall, _ answer: NodeAnswer, lifelines: [String] = []) {
+        (self.call, self.answer, self.lifelines) = (call, answer, lifelines)
+    }
+}
+
+/// Calls that travel in one `HostMessage`.
+package struct NodeExchange: Sendable {
+    /// A node answers within 3 s.
+    package static let timeout = Instant.Span.seconds(4)
+
+    package private(set) var calls: [NodeCall] = []
+    package var message = HostMessage()
+
+    mutating func add(_ call: NodeCall, as request: HostRequest) {
+        calls.append(call)
+        message.requests.append(request)
+    }
+
+    /// - Parameters:
+    ///   - sentAt: leases count from here, because the answer may be read much later than it was given.
+    ///   - isLocal: whether the node is on this host.
+    package func event(for reply: HostReply, sentAt: Instant, isLocal: Bool) -> Host.Event {
+        guard reply.items.count == calls.count else { return event(for: .unexpected) }
+        let replies = zip(calls, reply.items).map { call, item in
+            let answer = NodeAnswer(
+                item.answer, sentAt: sentAt,
+                isHostDrained: isLocal && reply.facts.isDrained && call.request.isClaim)
+            return NodeReply(to: call, answer, lifelines: item.lifelines)
+        }
+        return .replies(replies, reply.facts)
+    }
+
+    package func event(for refusal: ShardRefusal) -> Host.Event {
+        .replies(calls.map { NodeReply(to: $0, .refused(refusal)) }, nil)
+    }
+}
+
+extension NodeRequest {
+    package var isClaim: Bool { if case .claim = self { true } else { false } }
+}
+
+extension ShardRefusal {
+    package static let unexpected = ShardRefusal(status: 200, text: "it sent an unexpected answer")
+}
+
+extension NodeAnswer {
+    package init(_ answer: ShardAnswer, sentAt: Instant, isHostDrained: Bool = false) {
+        func grant(
+            _ session: SessionID, of shards: Int, _ promise: Instant.Span, isShort: Bool, isStandby: Bool
+        ) -> ShardGrant {
+            var grant = ShardGrant(
+                session: session.description, shard: session.shard, shards: shards, end: sentAt + promise,
+                span: promise)
+            (grant.hold, grant.isStandby) = (
+                isShort && promise == ShortLease.promise ? ShortLease.lapse : .zero, isStandby
+            )
+            return grant
+        }
+        switch answer {
+        case .connected(let session, _, let shards, _, let promise, _, let isStandby):
+            self = .granted(grant(session, of: shards, promise, isShort: false, isStandby: isStandby))
+        case .claimed(let cluster):
+            let promise = Instant.Span.milliseconds(Int(cluster.promiseMilliseconds))
+            let grants = cluster.sessions.map {
+                grant($0, of: cluster.shards, promise, isShort: cluster.isShort, isStandby: cluster.isStandby)
+            }
+            self = .claimed(grants, expectsReports: cluster.expectsReports)
+        case .renewed(let promise, let order, let share):
+            let mustLeave = if case .leave = order { true } else { false }
+            self = .renewed(
+                until: sentAt + promise, isAskedToLeave: mustLeave, restShare: share.map { Double($0) / 100 },
+                order: order)
+        case .done, .permit, .resize: self = .done
+        case .unavailable(let seconds):
+            self = .refused(
+                ShardRefusal(
+                    status: 503, text: "", retryAfter: .seconds(seconds), isHostDrained: isHostDrained))
+        case .notFound: self = .refused(ShardRefusal(status: 404, text: ""))
+        case .noShards: self = .refused(ShardRefusal(status: 401, text: ""))
+        }
+    }
+}

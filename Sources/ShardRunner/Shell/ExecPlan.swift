@@ -1,0 +1,40 @@
+package import Membership
+
+/// What `exec` runs, as its flags and its environment say.
+package protocol ExecPlan: Sendable {
+    var command: [String] { get }
+    /// That of `exec` itself.
+    var environment: [String: String] { get }
+    var check: HealthCheck.Target? { get }
+    var node: any NodeLink { get }
+
+    /// Takes the name of the next process.
+    func name(after former: ProcessName?) -> ProcessName
+    func settings(firstName: ProcessName) -> Host.Settings
+    func environment(of launch: Host.Launch, named name: ProcessName) -> [String: String]
+    /// Is called once a minute.
+    func releaseMemory()
+}
+
+/// The way to the nodes. Each request ends with a result, if only by a timeout.
+package protocol NodeLink: Sendable {
+    func ask(_ call: NodeCall) async -> NodeReply
+    func send(_ exchange: NodeExchange) async -> Host.Event
+    func report(_ body: [UInt8], fleet: String?) async -> HostFacts?
+
+    /// Changes when another node is asked.
+    var chosenNode: Int { get }
+    /// Joins a program's connection for calls with one to that node, for as long as the result is kept.
+    func relay(_ descriptor: Int32) -> AnyObject
+}
+
+/// A node that runs as a child of `member-agent start`.
+package protocol OwnNode: AnyObject {
+    /// Whether it knows the number of shards.
+    var isReady: Bool { get }
+    /// Starts the node, and again after it has ended.
+    /// - Returns: false if it has never become ready, and will not.
+    func poll(_ exits: [ChildProcesses.Exit], among children: ChildProcesses) -> Bool
+    /// - Returns: whether the node has ended.
+    func stop() -> Bool
+}

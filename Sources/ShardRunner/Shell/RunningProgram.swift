@@ -1,0 +1,86 @@
+import GossipCore
+import GossipRuntime
+
+/// The processes of one run of the program, with its channel, its `NOTIFY_SOCKET` and its health check.
+final class RunningProgram {
+    let program: GuardedProgram
+    let channel: ChannelSocket?
+    private let directory: SocketDirectory?
+    private let socket: NotifySocket?
+    private let check: HealthCheck?
+    private let node: any NodeLink
+    /// Whether the guard has closed its socket, so that its exit is about to be seen.
+    private var isEnding = false
+    /// The newest ones. A program needs one at a time.
+    private var relays: [(node: Int, relay: AnyObject)] = []
+
+    /// How many ticks' worth of lines are still read after the exit. The last one may have a close code.
+    private static let lastReads = 10
+    private static let relaysMax = 8
+
+    var canNotify: Bool { socket != nil }
+
+    /// Those that become readable when the program speaks or ends.
+    private(set) var descriptors: [Int32] = []
+    /// How soon to poll again even without input; nil if there is no hurry.
+    private(set) var patience: Instant.Span? = .zero
+
+    init(
+        _ launch: Host.Launch, named name: ProcessName, _ plan: any ExecPlan, watchdog: Instant.Span,
+        lifelines: Lifelines, among children: ChildProcesses
+    ) throws(Failure) {
+        var environment = plan.environment(of: launch, named: name)
+        var directory: SocketDirectory?
+        // A container with a read-only root still has `/dev/shm`.
+        for parent in [environment["TMPDIR"] ?? "", "/tmp", "/dev/shm"]
+        where directory == nil && parent.hasPrefix("/") {
+            directory = SocketDirectory(in: parent)
+        }
+        (self.directory, node) = (directory, plan.node)
+        socket = directory.flatMap { try? NotifySocket(in: $0) }
+        channel = directory.flatMap { ChannelSocket(in: $0) }
+        environment[ServiceManager.variable] = socket?.path
+        environment[ChannelSocket.variable] = channel?.path
+        environment["WATCHDOG_USEC"] = socket == nil ? nil : "\(watchdog.nanoseconds / 1_000)"
+        environment["WATCHDOG_PID"] = nil
+        check = plan.check.map { HealthCheck($0, timeout: watchdog, environment: environment) }
+        program = try GuardedProgram(
+            plan.command, environment, patience: launch.patience, until: launch.until, lifelines: lifelines,
+            name: launch.cluster, among: children)
+    }
+
+    /// What has happened since the last call. An exit comes last, after all that the program said.
+    /// - Parameter ready: the descriptors with input.
+    func poll(_ exits: [ChildProcesses.Exit], ready: Set<Int32>, at now: Instant) -> [Runner.Input] {
+        isEnding = isEnding || program.hasStarted && ready.contains(program.socket)
+        let code = program.poll(exits)
+        for exit in exits { check?.onChildExit(exit.process, code: exit.code) }
+        // Calls come to the node at which the program's shards beat.
+        relays.removeAll { $0.node != node.chosenNode }
+        var inputs: [Runner.Input] = []
+        if code != nil || patience != nil || descriptors.contains(where: ready.contains) {
+            inputs = listen(isLast: code != nil)
+        }
+        if let result = check?.poll(at: now) { inputs.append(.checked(result)) }
+        if let code { inputs.append(.exited(code)) }
+        return inputs
+    }
+
+    private func listen(isLast: Bool) -> [Runner.Input] {
+        var inputs = (socket?.receive() ?? []).map { Runner.Input.notification($0) }
+        // A program that floods its socket is heard once a tick.
+        let hasNotified = !inputs.isEmpty
+        for _ in 0..<(isLast ? Self.lastReads : 1) {
+            guard let (messages, hasEnded, forCalls) = channel?.poll(isLast: isLast) else { break }
+            relays = (relays + forCalls.map { (node.chosenNode, node.relay($0)) }).suffix(Self.relaysMax)
+            if !messages.isEmpty { inputs.append(.messages(messages)) }
+            if hasEnded { inputs.append(.channelEnded) }
+        }
+        descriptors =
+            [isEnding ? nil : program.socket, hasNotified ? nil : socket?.descriptor].compactMap(\.self)
+            + (channel?.descriptors ?? [])
+        patience =
+            isEnding ? .milliseconds(2) : hasNotified || channel?.hasBacklog == true ? Runner.tickPeriod : nil
+        return inputs
+    }
+}

@@ -1,0 +1,157 @@
+import Dispatch
+import GossipCore
+import GossipRuntime
+import Logging
+import UnixSignals
+
+/// Drives a `Host` with the real clock, node, signals and processes. It decides nothing.
+package final class Supervisor {
+    private let plan: any ExecPlan
+    private let settings: Host.Settings
+    private let inbox: EventInbox
+    private let log = Logger(label: "member-agent")
+    private let children = ChildProcesses()
+    private var host: Host
+    private var service: ServiceManager
+    private var programs: [Host.ProcessID: RunningProgram] = [:]
+    private var lifelines: [Host.ProcessID: Lifelines] = [:]
+    /// By `Host.Launch.index`.
+    private var names: [ProcessName]
+    private var exitCode: Int32?
+    private var measuredAt = Instant.zero
+    private var releasedAt = Clocks.monotonic()
+
+    private static let measurePeriod = Instant.Span.seconds(15)
+    private static let releasePeriod = Instant.Span.seconds(60)
+
+    /// - Parameter node: makes the node of `member-agent start`. The programs wait for it.
+    /// - Returns: the exit code of a program that has made `exec` end; otherwise 0.
+    package static func run(_ plan: any ExecPlan, beside node: @escaping @Sendable () -> (any OwnNode)?)
+        async throws -> Int32
+    {
+        let inbox = try EventInbox()
+        let signals = await UnixSignalsSequence(
+            trapping: .sigterm, .sigint, .sigquit, .sighup, .sigusr1, .sigusr2)
+        Task {
+            for await signal in signals {
+                inbox.post([.sigterm, .sigint, .sigquit].contains(signal) ? .end : .signal(signal.rawValue))
+            }
+        }
+        return await withCheckedContinuation { continuation in
+            DispatchQueue(label: "exec").async {
+                continuation.resume(returning: Supervisor(plan, inbox).run(beside: node()))
+            }
+        }
+    }
+
+    private init(_ plan: any ExecPlan, _ inbox: EventInbox) {
+        (self.plan, self.inbox, names) = (plan, inbox, [plan.name(after: nil)])
+        settings = plan.settings(firstName: names[0])
+        host = Host(settings, run: .random(in: 0 ... .max))
+        service = ServiceManager(plan.environment)
+    }
+
+    private func run(beside node: (any OwnNode)?) -> Int32 {
+        while exitCode == nil, node?.isReady == false { attend(node) }
+        // Each would take the other's clusters for those of its own former run.
+        if exitCode == nil, settings.limit != nil, names[0].index != 0 {
+            log.error(
+                "Another `exec` on this host has the same name. Give one of them an --instance of its own.")
+            exitCode = 1
+        }
+        while exitCode == nil { step(beside: node) }
+        while node?.stop() == false { attend(node) }
+        return exitCode ?? 0
+    }
+
+    /// A step in which no program runs.
+    private func attend(_ node: (any OwnNode)?) {
+        service.feedWatchdog(at: Clocks.monotonic())
+        if node?.poll(children.reap(), among: children) == false { exitCode = exitCode ?? 1 }
+        for case .end in inbox.wait(for: [], atMost: Runner.tickPeriod).events { exitCode = exitCode ?? 0 }
+    }
+
+    private func step(beside node: (any OwnNode)?) {
+        let (due, patience) = (
+            host.nextTick, programs.values.lazy.compactMap(\.patience).min() ?? .seconds(1)
+        )
+        let (events, ready) = inbox.wait(
+            for: programs.values.flatMap(\.descriptors), atMost: min(due - Clocks.monotonic(), patience))
+        let (now, exits) = (Clocks.monotonic(), children.reap())
+        _ = node?.poll(exits, among: children)
+        for (id, program) in programs {
+            for input in program.poll(exits, ready: ready, at: now) { handle(.program(id, input)) }
+        }
+        for event in events { handle(event) }
+        guard now >= due else { return }
+        handle(.tick)
+        service.feedWatchdog(at: now)
+        if now - measuredAt >= Self.measurePeriod, !programs.isEmpty {
+            let table = ProcessTable()
+            for (id, running) in programs { handle(.usage(id, running.program.usage(in: table))) }
+            measuredAt = now
+        }
+        if now - releasedAt >= Self.releasePeriod {
+            plan.releaseMemory()
+            releasedAt = now
+        }
+    }
+
+    private func handle(_ event: Host.Event) {
+        if case .program(let id, .exited) = event { programs[id] = nil }
+        for next in host.handle(event, at: Clocks.monotonic()).compactMap(carryOut) { handle(next) }
+    }
+
+    /// - Returns: an event that follows at once.
+    private func carryOut(_ effect: Host.Effect) -> Host.Event? {
+        switch effect {
+        case .ask(let call): request { .replies([await $0.ask(call)], nil) }
+        case .exchange(let exchange): request { await $0.send(exchange) }
+        case .report(let body, let fleet): request { .replies([], await $0.report(body, fleet: fleet)) }
+        case .start(let id, let launch): return .program(id, start(id, launch))
+        case .allow(let id, let end): programs[id]?.program.run(until: end)
+        case .signal(let id, let number): programs[id]?.program.send(number)
+        case .tell(let id, let news): programs[id]?.channel?.tellOwner(news)
+        case .tie(let id, let offers): for offer in offers { lifelines(of: id)?.tie(offer) }
+        case .cutLifelines(let id): lifelines.removeValue(forKey: id)?.cut()
+        case .log(.info, let text): log.info("\(text)")
+        case .log(.notice, let text): log.notice("\(text)")
+        case .log(.warning, let text): log.warning("\(text)")
+        case .log(.error, let text): log.error("\(text)")
+        case .status(let text): service.tell(text)
+        case .exit(let code): exitCode = code
+        }
+        return nil
+    }
+
+    private func request(_ body: @escaping @Sendable (any NodeLink) async -> Host.Event) {
+        Task { [inbox, node = plan.node] in inbox.post(await body(node)) }
+    }
+
+    private func lifelines(of id: Host.ProcessID) -> Lifelines? {
+        if lifelines[id] == nil { lifelines[id] = Lifelines() }
+        return lifelines[id]
+    }
+
+    private func start(_ id: Host.ProcessID, _ launch: Host.Launch) -> Runner.Input {
+        while names.count <= launch.index { names.append(plan.name(after: names.last)) }
+        do {
+            // A lifeline that the program has not inherited would close while it runs.
+            guard let lifelines = lifelines(of: id) else {
+                throw Failure.failed("Cannot start a process: too many open files.")
+            }
+            let program = try RunningProgram(
+                launch, named: names[launch.index], plan, watchdog: settings.runner.watchdog,
+                lifelines: lifelines, among: children)
+            if !program.canNotify {
+                log.warning(
+                    "Cannot create NOTIFY_SOCKET for the program. Set TMPDIR to a writable directory.")
+            }
+            programs[id] = program
+            return .started(canNotify: program.canNotify)
+        } catch {
+            log.error("\(error)")
+            return .exited(1)
+        }
+    }
+}

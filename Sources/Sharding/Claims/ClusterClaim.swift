@@ -1,0 +1,106 @@
+import GossipCore
+
+/// A host's request for one more cluster: a block of shards that is granted, and ends, as a whole (docs/clusters.md).
+package struct ClusterClaim: Hashable, Sendable {
+    package static let shardsMax = IdentifyTurn.othersMax + 1
+    package static let avoidedMax = 256
+
+    /// Names this run of `exec`. Its high bits are those of `--instance`, or random.
+    package let host: UInt64
+    /// The shards of a full cluster.
+    package let size: Int
+    /// How many further processes the host could run.
+    package var room: Int
+    /// How many shards it runs.
+    package var load = 0
+    /// A shard of each cluster that is in back-off at this host.
+    package var avoided: [Int] = []
+    package var abilities: BotAbilities = []
+
+    private static let runMask: UInt64 = 0xF_FFFF
+
+    package init(host: UInt64, size: Int, room: Int) {
+        (self.host, self.size, self.room) = (host, size, room)
+    }
+
+    /// - Parameter run: random at each start of `exec`.
+    package static func host(instance: String?, run: UInt64) -> UInt64 {
+        max(instance.map { Shards.hash($0 + "/host") & ~runMask | run & runMask } ?? run, 1)
+    }
+
+    /// Whether a lease is this host's, and no program can run on it. No two running hosts have one `--instance`.
+    func mayReplace(_ lease: Lease) -> Bool {
+        lease.instance == host ? lease.phase == .over && !lease.isTold : lease.instance ^ host <= Self.runMask
+    }
+
+    func accepts(_ shards: [Int]) -> Bool { !avoided.contains(where: shards.contains) }
+
+    /// The shards of the cluster that has this one, in a pool of `count`.
+    func block(of shard: Int, count: Int) -> Range<Int> {
+        shard / size * size..<min((shard / size + 1) * size, count)
+    }
+
+    /// The same host with one more process.
+    var afterGrant: ClusterClaim {
+        var next = self
+        (next.room, next.load) = (room - 1, load + size)
+        next.abilities.insert(.lastResort)
+        return next
+    }
+}
+
+/// The answer to a claim.
+package struct ClusterGrant: Hashable, Sendable {
+    /// One for each shard, ascending.
+    package var sessions: [SessionID]
+    /// The size of the pool.
+    package var shards: Int
+    package var promiseMilliseconds: UInt64
+    package var isShort = false
+    package var isStandby = false
+    /// Whether an earlier program has reported a connection of these shards. Then a silent one has not started yet.
+    package var expectsReports = false
+}
+
+/// `host 8 | size, room, load varint | abilities 1 | avoided: count, then each, varint`
+extension ClusterClaim {
+    func write(to writer: inout PayloadWriter) {
+        writer.word64(host)
+        for number in [size, room, load] { writer.varint(UInt64(number)) }
+        writer.byte(abilities.rawValue)
+        writer.shards(Array(avoided.prefix(Self.avoidedMax)))
+    }
+
+    init?(from reader: inout PayloadReader) {
+        let limit = UInt64(PoolSize.shardsMax)
+        guard let host = reader.word64(), host > Self.runMask,
+            let size = reader.varint(max: UInt64(Self.shardsMax)), size > 0,
+            let room = reader.varint(max: limit), room > 0, let load = reader.varint(max: limit),
+            let abilities = reader.byte(),
+            let avoided = reader.shards(max: Self.avoidedMax)
+        else { return nil }
+        self.init(host: host, size: Int(size), room: Int(room))
+        (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
+    }
+}
+
+/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby, 4 expects reports)`
+extension ClusterGrant {
+    func write(to writer: inout PayloadWriter) {
+        writer.list(sessions) { $0.session($1) }
+        writer.varint(UInt64(shards))
+        writer.varint(promiseMilliseconds)
+        writer.byte((isShort ? 1 : 0) | (isStandby ? 2 : 0) | (expectsReports ? 4 : 0))
+    }
+
+    init?(from reader: inout PayloadReader) {
+        guard let sessions = reader.list(max: ClusterClaim.shardsMax, { $0.session() }), !sessions.isEmpty,
+            let shards = reader.varint(max: UInt64(PoolSize.shardsMax)),
+            let promise = reader.varint(max: UInt64(UInt32.max)),
+            let flags = reader.byte()
+        else { return nil }
+        self.init(
+            sessions: sessions, shards: Int(shards), promiseMilliseconds: promise, isShort: flags & 1 != 0,
+            isStandby: flags & 2 != 0, expectsReports: flags & 4 != 0)
+    }
+}

@@ -1,0 +1,106 @@
+import GossipCore
+
+/// How hosts get their clusters (docs/clusters.md). Each shard still has a lease and a slot of its own.
+extension PoolCoordinator {
+    /// - Returns: nil while the host has to wait.
+    mutating func serve(
+        _ claim: ClusterClaim, _ request: SessionID, _ connect: Connect, _ size: PoolSize, at now: Instant
+    ) -> CoordinatorAnswer? {
+        let granted = leases.cluster(of: request).compactMap { leases[$0] }
+        if !granted.isEmpty { return answer(granted, to: connect, size, at: now) }
+        if let standing = standbyGrant(of: request) { return standing }
+        guard now >= grantsFrom else { return .later(5_000) }
+        if claim.abilities.contains(.shortLease), conditions.isLevelSettling { return nil }
+        if leases.hasEnded(request) { return .later(1_000) }
+        if pacer.permits == 0 { return waitForPermits() }
+        supervisor.failover.onSpare(connect.spare, at: now)
+        guard !resize.isUnderWay || resize.isInPass else { return nil }
+        guard let cluster = choose(for: claim, connect, at: now) else {
+            return offerStandbys(to: request, claim, connect, at: now) ?? (resize.isGrowing ? nil : .noShards)
+        }
+        let isShort =
+            claim.abilities.contains(.shortLease) && conditions.mayExtendRegisters
+            && cluster.shards.allSatisfy(leases.allowsShortLease)
+        for (index, shard) in cluster.shards.enumerated() {
+            if released.contains(shard) { clocks.onRelease(of: shard) }
+            let session = request.member(index).granted(shard, cluster.generation, in: term)
+            grant(session, to: connect, isShort: isShort, at: now)
+            if let since = clocks.darkSince(session) {
+                leases.update(shard) { $0.health.retry(since: since) }
+            }
+        }
+        resize.onGrant(ofShards: claim.size)
+        supervisor.failover.onClaimServed(connect.spare, at: now)
+        return nil
+    }
+
+    private mutating func choose(for claim: ClusterClaim, _ connect: Connect, at now: Instant)
+        -> ClusterChoice.Cluster?
+    {
+        let (clusters, due) = ClusterChoice(claim: claim, leases: leases, resize: resize, now: now).vacant()
+        let wanted = clusters.lazy.filter { [leases, failover = supervisor.failover] cluster in
+            claim.accepts(cluster.shards)
+                && !(cluster.shards.allSatisfy(leases.isFree)
+                    && failover.prefersAnother(to: connect.spare, for: cluster.shards, at: now))
+        }
+        // A cluster whose identifies are slowed down must not keep the others from starting.
+        func rank(_ cluster: ClusterChoice.Cluster) -> Int {
+            let shard = cluster.shards[0]
+            if !leases.isFree(shard) || released.contains(shard) { return 0 }
+            return supervisor.backoff.delay(of: shard, for: connect.bot, at: now) == nil ? 1 : 2
+        }
+        if let best = wanted.min(by: { rank($0) < rank($1) }) { return best }
+        if let lapsed = leases.reclaim(at: now) {
+            changed.formUnion([lapsed] + leases.expire(at: now))
+            promoteStandbys(at: now)
+            return choose(for: claim, connect, at: now)
+        }
+        if clusters.isEmpty { changed.formUnion(resize.clear(due, &leases, at: now)) }
+        return nil
+    }
+
+    private mutating func answer(_ granted: [Lease], to connect: Connect, _ size: PoolSize, at now: Instant)
+        -> CoordinatorAnswer?
+    {
+        // A former coordinator may have written only some of the slots.
+        if granted.contains(where: { $0.phase == .over || $0.phase == .freeing || $0.node == nil }) {
+            return .later(1_000)
+        }
+        guard granted.allSatisfy({ $0.phase == .held }) else { return nil }
+        for lease in granted { _ = answer(lease, to: connect, size, at: now) }
+        let first = granted[0]
+        return .claimed(
+            ClusterGrant(
+                sessions: granted.map(\.session), shards: resize.counts.count(of: first.session),
+                promiseMilliseconds: promiseMilliseconds(of: first), isShort: first.isShort,
+                expectsReports: clocks.wasProven(first.session.shard)))
+    }
+
+    private mutating func offerStandbys(
+        to request: SessionID, _ claim: ClusterClaim, _ connect: Connect, at now: Instant
+    ) -> CoordinatorAnswer? {
+        guard conditions.allowsStandbys, !standbys.open.isEmpty else { return nil }
+        let (node, room) = (connect.asker.node, supervisor.failover.spareCounts(ableTo: .succeed, at: now))
+        let shards = standbys.take(for: claim, at: node, room: room, leases, resize, now)
+        guard !shards.isEmpty else { return nil }
+        var terms = StandbyReport(shards: resize.counts.current)
+        (terms.instance, terms.wantsShortLease) = (claim.host, claim.abilities.contains(.shortLease))
+        for (index, shard) in shards.enumerated() {
+            standbys.add(
+                request.member(index).granted(shard, resize.counts.generation, in: term), terms, at: node, now
+            )
+        }
+        supervisor.failover.onClaimServed(connect.spare, at: now)
+        return standbyGrant(of: request)
+    }
+
+    private func standbyGrant(of request: SessionID) -> CoordinatorAnswer? {
+        let cluster = standbys.cluster(of: request)
+        guard let terms = cluster.first?.terms else { return nil }
+        return .claimed(
+            ClusterGrant(
+                sessions: cluster.map(\.session), shards: terms.shards,
+                promiseMilliseconds: promiseMilliseconds(isShort: terms.wantsShortLease),
+                isShort: terms.wantsShortLease, isStandby: true))
+    }
+}

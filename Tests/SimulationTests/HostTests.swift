@@ -1,0 +1,245 @@
+import GossipCore
+import Operations
+import Sharding
+import Testing
+
+@testable import Membership
+@testable import ShardRunner
+@testable import Simulation
+
+extension ProductWorld {
+    fileprivate init(nodes: Int, shards: Int, each size: Int = 1, isNamed: Bool = false) {
+        self.init(seed: 1, hosts: nodes, shards: shards, buckets: 16)
+        hosted.execs = (0..<nodes).map { SimulatedExec(name: "host-\($0)", shards: size, isNamed: isNamed) }
+        run(seconds: 20)
+    }
+
+    fileprivate mutating func start(_ hosts: Range<Int>, apart seconds: Double = 3) {
+        for host in hosts {
+            startExec(host)
+            run(seconds: seconds)
+        }
+        rest()
+    }
+
+    fileprivate mutating func rest() {
+        run(seconds: 3)
+        run(seconds: 300) { $0.hosted.isCalm && $0.record?.formerShards == nil }
+        run(seconds: 15)
+        #expect(checker.violation == nil)
+    }
+
+    fileprivate var loads: [Int] { hosted.execs.map(\.programs.count) }
+
+    fileprivate var rows: [FleetPicture.Cluster] { mesh.picture(0)?.fleets.flatMap(\.clusters) ?? [] }
+
+    fileprivate mutating func crash(_ identity: String) {
+        for (address, program) in hosted.programs where program.identity == identity {
+            endProgram(address, code: 1)
+        }
+    }
+}
+
+@Suite("Hosts run clusters")
+struct HostTests {
+    @Test("Hosts that start within seconds share the pool evenly, in whole blocks", arguments: [1, 4])
+    func spread(size: Int) {
+        var world = ProductWorld(nodes: 3, shards: 9 * size, each: size)
+        world.start(0..<3)
+        #expect(world.loads == [3, 3, 3] && ViewChecker.checkRest(world, size: size) == nil)
+    }
+
+    @Test("The others share the clusters of a stopped host, and it gets its share when the pool doubles")
+    func lossAndGrowth() {
+        var world = ProductWorld(nodes: 3, shards: 12)
+        world.start(0..<3)
+        world.killExec(0)
+        world.run(seconds: 3)
+        #expect(world.loads == [0, 6, 6])
+        world.start(0..<1)
+        world.resize(to: 24, .stepwise)
+        world.rest()
+        #expect(world.loads == [8, 8, 8])
+    }
+
+    @Test(
+        "A restart without standbys spreads the clusters of the first host, and a second one leaves them there"
+    )
+    func rollingRestart() throws {
+        var world = ProductWorld(nodes: 3, shards: 6)
+        world.start(0..<3, apart: 30)
+        #expect(world.loads == [6, 0, 0])
+        var options = Rollout.Options()
+        options.allowsStandbys = false
+        for _ in 0..<2 {
+            let goal = Rollout.Goal.restart(application: ProductWorld.applicationName, shard: nil)
+            let assessment = try #require(world.mesh.assessment(0))
+            world.operations[0].begin(try Rollout(goal, options, assessment, at: world.mesh.monotonic(at: 0)))
+            world.run(seconds: 300) { $0.operations[0].rollout?.state != .running }
+            #expect(world.operations[0].rollout?.state == .done && world.loads == [2, 2, 2])
+        }
+    }
+
+    @Test("Nodes without bots leave no shard free, and one host has room for the other")
+    func nodesWithoutBots() {
+        var world = ProductWorld(nodes: 7, shards: 12)
+        world.start(0..<2)
+        #expect(world.hosted.isCalm)
+        world.killExec(1)
+        world.run(seconds: 5)
+        #expect(world.loads[0] == 12)
+    }
+
+    @Test("No host runs more than its limit", arguments: [HostShare.Limit.fixed(5), .automatic(cap: 5)])
+    func limit(limit: HostShare.Limit) {
+        var world = ProductWorld(nodes: 1, shards: 12)
+        world.hosted.execs[0].settings.limit = limit
+        world.startExec(0)
+        world.run(seconds: 30)
+        #expect(world.loads == [5])
+    }
+
+    @Test(
+        "A crashed cluster comes back at once, and then after growing pauses that do not delay its neighbour")
+    func crashes() {
+        var world = ProductWorld(nodes: 1, shards: 2)
+        world.start(0..<1)
+        for pause in [0.0, 4, 8] {
+            world.crash("simulated-shard-1")
+            if pause == 8 { world.crash("simulated-shard-0") }
+            world.run(seconds: max(pause - 1, 0))
+            #expect(world.hosted.programs.map(\.program.numbers) == [[0]])
+            world.run(seconds: pause == 0 ? 1 : 2)
+            #expect(world.loads == [2])
+            world.rest()
+        }
+    }
+
+    @Test("A host gives up on a failing program only if no other cluster runs it", arguments: [1, 2])
+    func givingUp(shards: Int) {
+        var world = ProductWorld(nodes: 1, shards: shards)
+        world.hosted.flaw = (0, GatedProgram.Code(life: 1_000), .max)
+        world.startExec(0)
+        world.run(seconds: 900)
+        #expect((world.hosted.execs[0].host == nil) == (shards == 1))
+        #expect(world.facts.counts["starts"] ?? 0 >= (shards == 1 ? 10 : 14))
+    }
+
+    @Test("A cluster regains its number when it returns from another region")
+    func regions() {
+        var world = ProductWorld(nodes: 3, shards: 2)
+        var names: [[String]] = []
+        for host in [0, 1, 0] {
+            world.killExec(1 - host)
+            world.start(host..<host + 1)
+            names.append(world.rows.filter(\.isUp).map { "\($0.identity) \($0.name)" })
+        }
+        #expect(
+            names[0].count == 2 && names[0] == names[2] && names[1].count { $0.contains("region-1 #") } == 2)
+    }
+
+    @Test("A resize adds and retires clusters, and the others keep their numbers")
+    func resizing() {
+        var world = ProductWorld(nodes: 1, shards: 6, each: 4)
+        world.start(0..<1)
+        for (shards, retired) in [(12, []), (6, [3]), (12, [])] as [(Int, [UInt32])] {
+            world.resize(to: shards, .stepwise)
+            world.rest()
+            #expect(world.rows.map(\.identity) == ["0-3", "4-7", "8-11"].map { "simulated-shards-" + $0 })
+            #expect(world.rows.filter(\.isRetired).compactMap(\.number?.value) == retired)
+            #expect(world.rows.count(where: \.isUp) == 3 - retired.count)
+        }
+    }
+
+    @Test("After a power cut, a host with a name does not wait for its former leases")
+    func powerCut() {
+        var world = ProductWorld(nodes: 1, shards: 4, each: 2, isNamed: true)
+        world.start(0..<1)
+        world.cutPower(of: 0)
+        world.powerOn(0)
+        world.run(seconds: 25)
+        #expect(world.hosted.isCalm && world.checker.violation == nil)
+    }
+
+    @Test("A program that crashes while its node is away does not wait for its lease")
+    func crashWithoutNode() {
+        var world = ProductWorld(nodes: 1, shards: 1)
+        world.start(0..<1)
+        world.killNode(0)
+        world.crash("simulated-shard-0")
+        world.run(seconds: 5)
+        world.startNode(0)
+        world.run(seconds: 25)
+        #expect(world.hosted.isCalm)
+    }
+
+    @Test("A program that never reports is pointed out, and raises no alarm")
+    func silentProgram() {
+        var world = ProductWorld(nodes: 1, shards: 1)
+        var lines: [String] = []
+        (world.hosted.code.startSpan, world.sink) = (nil, { lines.append($0) })
+        world.startExec(0)
+        world.run(seconds: 40)
+        #expect(lines.count { $0.contains("adapter") } == 1)
+        let judgement = world.mesh.assessment(0)?.judgement
+        #expect(
+            judgement?.problems.contains { $0.kind == .unreported } == true && judgement?.isHealthy == true)
+    }
+
+    @Test("An idle host renews and reports all its clusters in one exchange")
+    func oneExchange() {
+        var world = ProductWorld(nodes: 1, shards: 32, each: 4)
+        world.start(0..<1)
+        var sizes: [[Int]] = []
+        for _ in 0..<200 {
+            world.stepExecs()
+            for case .exchange(let exchange) in world.hosted.execs[0].requests.map(\.body)
+            where exchange.calls.first?.request.isClaim != true {
+                sizes.append([exchange.calls.count, exchange.message.clusters.count])
+            }
+        }
+        #expect(sizes == Array(repeating: [32, 8], count: 4))
+    }
+
+    @Test(
+        "A cluster is named after its shards",
+        arguments: [
+            ([3], 1, "shard-3"), ([4, 5, 6, 7], 4, "shards-4-7"), ([8, 9], 4, "shards-8-11"),
+            ([1, 4, 5], 4, "shards-1_4-5"),
+        ])
+    func names(shards: [Int], size: Int, identity: String) {
+        #expect(ShardBlock.identity(of: shards, size: size, count: 10, application: "default") == identity)
+    }
+
+    @Test("A damaged message of a host is refused or harmless")
+    func damagedMessages() {
+        var world = ProductWorld(nodes: 1, shards: 8, each: 4)
+        var message = HostMessage()
+        let session = SessionID(high: 1 << 50, low: 3)
+        message.requests = [
+            .claim(ClusterClaim(host: 1 << 40, size: 4, room: 2)), .beat(session, SessionReport()),
+            .switchOver(session, from: 9),
+        ]
+        message.clusters = [
+            HostedCluster(identity: "a", fleet: "b", shards: [3], state: .up, figures: Array("{}".utf8))
+        ]
+        var accepted = 0
+        for _ in 0..<3_000 {
+            var bytes = message.encoded
+            for _ in 0..<2 { bytes[world.random.below(bytes.count)] = UInt8(world.random.below(256)) }
+            guard let damaged = HostMessage(encoded: bytes),
+                let picture = world.operations[0].assessment?.picture
+            else { continue }
+            accepted += 1
+            let application = ProductWorld.application
+            world.mesh.input(.host(application, damaged), to: 0)
+            for case let request? in damaged.shardRequests(
+                of: application, HostFacts(picture, application), offersShortLeases: true)
+            {
+                world.mesh.send(request, to: 0)
+            }
+        }
+        world.start(0..<1)
+        #expect((1..<3_000).contains(accepted) && world.hosted.isCalm)
+    }
+}

@@ -1,0 +1,151 @@
+import GossipCore
+import Membership
+import ShardRunner
+import Sharding
+
+/// Drives the real `Host` of each host, in steps of 100 ms. It checks that no event has two handlers, and that no two programs lead.
+extension ProductWorld {
+    /// True time, which is also Discord's.
+    var milliseconds: UInt64 { mesh.time / 1_000_000 }
+
+    /// The guilds in which a message would get an answer now.
+    var reachableGuilds: Set<Int> {
+        Set(
+            hosted.programs.filter { $1.isOpen(at: mesh.monotonic(at: $0.host)) }.flatMap {
+                SimulatedDiscord.guilds(of: $1.served, count: $1.count)
+            })
+    }
+
+    mutating func startExec(_ host: Int) {
+        guard hosted.execs[host].host == nil else { return }
+        hosted.execs[host].host = ShardRunner.Host(hosted.execs[host].settings, run: random.next())
+    }
+
+    /// The guards end the programs, and the kernel closes the lifelines.
+    mutating func killExec(_ host: Int) {
+        (hosted.execs[host].host, hosted.execs[host].requests, hosted.execs[host].waiting) = (nil, [], [])
+        for (id, _) in hosted.execs[host].programs { endProgram((host, id)) }
+        for id in hosted.execs[host].lifelines.keys.sorted() { cutLifelines((host, id)) }
+    }
+
+    mutating func cutPower(of host: Int) {
+        killNode(host)
+        killExec(host)
+    }
+
+    mutating func powerOn(_ host: Int) {
+        if !mesh.hosts[host].isUp { startNode(host) }
+        startExec(host)
+    }
+
+    mutating func endProgram(_ address: HostedBot.Address, code: Int32 = 137) {
+        guard let program = hosted[address].take() else { return }
+        if let argus = program.argus { mesh.stopBot(argus) }
+        hand(.program(address.id, .exited(code)), to: address.host)
+    }
+
+    mutating func stepExecs() {
+        mesh.run(for: .milliseconds(100))
+        let events = hosted.discord.write(at: milliseconds)
+        var leaders = 0
+        for host in hosted.execs.indices {
+            for event in exchange(&hosted.execs[host].waiting, with: []) { hand(event, to: host) }
+            answerRequests(of: host)
+            for id in hosted.execs[host].programs.map(\.id) { step((host, id), events) }
+            if let due = hosted.execs[host].host?.nextTick, due <= mesh.monotonic(at: host),
+                milliseconds >= hosted.execs[host].pausedUntil
+            {
+                hand(.tick, to: host)
+            }
+        }
+        for host in hosted.execs.indices {
+            leaders += hosted.execs[host].programs.count { $0.program.leads(at: mesh.monotonic(at: host)) }
+        }
+        if leaders > 1 { checker.fail("INV-19: two programs lead", now) }
+    }
+
+    private mutating func step(_ address: HostedBot.Address, _ events: [GatedProgram.Event]) {
+        guard var program = hosted[address] else { return }
+        let (time, clock) = (milliseconds, mesh.monotonic(at: address.host))
+        if let code = program.exit(at: time, clock: clock) { return endProgram(address, code: code) }
+        program.setUplink(isSilent: hosted.execs[address.host].isUplinkSilent, at: time)
+        for event in events { program.receive(event) }
+        let (messages, handled) = program.step(at: time, clock: clock)
+        hosted[address] = program
+        for event in handled where !hosted.discord.onHandled(event, at: time) {
+            checker.fail("INV-19: an event of guild \(event.guild) from \(event.at) ms has two handlers", now)
+        }
+        if !messages.isEmpty { hand(.program(address.id, .messages(messages)), to: address.host) }
+        for case .switched in messages {
+            note("switches", program.identity)
+            reach(.switched, address)
+        }
+    }
+
+    private mutating func reach(_ step: HostedBot.Step, _ address: HostedBot.Address) {
+        if hosted.ambush?.step == step { hosted.ambush.take()?.strike(&self, address) }
+    }
+
+    mutating func hand(_ event: ShardRunner.Host.Event, to host: Int) {
+        guard hosted.execs[host].host != nil else { return }
+        guard milliseconds >= hosted.execs[host].pausedUntil else {
+            return hosted.execs[host].waiting.append(event)
+        }
+        let (time, clock) = (milliseconds, mesh.monotonic(at: host))
+        let effects = hosted.execs[host].host?.handle(event, at: clock) ?? []
+        for effect in effects {
+            switch effect {
+            case .ask(let call): post(.call(call), from: host)
+            case .exchange(let exchange): post(.exchange(exchange), from: host)
+            case .start(let id, let launch): start(launch, at: (host, id))
+            case .allow(let id, let until): hosted[(host, id)]?.until = until
+            case .tell(let id, let news):
+                if case .turn(let shard) = news {
+                    checker.onIdentify(shard, buckets: buckets, at: Double(time) / 1_000)
+                }
+                hosted[(host, id)]?.take(news, at: time)
+            case .tie(let id, let offers):
+                for session in offers.compactMap({ SessionID($0) }) {
+                    hosted.execs[host].lifelines[id, default: [:]][session] = mesh.hosts[host].boots
+                }
+            case .cutLifelines(let id): cutLifelines((host, id))
+            case .log(_, let text): sink?("\(Double(time) / 1_000) exec \(host): \(text)")
+            case .exit: killExec(host)
+            case .report, .signal, .status: break
+            }
+        }
+        for effect in effects {
+            switch effect {
+            case .start(let id, _): hand(.program(id, .started(canNotify: true)), to: host)
+            case .tell(let id, .switchOver): reach(.asked, (host, id))
+            case .tell(let id, .begin): reach(.begun, (host, id))
+            default: break
+            }
+        }
+    }
+
+    private mutating func start(_ launch: ShardRunner.Host.Launch, at address: HostedBot.Address) {
+        var code = hosted.execs[address.host].code ?? hosted.code
+        if let flaw = hosted.flaw, flaw.starts > 0, launch.grants.contains(where: { $0.shard == flaw.shard })
+        {
+            code = flaw.code
+            hosted.flaw?.starts -= 1
+        }
+        var program = GatedProgram(launch, code, lag: UInt64(random.below(code.lagMax)), at: milliseconds)
+        if hosted.usesArgus, let fleet = launch.fleet {
+            program.argus = mesh.addBot(identity: program.identity, fleet: fleet, home: address.host)
+        }
+        hosted.execs[address.host].programs.append((address.id, program))
+        facts.count("starts")
+    }
+
+    private mutating func cutLifelines(_ address: HostedBot.Address) {
+        let (host, lifelines) = (
+            address.host, hosted.execs[address.host].lifelines.removeValue(forKey: address.id) ?? [:]
+        )
+        for session in lifelines.keys.sorted()
+        where mesh.hosts[host].isUp && lifelines[session] == mesh.hosts[host].boots {
+            mesh.send(.disconnect(Self.application, session), to: host)
+        }
+    }
+}

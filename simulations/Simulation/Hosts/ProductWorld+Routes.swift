@@ -1,0 +1,95 @@
+import GossipCore
+import Membership
+import Operations
+import ShardRunner
+import Sharding
+
+/// Stands in for HTTP between `exec` and its node. Messages and replies pass through their real encodings.
+extension ProductWorld {
+    mutating func post(_ body: SimulatedExec.Request.Body, from host: Int) {
+        var request = SimulatedExec.Request(body: body, sentAt: mesh.monotonic(at: host))
+        if let facts = hostFacts(at: host) {
+            request.boot = mesh.hosts[host].boots
+            request.questions = questions(body, facts, at: host).map { $0.map { mesh.send($0, to: host) } }
+        }
+        hosted.execs[host].requests.append(request)
+    }
+
+    mutating func answerRequests(of host: Int) {
+        for request in exchange(&hosted.execs[host].requests, with: []) where hosted.execs[host].host != nil {
+            if let event = answer(request, at: host) {
+                hand(event, to: host)
+            } else {
+                hosted.execs[host].requests.append(request)
+            }
+        }
+    }
+
+    private func hostFacts(at host: Int) -> HostFacts? {
+        mesh.hosts[host].isUp
+            ? operations[host].assessment.map { HostFacts($0.picture, Self.application) } : nil
+    }
+
+    private mutating func questions(_ body: SimulatedExec.Request.Body, _ facts: HostFacts, at host: Int)
+        -> [ShardRequest?]
+    {
+        switch body {
+        case .call(let call): return [question(call)]
+        case .exchange(let exchange):
+            guard var message = HostMessage(encoded: exchange.message.encoded), message == exchange.message
+            else {
+                preconditionFailure("a host's message does not survive its encoding")
+            }
+            for case (let index, .beat(let session, var report)) in message.requests.enumerated()
+            where milliseconds < hosted.reconnectsUntil {
+                report.gateway = .starting
+                message.requests[index] = .beat(session, report)
+            }
+            if message.looks { mesh.request(at: host) { .look($0, nil) } }
+            if !message.clusters.isEmpty { mesh.input(.host(Self.application, message), to: host) }
+            return message.shardRequests(
+                of: Self.application, facts, offersShortLeases: hosted.hasShortLeases)
+        }
+    }
+
+    private func question(_ call: NodeCall) -> ShardRequest? {
+        switch call.request {
+        case .connect(let place, let hasFailed, _):
+            return .connect(
+                Self.application, instance: call.sender.instance, cluster: call.sender.cluster,
+                can: [.askForTurn, .succeed, .multiply, hasFailed ? .lastResort : []],
+                waiter: Shards.tag("\(call.sender.process ?? "")/\(place)"))
+        case .identify(let texts, let seconds):
+            let sessions = texts.compactMap { SessionID($0) }
+            return .identify(
+                Self.application, sessions[0],
+                IdentifyTurn(others: Array(sessions.dropFirst()), span: .seconds(seconds)))
+        case .turn(let text, let isFirst):
+            var turn = IdentifyTurn(span: .seconds(1))
+            turn.isFirst = isFirst
+            return SessionID(text).map { .identify(Self.application, $0, turn) }
+        case .claim, .beat, .disconnect, .switchOver: preconditionFailure("these travel in exchanges")
+        }
+    }
+
+    /// - Returns: nil while the node has not answered all of it.
+    private mutating func answer(_ request: SimulatedExec.Request, at host: Int) -> ShardRunner.Host.Event? {
+        let isOpen = mesh.hosts[host].isUp && request.boot == mesh.hosts[host].boots
+        if isOpen, request.questions.contains(where: { $0.map { mesh.shardAnswers[$0] == nil } ?? false }) {
+            return nil
+        }
+        let answers = request.questions.map { $0.flatMap { mesh.shardAnswers.removeValue(forKey: $0) } }
+        let reset = ShardRefusal(status: nil, text: "The node gives no answer.")
+        switch request.body {
+        case .call(let call):
+            let answer = isOpen ? answers[0].map { NodeAnswer($0, sentAt: request.sentAt) } : nil
+            return .replies([NodeReply(to: call, answer ?? .refused(reset))], nil)
+        case .exchange(let exchange):
+            guard isOpen, let facts = hostFacts(at: host),
+                let reply = HostReply(
+                    encoded: HostReply(to: exchange.message, facts, answers, offer: \.description).encoded)
+            else { return exchange.event(for: reset) }
+            return exchange.event(for: reply, sentAt: request.sentAt, isLocal: true)
+        }
+    }
+}
