@@ -2076,7 +2076,7 @@ components:
       description: >-
         Why clusters wait for their numbers. `deciding`: it takes a moment. `no founder`: no voters exist yet. The others
         need an operator; `member-agent doctor` says what to do.
-    DownReason: {enum: [missed beats, node dead, left, null]}
+    DownReason: {enum: [missed beats, node dead, left, not connected, null]}
     Cluster:
       type: object
       required: [number, pending, pending_reason, identity, fleet, status, down_reason, since, last_seen, home, home_id,

@@ -50,13 +50,14 @@ function summary(known, state) {
   const { cluster } = known;
   const at = Date.parse(cluster.since);
   const home = cluster.home ?? "an unknown node";
-  if (cluster.retired) return ["Retired ", since(at), ": it stopped without a shard. If it returns, it has the same number."];
+  if (cluster.retired) return ["Retired ", since(at), ": it has no shard any more. If it returns, it has the same number."];
   if (cluster.down_reason !== null) {
     const why = {
       "missed beats": "no heartbeat", "node dead": `its node ${home} is dead, and the bot may run on`, left: `its node ${home} has left`,
     }[cluster.down_reason] ?? cluster.down_reason;
     return [state === "down" ? "Down for " : "Not heard for ", since(at, { bare: true }), ": ", why,
-      ". It is up again with its next heartbeat, at any node", cluster.pending ? "." : ", and keeps its number."];
+      cluster.down_reason === "not connected" ? ". It is up again when all its shards are connected, on any host"
+        : ". It is up again with its next heartbeat, at any node", cluster.pending ? "." : ", and keeps its number."];
   }
   if (cluster.status === "unknown") return `Its node was restarted or has just stopped: ${home} has not confirmed a heartbeat since.`;
   if (state === "suspect") return ["Its node ", home, " is suspect. The last heartbeat came ", since(Date.parse(cluster.last_seen)), "."];

@@ -89,11 +89,13 @@ struct Clusters: Sendable {
 
     func state(_ index: Int) -> ClusterState {
         let record = table[index]
-        if record.entry.isDown { return .down(.missedBeats, since: record.entry.since) }
+        if record.entry.isDown {
+            return .down(record.entry.block == nil ? .missedBeats : .disconnected, since: record.entry.since)
+        }
         let state = homes.state(ofClusterAt: record.home, run: record.entry.run)
         // Nothing proves any more that its shards are connected.
         if record.entry.block != nil, case .down(.nodeDead, let since) = state {
-            return .down(.missedBeats, since: since)
+            return .down(.disconnected, since: since)
         }
         // Down would mean retired, but a spare runs on while its node restarts.
         if record.entry.isIdle, state.downReason != nil, homes.isBrieflyAway(record.home) { return .unknown }

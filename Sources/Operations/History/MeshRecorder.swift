@@ -101,7 +101,7 @@ enum MeshRecorder {
             state.isUp && former != nil && former != .up && previous.map { state.since < $0.since } == true
         // Each node has its own time for the departure and the return of another.
         let occasion =
-            state.isUp && !isBack || state.down == .missedBeats
+            state.isUp && !isBack || state.down?.isOfNode == false
             ? "\(state.since.milliseconds)" : "\(cluster.home) \(cluster.homeBootTag ?? 0)"
         return event(
             change, of: cluster.identity.text, on: cluster.homeName, at: isBack ? time : state.since, occasion
@@ -110,7 +110,7 @@ enum MeshRecorder {
 
     /// nil for a cluster whose node is gone: the event of that node covers it.
     private static func change(to state: FleetEvent.ClusterState) -> HistoryChange? {
-        state.isRetired ? .retired : state.isUp ? .up : state.down == .missedBeats ? .down : nil
+        state.isRetired ? .retired : state.isUp ? .up : state.down?.isOfNode == false ? .down : nil
     }
 
     private static func event(

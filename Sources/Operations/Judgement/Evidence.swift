@@ -49,7 +49,7 @@ struct Evidence {
                     shared.append(cluster)
                 }
                 switch cluster.down {
-                case .missedBeats: silent.append(cluster)
+                case .missedBeats, .disconnected: silent.append(cluster)
                 case .nodeDead, .left: orphans[cluster.home, default: []].append(cluster)
                 case nil where !cluster.isUp: unheardCount += 1
                 case nil:
@@ -139,7 +139,7 @@ struct Evidence {
     func clustersDown(with shards: [Int], of pool: ShardPool) -> [Phrase] {
         let shards = Set(shards)
         let down = blocks.filter {
-            $0.down == .missedBeats && $0.block?.application == pool.application
+            $0.down == .disconnected && $0.block?.application == pool.application
                 && !shards.isDisjoint(with: $0.block?.shards ?? [])
         }
         return Self.byFleet(down).map(Self.areDown)

@@ -126,6 +126,8 @@ enum Headline {
             guard evidence.picture.fleets.isEmpty else { return (.unknown, "All clusters are retired") }
             return evidence.picture.status.hasMajority ? (.none, "No bot has connected yet") : noNews
         }
+        // News of a cluster can come before that of its pool.
+        if evidence.blocks.contains(where: { !$0.isUp }) { return (.unknown, "The bot is starting") }
         let down = evidence.silent.count
         let unheard = evidence.orphans.values.reduce(0) { $0 + $1.count }
         if down + unheard == 0 {

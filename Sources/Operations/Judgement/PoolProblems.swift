@@ -66,7 +66,10 @@ enum PoolProblems {
         let expected =
             pool.resize.map { pool.health.stall == nil ? 0 : min($0.formerShards, size.shards) }
             ?? size.shards
-        let missing = (0..<expected).filter { !held.contains($0) }
+        let watch = evidence.watches[pool.application]
+        let missing = (0..<size.shards).filter {
+            !held.contains($0) && ($0 < expected || watch?.hasFailed($0) == true)
+        }
         let free = missing.count
         let failed = pool.holders.filter { evidence.isRestarting($0, in: pool) }
         guard pool.wasUsed, !silent.isEmpty || free > 0 || !failed.isEmpty else { return [] }

@@ -3,11 +3,6 @@ import Sharding
 
 /// Asks for further clusters, one at a time. While the mesh cannot grant clusters, it gathers single shards instead.
 struct ClusterIntake: Sendable {
-    struct Cluster {
-        var grants: [ShardGrant]
-        var expectsReports = false
-    }
-
     private enum Slot: Equatable {
         case due(Instant)
         case asking(RequestID)
@@ -47,16 +42,16 @@ struct ClusterIntake: Sendable {
         }
     }
 
-    mutating func take(_ answer: NodeAnswer, to id: RequestID, at now: Instant) -> Cluster? {
+    mutating func take(_ answer: NodeAnswer, to id: RequestID, at now: Instant) -> [ShardGrant]? {
         guard let place = slots.firstIndex(of: .asking(id)) else { return nil }
         var pause = place == 0 ? ProgramShards.sparePeriod : ProgramShards.furtherShardPeriod
         defer { slots[place] = .due(now.nextMultiple(of: pause)) }
         let since = refusedSince.take() ?? now
         switch answer {
-        case .claimed(let grants, let expectsReports):
+        case .claimed(let grants, _, _):
             outbox.endTrouble()
             hurry()
-            return Cluster(grants: grants, expectsReports: expectsReports)
+            return grants
         case .granted(let grant):
             (singles, gatheredAt) = (singles + [grant], now)
             hurry()
@@ -74,13 +69,13 @@ struct ClusterIntake: Sendable {
     }
 
     /// The single shards that make up a process, once no further one is likely.
-    mutating func gathered(size: Int, at now: Instant) -> Cluster? {
+    mutating func gathered(size: Int, at now: Instant) -> [ShardGrant]? {
         guard let first = singles.first, singles.count >= size || now - gatheredAt >= Self.gatherSpan else {
             return nil
         }
         let alike = singles.filter { $0.shards == first.shards && $0.isStandby == first.isStandby }
         let grants = alike.sorted { $0.shard < $1.shard }.prefix(size)
         singles.removeAll(where: grants.contains)
-        return Cluster(grants: Array(grants))
+        return Array(grants)
     }
 }

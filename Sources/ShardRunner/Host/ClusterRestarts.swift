@@ -43,7 +43,8 @@ struct ClusterRestarts: Sendable {
         let (program, former) = (process.program, records[process.identity])
         var record = Record(
             shard: process.shards[0], index: program.index, starts: program.starts, notBefore: now)
-        record.wasSilent = !program.hasSaidHello
+        record.wasSilent =
+            program.starts > former?.starts ?? 0 ? !program.hasSaidHello : former?.wasSilent == true
         if let former, !process.hasRunWell, now - former.notBefore < Self.memory {
             record.failures = former.failures
         }

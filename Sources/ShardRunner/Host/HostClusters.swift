@@ -29,7 +29,7 @@ struct HostClusters: Sendable {
     private var finished: Set<Int> = []
     /// The sessions of ended programs that no coordinator has taken back yet.
     private var unreturned: [(session: String, dueAt: Instant)] = []
-    /// Whether any program has said hello, and whether any has reported at all.
+    /// Whether any program of the pool has said hello, and whether any has reported at all.
     private var hasAdapter = false
     private var expectsReports = false
     private var status: [Int] = []
@@ -85,6 +85,9 @@ struct HostClusters: Sendable {
     private mutating func take(_ reply: NodeReply, at now: Instant, _ outbox: inout HostOutbox) {
         let id = reply.call.id
         share.take(reply.answer, at: now)
+        if case .claimed(_, let reports, let adapter) = reply.answer {
+            (expectsReports, hasAdapter) = (expectsReports || reports, hasAdapter || adapter)
+        }
         if case .disconnect(let session) = reply.call.request {
             if case .refused(let refusal) = reply.answer, refusal.isOfNode {
                 unreturned.append((session, now.nextMultiple(of: .seconds(1))))
@@ -166,15 +169,14 @@ struct HostClusters: Sendable {
 
     // MARK: Processes
 
-    private mutating func begin(_ cluster: ClusterIntake.Cluster, at now: Instant, _ outbox: inout HostOutbox)
-    {
-        let (shards, first) = (cluster.grants.map(\.shard), cluster.grants[0])
+    private mutating func begin(_ grants: [ShardGrant], at now: Instant, _ outbox: inout HostOutbox) {
+        let (shards, first) = (grants.map(\.shard), grants[0])
         let identity = ShardBlock.identity(
             of: shards, size: settings.runner.shardsMax, count: first.shards,
             application: facts?.application ?? ShardApplication.defaultName)
         let (record, isWanted) = (restarts[identity], phase == .running && room > 0)
         var runner = Runner(
-            settings.runner, cluster: cluster.grants, expectsReports: expectsReports || cluster.expectsReports
+            settings.runner, cluster: grants, expectsReports: expectsReports
         )
         if let record, !first.isStandby { runner.notBefore = record.notBefore }
         let taken = finished.union(processes.filter(\.takesRoom).map(\.program.index))
@@ -193,22 +195,15 @@ struct HostClusters: Sendable {
     ) {
         let tookRoom = processes[place].takesRoom
         if tookRoom, processes[place].program.metrics == nil {
-            processes[place].program.runner.mayStartEarly = mayStartEarly(place)
+            // An adapter asks for each turn, so its program needs none to start. A new version may lack the adapter.
+            processes[place].program.runner.mayStartEarly =
+                hasAdapter && restarts[processes[place].identity]?.wasSilent != true
         }
         processes[place].program.handle(input, at: now, &outbox)
         hasAdapter = hasAdapter || processes[place].program.hasSaidHello
         expectsReports = expectsReports || processes[place].program.runner.run?.health?.hasNotified == true
         processes[place].report(figuresEvery: facts?.figurePeriod ?? HeldShard.beatPeriod, at: now, &outbox)
         if tookRoom, !processes[place].takesRoom, phase == .running { onEnd(of: place, at: now, &outbox) }
-    }
-
-    /// A program with an adapter asks for each turn, and needs none to start. A new version may lack the adapter, so only one
-    /// program at a time gets that credit.
-    private func mayStartEarly(_ place: Int) -> Bool {
-        hasAdapter && restarts[processes[place].identity]?.wasSilent != true
-            && !processes.contains {
-                $0.program.metrics != nil && $0.program.runner.mayStartEarly && !$0.program.hasSaidHello
-            }
     }
 
     private mutating func onEnd(of place: Int, at now: Instant, _ outbox: inout HostOutbox) {

@@ -114,7 +114,8 @@ extension NodeAnswer {
             let grants = cluster.sessions.map {
                 grant($0, of: cluster.shards, promise, isShort: cluster.isShort, isStandby: cluster.isStandby)
             }
-            self = .claimed(grants, expectsReports: cluster.expectsReports)
+            self = .claimed(
+                grants, expectsReports: cluster.expectsReports, expectsAdapter: cluster.expectsAdapter)
         case .renewed(let promise, let order, let share):
             let mustLeave = if case .leave = order { true } else { false }
             self = .renewed(

@@ -25,6 +25,8 @@ extension PoolCoordinator {
             if released.contains(shard) { clocks.onRelease(of: shard) }
             let session = request.member(index).granted(shard, cluster.generation, in: term)
             grant(session, to: connect, isShort: isShort, at: now)
+            // Its program starts at once, and has no excuse before it has asked for a turn.
+            leases.update(shard) { $0.turnAt = now }
             if let since = clocks.darkSince(session) {
                 leases.update(shard) { $0.health.retry(since: since) }
             }
@@ -73,7 +75,7 @@ extension PoolCoordinator {
             ClusterGrant(
                 sessions: granted.map(\.session), shards: resize.counts.count(of: first.session),
                 promiseMilliseconds: promiseMilliseconds(of: first), isShort: first.isShort,
-                expectsReports: clocks.wasProven(first.session.shard)))
+                expectsReports: clocks.hasProof, expectsAdapter: clocks.hasAdapter))
     }
 
     private mutating func offerStandbys(

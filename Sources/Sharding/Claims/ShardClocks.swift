@@ -4,15 +4,20 @@ import GossipCore
 struct ShardClocks: Sendable {
     /// Before the first proof, the time counts from the first beat. Under another count, a shard has other guilds.
     private var clocks: [Int: (since: Instant, generation: UInt8)] = [:]
-    /// The shards whose programs have reported a connection.
-    private var proven: Set<Int> = []
+    /// Whether any cluster has reported a connection, and whether any has had an adapter.
+    private(set) var hasProof = false
+    private(set) var hasAdapter = false
 
-    /// - Parameter state: nil if the program does not report, so that its beats are all the proof there is.
-    mutating func onBeat(_ state: GatewayState?, of session: SessionID, at now: Instant) {
-        if state == .connected { proven.insert(session.shard) }
-        if state == nil || state == .connected || darkSince(session) == nil {
-            clocks[session.shard] = (now, session.generation)
-        }
+    /// If the program does not report, its beats are all the proof there is.
+    mutating func onBeat(_ report: SessionReport, of session: SessionID, at now: Instant) {
+        (hasProof, hasAdapter) = (hasProof || report.gateway == .connected, hasAdapter || report.hasGate)
+        if report.gateway ?? .connected == .connected { clocks[session.shard] = nil }
+        start(session, at: now)
+    }
+
+    /// Starts the clock of a shard, unless it runs.
+    mutating func start(_ session: SessionID, at now: Instant) {
+        if darkSince(session) == nil { clocks[session.shard] = (now, session.generation) }
     }
 
     /// An operator's restart begins anew, as a first start does.
@@ -27,5 +32,4 @@ struct ShardClocks: Sendable {
         clocks[session.shard].flatMap { $0.generation == session.generation ? $0.since : nil }
     }
 
-    func wasProven(_ shard: Int) -> Bool { proven.contains(shard) }
 }

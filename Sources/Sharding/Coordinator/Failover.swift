@@ -264,7 +264,8 @@ struct Failover: Sendable {
         let (shard, health) = (lease.session.shard, lease.health)
         guard mayMove(lease, at: now) else { return false }
         let hasSpare = room > vacated.count
-        if hasSpare, health.isSlowed || isStarved(lease),
+        // A host lets go of a cluster that keeps crashing. This one may be repaired, and have other shards connected.
+        if hasSpare, lease.report.cluster == 0, health.isSlowed || isStarved(lease),
             spares.keys.contains(where: {
                 $0.place != lease.bot && !$0.abilities.contains(.lastResort)
                     && backoff.delay(of: shard, for: $0.place, at: now) == nil

@@ -40,7 +40,7 @@ extension PoolCoordinator {
             }
         }
         if report.cluster != 0 {
-            clocks.onBeat(report.gateway, of: session, at: now)
+            clocks.onBeat(report, of: session, at: now)
             if report.cluster != lease.cluster { leases.name(session.shard, cluster: report.cluster) }
         }
         supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)

@@ -22,6 +22,7 @@ extension PoolCoordinator {
                 of: session, in: session.shard % size.buckets, by: turn.span, for: asker, at: now)
         {
             leases.update(session.shard) { $0.permitted = BotRequests.key(of: asker.number) }
+            leases.update(session.shard) { $0.health.onWait(until: now + turn.span) }
             // They ask for turns of their own, and would count twice.
             for other in companions { supervisor.backoff.onUnusedTurn(of: other.shard) }
             return .permit
@@ -84,9 +85,11 @@ extension PoolCoordinator {
         return .turn(UInt64(max(span.nanoseconds / 1_000_000, 1)))
     }
 
-    mutating func countIdentify(of shard: Int, at turn: Instant) {
+    mutating func countIdentify(of shard: Int, at turn: Instant, pausingFrom start: Instant? = nil) {
         leases.update(shard) { $0.health.onTurn(at: turn) }
-        if let bot = leases[shard]?.bot { supervisor.backoff.onIdentify(of: shard, by: bot, at: turn) }
+        if let bot = leases[shard]?.bot {
+            supervisor.backoff.onIdentify(of: shard, by: bot, at: start ?? turn)
+        }
     }
 
     mutating func permitDelivered(_ session: SessionID, at now: Instant) {

@@ -140,6 +140,9 @@ struct PoolCoordinator: Sendable {
     mutating func advance(at now: Instant, into replies: inout [Reply]) {
         changed.formUnion(leases.expire(at: now))
         if !hasReadAll {
+            for lease in leases.held.compactMap({ leases[$0] }) where lease.cluster != 0 {
+                clocks.start(lease.session, at: now)
+            }
             leases.excuseLapses(at: now)
             standbys.excuseSilence(at: now)
         }
@@ -175,7 +178,10 @@ struct PoolCoordinator: Sendable {
             for session in [waiting.session] + waiting.others
             where leases[session.shard]?.permitted != request {
                 leases.update(session.shard) { $0.permitted = request }
-                countIdentify(of: session.shard, at: now + waiting.span)
+                // A turn for several shards lasts for minutes, and is usually cut short.
+                countIdentify(
+                    of: session.shard, at: now + waiting.span, pausingFrom: waiting.others.isEmpty ? nil : now
+                )
             }
         }
         if supervisor.isDue(at: now) {

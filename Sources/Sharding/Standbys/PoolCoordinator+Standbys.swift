@@ -97,6 +97,10 @@ extension PoolCoordinator {
             (lease.isShort, lease.beginsAt) = (standby.terms.wantsShortLease, begin)
             (lease.node, lease.heardAt, lease.report) = (standby.node, now, report)
             (lease.report.rest, lease.report.standby) = (nil, nil)
+            // The holder has died without a switch.
+            if begin == 0, report.cluster != 0 {
+                lease.health.retry(since: clocks.darkSince(lease.session) ?? now)
+            }
             lease.health.onBeat(report.gateway, at: now)
             lease.promise(terms, at: now)
             leases.grant(lease)

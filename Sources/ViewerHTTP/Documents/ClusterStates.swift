@@ -20,7 +20,7 @@ struct ClusterStates {
         case _ where cluster.isRetired:
             retired += 1
             return
-        case .missedBeats:
+        case .missedBeats, .disconnected:
             down += 1
             return
         case .nodeDead, .left:

@@ -27,7 +27,7 @@ enum Deprecated {
                 "state", (picture.members.first { $0.record.id == voter }?.record.state ?? .forgotten).label)
         }
         let all = picture.fleets.flatMap(\.clusters).filter { !$0.isRetired }
-        let down = all.filter { $0.down == .missedBeats }.sorted { $0.since > $1.since }
+        let down = all.filter { $0.down?.isOfNode == false }.sorted { $0.since > $1.since }
         let pending = all.filter { $0.down == nil && $0.number == nil }.sorted { $0.since < $1.since }
         json.key("troubles")
         json.object { json in
@@ -49,7 +49,7 @@ enum Deprecated {
             counts[member.record.id] = 0
         }
         for cluster in clusters
-        where cluster.down.map({ $0 != .missedBeats }) ?? suspects.contains(cluster.home) {
+        where cluster.down?.isOfNode ?? suspects.contains(cluster.home) {
             counts[cluster.home, default: 0] += 1
         }
         list("members", counts.sorted { $0.key < $1.key }, &json) { home, json in

@@ -4,7 +4,7 @@ import Membership
 extension FleetPicture.Cluster {
     /// `status` under `/v1`.
     /// A bot whose node is gone may run on.
-    var status: String { isUp ? "up" : down == .missedBeats || isRetired ? "down" : "unknown" }
+    var status: String { isUp ? "up" : down?.isOfNode == false || isRetired ? "down" : "unknown" }
 }
 
 /// Parts that several documents share.

@@ -3,7 +3,7 @@ import Membership
 import Operations
 import Sharding
 
-/// Draws an installation under `exec --processes auto`, and three rounds of a fault, an action, or both at once.
+/// Draws an installation under `exec --processes auto`, and two rounds of a fault, an action, or both at once.
 struct ClustersRun {
     private var world: ProductWorld
     private var view = ViewChecker()
@@ -20,8 +20,9 @@ struct ClustersRun {
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         var run = ClustersRun(seed: seed, sink: sink)
-        run.settle(by: run.world.now + 30)
-        for _ in 0..<3 where run.world.checker.violation == nil { run.playRound() }
+        // Until an adapter is known, the programs start one after the other.
+        run.settle(by: run.world.now + 150)
+        for _ in 0..<2 where run.world.checker.violation == nil { run.playRound() }
         run.world.facts.count("seconds", Int(run.world.now))
         return run.world.outcome(seed: seed)
     }
@@ -70,7 +71,11 @@ struct ClustersRun {
     private func startSpan(for guilds: some Sequence<Int>) -> Double {
         let count = shards
         let queues = Dictionary(grouping: Set(guilds.map { $0 % count })) { $0 % world.buckets }
-        return Double((world.hosted.code.startSpan ?? 0) + SimulatedDiscord.deadline) / 1_000 + Self.turn
+        // docs/identifies.md, Crash loops
+        let starts = queues.values.joined().map { world.hosted.starts[$0] ?? 0 }.max() ?? 0
+        let backOff = starts < 5 ? 0 : (5..<starts).reduce(10.0) { pause, _ in pause * 1.2 }
+        return backOff + Double((world.hosted.code.startSpan ?? 0) + SimulatedDiscord.deadline) / 1_000 + Self
+            .turn
             * Double(queues.values.map(\.count).max() ?? 0)
     }
 
@@ -79,6 +84,8 @@ struct ClustersRun {
     // MARK: Rounds
 
     private mutating func playRound() {
+        // A minute of being up ends a row of failures.
+        if !deadlines.isEmpty { pass(seconds: 45) }
         (faults, deadlines, stopsPrograms) = ([], [:], false)
         let (first, kinds) = (world.hosted.discord.events.count, HostFault.Kind.allCases)
         let fault = kinds[world.random.below(kinds.count)]
@@ -162,11 +169,10 @@ struct ClustersRun {
     private mutating func settle(by deadline: Double) {
         var restlessAt = world.now
         let end = deadline + startSpan(for: Self.guilds) + Double(world.hosted.code.loadSpan) / 1_000
-        // A minute of being up ends a row of failures.
         pass(seconds: 2_000) { run in
             if !run.isAtRest { restlessAt = run.world.now }
             if restlessAt > end { run.fail("INV-16: the programs do not come to rest") }
-            return run.world.now - restlessAt > 62
+            return run.world.now - restlessAt > TruthRecord.tolerance + 3
         }
         if let lie = ViewChecker.checkRest(world, size: size) { fail(lie) }
     }

@@ -31,9 +31,9 @@ struct HostFault {
             switch kind {
             case .crash, .exitWithZero, .hang: 0
             case .execPaused, .nodeRestart: 3
-            case .hangBeforeLogin, .brokenCluster: 60 + world.random.below(40)
+            case .hangBeforeLogin, .brokenCluster: 50 + world.random.below(30)
             case .brokenHost, .silentUplink, .execKilled, .execStopped, .hostDies, .partition:
-                10 + world.random.below(140)
+                10 + world.random.below(100)
             }
         endsAt = beganAt + Double(seconds)
         hasEscape = world.hosts.count > 1

@@ -137,6 +137,7 @@ extension ProductWorld {
         }
         hosted.execs[address.host].programs.append((address.id, program))
         facts.count("starts")
+        for shard in program.numbers { hosted.starts[shard, default: 0] += 1 }
     }
 
     private mutating func cutLifelines(_ address: HostedBot.Address) {

@@ -57,6 +57,8 @@ struct HostedBot {
     /// `--failover fast`.
     var hasShortLeases = false
     var usesArgus = false
+    /// How many programs have been started on each shard.
+    var starts: [Int: Int] = [:]
     /// What is on the disks now.
     var code = GatedProgram.Code()
     /// Replaces it for so many further starts of the program with this shard.

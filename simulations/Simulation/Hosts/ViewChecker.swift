@@ -45,7 +45,11 @@ struct ViewChecker {
             if let lie = checkRows(assessment.picture, darkness, world) {
                 return "INV-20: host \(host) \(lie)"
             }
-            guard let lie = check(judgement, darkness, mustAlarm, at: world.now) else { continue }
+            guard
+                let lie = check(
+                    assessment, darkness.map { min($0, world.now - world.hosts[host].lackedMajorityAt) },
+                    mustAlarm, at: world.now)
+            else { continue }
             return
                 "INV-17: host \(host) \(lie) \(([judgement.headline] + judgement.problems.map(\.what)).map(\.plain))"
         }
@@ -62,7 +66,7 @@ struct ViewChecker {
             {
                 return "gives \(row.identity) another number"
             }
-            if row.down != .missedBeats,
+            if row.down != .disconnected,
                 guilds[row.identity]?.contains(where: { darkness[$0] > Self.tolerance }) == true
             {
                 return "does not show that \(row.identity) is down"
@@ -74,16 +78,18 @@ struct ViewChecker {
         }.map { "does not show that \($0) is up" }
     }
 
-    private func check(_ judgement: Judgement, _ darkness: [Double], _ mustAlarm: Set<Int>, at now: Double)
+    private func check(_ assessment: Assessment, _ darkness: [Double], _ mustAlarm: Set<Int>, at now: Double)
         -> String?
     {
+        let (judgement, isResizing) = (assessment.judgement, assessment.picture.pools.first?.resize != nil)
         if judgement.problems.contains(where: {
             [.sharedIdentity, .clusterDown, .unreported].contains($0.kind)
         }) {
             return "raises a false alarm"
         }
         if now - troubledAt > Self.tolerance,
-            judgement.bots != .up || judgement.problems.contains(where: { $0.severity == .down })
+            judgement.bots != .up && !isResizing
+                || judgement.problems.contains(where: { $0.severity == .down })
         {
             return "does not call the bot up"
         }

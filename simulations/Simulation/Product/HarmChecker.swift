@@ -64,6 +64,23 @@ struct HarmChecker {
         }
     }
 
+    /// Whether the world lacks something that an action needs: working code, identifies, a steady size, a spare or a vote.
+    private static func hasCause(_ command: OperatorCommand, _ world: ProductWorld) -> Bool {
+        let open = world.hosts.indices.filter {
+            world.hosts[$0].reachesMajority && world.mesh.picture($0)?.status.isDrained == false
+                && ($0 != command.host || command.goal.application != nil)
+        }
+        let shards = world.record?.size?.shards ?? 0
+        let homeless = shards - world.bots.count { $0.run != nil && open.contains($0.host) }
+        let left =
+            (world.mesh.options.settings.applications[0].identifies ?? 1_000) - world.checker.identifies.count
+        return world.newCodeCrashesAfter != nil || left < Int(IdentifyPacer.reserve) + 16 + 2 * shards
+            || world.record?.formerShards != nil || shards != command.shards
+            || world.spares.count { open.contains($0.host) } < max(homeless, 1)
+            || command.goal.application == nil
+                && open.count { world.hosts[$0].votes } * 2 <= world.voters.count
+    }
+
     /// What is untrue about the result of an action that has just ended.
     static func untruth(of command: OperatorCommand, _ rollout: Rollout, _ world: ProductWorld) -> String? {
         let isDrained = world.mesh.picture(command.host)?.status.isDrained == true
@@ -72,10 +89,7 @@ struct HarmChecker {
                 return isDrained == command.wasDrained
                     ? nil : "it says that nothing was changed, but has changed the drain"
             }
-            let causes = ["spare", "identif", "vote", "resize"]
-            let hasCause =
-                world.newCodeCrashesAfter != nil || causes.contains { rollout.message.contains($0) }
-            return hasCause ? nil : "it fails without a cause"
+            return hasCause(command, world) ? nil : "it fails without a cause"
         }
         let holders = world.bots.filter { $0.run != nil }
         switch command.goal {
@@ -91,9 +105,11 @@ struct HarmChecker {
         // The news of a crash takes a moment.
         case .restart where world.now - world.lastFaultAt <= 2: return nil
         case .restart(_, let shard):
-            let chosen = holders.filter { shard == nil || $0.run?.shard.number == shard }
+            let chosen = holders.filter {
+                $0.serves != nil && (shard == nil || $0.run?.shard.number == shard)
+            }
             if chosen.count < (shard == nil ? world.record?.size?.shards ?? 0 : 1) {
-                return "a restarted shard has no bot"
+                return "a restarted shard is dark"
             }
             // For one shard, a spare with the former code may take over.
             let isOld = chosen.contains { bot in

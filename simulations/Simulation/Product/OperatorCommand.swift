@@ -18,6 +18,8 @@ struct OperatorCommand {
     let goal: Rollout.Goal
     let startsAt: Double
     private(set) var wasDrained = false
+    /// The size of the pool when the command began.
+    private(set) var shards: Int?
     /// The names of the processes when the command took its first step, by shard.
     private(set) var processes: [Int: UInt32] = [:]
     private var phase = Phase.due
@@ -84,7 +86,7 @@ struct OperatorCommand {
             world.operations[host].begin(
                 try Rollout(goal, options, assessment, at: world.mesh.monotonic(at: host)))
             world.note("actions", "at host \(host): \(goal)")
-            wasDrained = assessment.picture.status.isDrained
+            (wasDrained, shards) = (assessment.picture.status.isDrained, world.record?.size?.shards)
             phase = .running
         } catch {
             guard world.now - startsAt >= 2 else { return }
