@@ -186,6 +186,20 @@ struct HostTests {
             judgement?.problems.contains { $0.kind == .unreported } == true && judgement?.isHealthy == true)
     }
 
+    @Test("A program that has lost its adapter is stopped once, and is down until its cluster is forgotten")
+    func lostAdapter() {
+        var world = ProductWorld(nodes: 1, shards: 1)
+        world.start(0..<1)
+        world.hosted.code.startSpan = nil
+        world.crash("simulated-shard-0")
+        world.run(seconds: 420)
+        #expect(world.hosted.starts[0] == 3 && world.rows.map(\.down) == [.disconnected])
+        #expect(world.mesh.assessment(0)?.judgement.isHealthy == false)
+        world.mesh.request(at: 0) { .forgetCluster($0, identity: "simulated-shard-0") }
+        world.run(seconds: 6)
+        #expect(world.rows.filter(\.isUp).map(\.name) == ["region-0 #1"])
+    }
+
     @Test("An idle host renews and reports all its clusters in one exchange")
     func oneExchange() {
         var world = ProductWorld(nodes: 1, shards: 32, each: 4)

@@ -34,7 +34,11 @@ extension Clusters {
         let known = shown(cluster.identity)
         let isHere = known.map { isHome($0) && !self[$0].entry.isIdle } ?? false
         guard known != nil || hasRoom(at: moment.wall), cluster.state != .lost || isHere else { return }
-        let (former, isDown) = (known.map { self[$0].entry }, cluster.state != .up)
+        let former = known.map { self[$0].entry }
+        // A new cluster waits as a retired one. Argus in its standby would make it an ordinary one, with an alarm if that fails.
+        guard cluster.state != .standby || former?.block == nil else { return }
+        let wasProven = cluster.state == .up || former?.block?.wasProven == true
+        let isDown = cluster.state != (wasProven ? .up : .unreported)
         var entry =
             former
             ?? RegistrationEntry(
@@ -45,8 +49,8 @@ extension Clusters {
         } else if isDown {
             entry.since = moment.wall
         }
-        (entry.fleet, entry.isDown, entry.isIdle, entry.run) = (fleet, isDown, false, run)
-        entry.block = ShardBlock(application: application, shards: cluster.shards)
+        (entry.fleet, entry.isDown, entry.isIdle, entry.run) = (fleet, isDown, cluster.state == .standby, run)
+        entry.block = ShardBlock(application: application, shards: cluster.shards, wasProven: wasProven)
         let isChange = entry != former || !isHere
         if isChange || moment.wall.age(of: entry.lastSeen) > Self.dayMilliseconds {
             entry.lastSeen = moment.wall

@@ -57,7 +57,7 @@ extension HostedCluster {
 }
 
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
-/// clusters, 2 drained)`
+/// clusters, 2 drained, 4 proof)`
 extension HostReply {
     package var encoded: [UInt8] {
         var writer = PayloadWriter()
@@ -70,7 +70,7 @@ extension HostReply {
         for number in [facts.nodes, facts.heartbeatSeconds, facts.shards ?? 0] {
             writer.varint(UInt64(number))
         }
-        writer.byte((facts.grantsClusters ? 1 : 0) | (facts.isDrained ? 2 : 0))
+        writer.byte((facts.grantsClusters ? 1 : 0) | (facts.isDrained ? 2 : 0) | (facts.hasProof ? 4 : 0))
         return writer.bytes
     }
 
@@ -86,6 +86,7 @@ extension HostReply {
         facts = HostFacts(
             fleet: fleet, nodes: Int(nodes), heartbeatSeconds: Int(heartbeat),
             shards: shards == 0 ? nil : Int(shards))
+        facts.hasProof = flags & 4 != 0
         (facts.application, facts.grantsClusters, facts.isDrained) = (
             application, flags & 1 != 0, flags & 2 != 0
         )

@@ -43,6 +43,10 @@ package struct HostedCluster: Hashable, Sendable {
         case down
         /// This host has lost it, so another one may know better.
         case lost
+        /// Its program runs, and does not report. That counts as up, unless an earlier program has reported.
+        case unreported
+        /// Another process has the shards still.
+        case standby
     }
 
     /// `exec` does not know `--namespace`.
@@ -75,6 +79,8 @@ package struct HostFacts: Hashable, Sendable {
     /// False while a voter lacks `Feature.clusters`.
     package var grantsClusters = false
     package var isDrained = false
+    /// Whether a cluster of the pool has ever reported a connection. Then a silent program has not started yet.
+    package var hasProof = false
 
     package init(fleet: String, nodes: Int, heartbeatSeconds: Int, shards: Int?) {
         (self.fleet, self.nodes, self.heartbeatSeconds, self.shards) = (
@@ -91,6 +97,11 @@ package struct HostFacts: Hashable, Sendable {
             heartbeatSeconds: Int(picture.settings.heartbeatInterval.seconds),
             shards: pool?.source == .stale ? nil : pool?.size?.shards)
         (application, isDrained) = (pool?.name ?? application, picture.status.isDrained)
+        hasProof = picture.fleets.contains {
+            $0.clusters.contains {
+                $0.block?.application == id && $0.block?.wasProven == true && !$0.isRetired
+            }
+        }
         grantsClusters = picture.status.voting.voters.allSatisfy {
             picture.nodeNotices.level(of: $0) ?? .current >= Feature.clusters.level
         }

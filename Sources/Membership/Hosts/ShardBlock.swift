@@ -6,6 +6,8 @@ package struct ShardBlock: Hashable, Sendable {
     package var application: ApplicationID
     /// Ascending.
     package var shards: [Int]
+    /// Whether a program has ever reported that they are connected.
+    package var wasProven = false
 
     /// `shard-3`, `shards-4-7`, or `music-shards-4-7` in a further application. Scattered shards give `shards-1_4-5`.
     /// - Parameters:
@@ -27,17 +29,20 @@ package struct ShardBlock: Hashable, Sendable {
     }
 }
 
-/// `application 8 | shards: count, then each, varint`
+/// `application 8 | shards: count, then each, varint | proven 1`
 extension ShardBlock {
     func write(to writer: inout PayloadWriter) {
         writer.word64(application.number)
         writer.shards(shards)
+        writer.byte(wasProven ? 1 : 0)
     }
 
     init?(from reader: inout PayloadReader) {
-        guard let number = reader.word64(), let shards = reader.shards(max: ClusterClaim.shardsMax) else {
+        guard let number = reader.word64(), let shards = reader.shards(max: ClusterClaim.shardsMax),
+            let wasProven = reader.flag()
+        else {
             return nil
         }
-        self.init(application: ApplicationID(number: number), shards: shards)
+        self.init(application: ApplicationID(number: number), shards: shards, wasProven: wasProven)
     }
 }

@@ -8,6 +8,8 @@ struct PoolTable: Sendable {
     private var coordinator: NodeID?
     /// The shards that the coordinator has named so far, while it sends its whole table; nil at other times.
     private var told: Set<Int>?
+    /// When a shard was last freed. Its row can come before the one that says since when the pool is idle.
+    private var freedAt: WallTime?
 
     /// The coordinator begins to send its whole table.
     mutating func begin() { told = [] }
@@ -59,6 +61,7 @@ struct PoolTable: Sendable {
     func shifted(by step: Int64) -> PoolTable {
         var table = self
         table.summary?.idleSince?.shift(by: step)
+        table.freedAt?.shift(by: step)
         table.holdings = holdings.mapValues { holding in
             var holding = holding
             for time in [\ShardHolding.heardAt, \.darkSince, \.endsAt, \.freeAt, \.turnAt] {
@@ -79,7 +82,10 @@ struct PoolTable: Sendable {
         case .pool(let summary):
             self.summary = summary
             return nil
-        case .free(let shard): return holdings.removeValue(forKey: shard) == nil ? nil : .free
+        case .free(let shard):
+            guard holdings.removeValue(forKey: shard) != nil else { return nil }
+            freedAt = wall
+            return .free
         case .held(let holding):
             let former = holdings[row.key]
             holdings[row.key] = holding
@@ -124,7 +130,9 @@ struct PoolTable: Sendable {
         }
         pool.holders.sort { $0.shard < $1.shard }
         // The coordinator may be gone since then.
-        if pool.holders.isEmpty { pool.idleSince = pool.idleSince ?? holdings.values.map(\.endsAt).max() }
+        if pool.holders.isEmpty {
+            pool.idleSince = pool.idleSince ?? holdings.values.map(\.endsAt).max() ?? freedAt
+        }
         return (pool, until)
     }
 

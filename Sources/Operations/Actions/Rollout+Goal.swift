@@ -219,8 +219,7 @@ extension Rollout {
         case .restart:
             guard let pool = pools.first else { return nil }
             // Otherwise each repetition of a failed restart would bring the broken version to a further shard.
-            let running = Set(pool.holders.lazy.filter(\.isRunning).map(\.shard))
-            if let dark = (0..<(pool.size?.shards ?? 0)).first(where: { !running.contains($0) }) {
+            if let dark = pool.firstDarkShard {
                 return "shard \(dark) is offline: bring it back first, or restart single shards"
             }
             if pool.spares == 0, check.picture.hasLostSpares(of: pool.application) {
@@ -229,7 +228,7 @@ extension Rollout {
             }
             return
                 (check.spares(for: pool.sessions, in: pool, emptied: nil)
-                ?? check.identifies(running.count, in: pool))?.reason
+                ?? check.identifies(pool.sessions.count, in: pool))?.reason
         }
     }
 

@@ -209,6 +209,11 @@ extension ShardPool {
     /// The shards whose bots have not been told to stop.
     var sessions: [Holder] { holders.filter { $0.state != .grace } }
 
+    var firstDarkShard: Int? {
+        let running = Set(holders.lazy.filter(\.isRunning).map(\.shard))
+        return (0..<(size?.shards ?? 0)).first { !running.contains($0) }
+    }
+
     func missingBots(for shards: Int) -> Int { shards - holders.count { $0.state == .held } - spares }
 
     /// A shard, and those that are known to belong to the same process.

@@ -141,12 +141,23 @@ enum ConnectionProblems {
     }
 
     private static func unreported(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
-        let clusters = Set(
-            evidence.blocks.lazy.filter { $0.isUp && evidence.age(of: $0.since) >= reportSeconds }.map(
-                \.identity))
-        let mute = pool.holders.filter {
-            $0.shardState == .held && clusters.contains($0.cluster?.identity ?? "")
+        let held = pool.holders.filter { $0.shardState == .held && $0.wasHeard }
+        let running = Set(held.compactMap(\.cluster?.identity))
+        let clusters = evidence.blocks.filter {
+            running.contains($0.identity) && evidence.age(of: $0.since) >= reportSeconds
         }
+        let lost = clusters.filter { $0.down == .disconnected && $0.block?.wasProven == true }
+        guard lost.isEmpty else {
+            return Problem(
+                .unreported, pool.name, .down, Evidence.areDown(lost),
+                why:
+                    "The program runs, but no longer reports a connection. It hangs before its login, or has lost its adapter.",
+                remedy:
+                    "Read the bot's log. If you have removed the adapter on purpose: \(command: Phrase.command("forget-cluster", lost.map(\.identity)))"
+            )
+        }
+        let trusted = Set(clusters.filter { $0.isUp && $0.block?.wasProven == false }.map(\.identity))
+        let mute = held.filter { trusted.contains($0.cluster?.identity ?? "") }
         guard !mute.isEmpty else { return nil }
         return Problem(
             .unreported, pool.name, .notice,

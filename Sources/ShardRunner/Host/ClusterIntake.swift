@@ -18,6 +18,8 @@ struct ClusterIntake: Sendable {
     private var slots = [Slot.due(.zero)]
     private var lastClaim: ClusterClaim?
     private var singles: [ShardGrant] = []
+    private var avoided: [Int] = []
+    private var pausedUntil = Instant.zero
     private var gatheredAt = Instant.zero
     /// Since when the node has refused without saying that nothing is free.
     private var refusedSince: Instant?
@@ -29,6 +31,11 @@ struct ClusterIntake: Sendable {
     mutating func hurry() { lastClaim = nil }
 
     mutating func ask(_ claim: ClusterClaim, at now: Instant) {
+        // An earlier release knows no back-off, so other hosts get a head start instead.
+        if !grantsClusters, !claim.avoided.allSatisfy(exchange(&avoided, with: claim.avoided).contains) {
+            pausedUntil = now + Self.gatherSpan * 2
+        }
+        guard now >= pausedUntil else { return }
         let count = grantsClusters ? 1 : max(claim.room * claim.size - singles.count, 0)
         while slots.count < count { slots.append(.due(now + Self.gatherSpan)) }
         for place in 0..<count {
@@ -48,7 +55,7 @@ struct ClusterIntake: Sendable {
         defer { slots[place] = .due(now.nextMultiple(of: pause)) }
         let since = refusedSince.take() ?? now
         switch answer {
-        case .claimed(let grants, _, _):
+        case .claimed(let grants, _):
             outbox.endTrouble()
             hurry()
             return grants

@@ -13,28 +13,30 @@ struct ClusterProcess: Sendable {
     /// Whether it has been up for a minute, which ends a row of failures.
     private(set) var hasRunWell = false
     /// Whether it is up, and nothing is about to change.
-    var isSteady: Bool { told?.state == .up && !program.runner.held.contains(where: \.isAskedToSwitch) }
+    var isSteady: Bool { isUp && !program.runner.held.contains(where: \.isAskedToSwitch) }
     /// Whether its program runs, or is about to.
     var takesRoom: Bool { program.runner.outcome == nil }
     private var told: (state: HostedCluster.State, since: Instant, hasFigures: Bool)?
     private var due = (state: Instant.zero, figures: Instant.zero)
-    private var hasWarned = false
+    /// Whether its program has run for long, and has reported nothing.
+    private(set) var isMute = false
 
     init(_ identity: String, shards: [Int], _ program: HostedProgram) {
         (self.identity, self.shards, self.program) = (identity, shards, program)
     }
 
     /// Whether it has the right to its events.
-    var holdsCluster: Bool { told.map { $0.state != .lost } ?? false }
+    var holdsCluster: Bool { told.map { $0.state != .lost && $0.state != .standby } ?? false }
+    private var isUp: Bool { told?.state == .up || told?.state == .unreported }
 
     /// Tells the node of a change at once, and otherwise along with the beats.
     mutating func report(figuresEvery period: Instant.Span, at now: Instant, _ outbox: inout HostOutbox) {
         warnIfSilent(at: now, &outbox)
         guard let state = state(at: now), let fleet = program.fleet else { return told = nil }
-        if let told, told.state == .up, now - told.since >= Runner.minute { hasRunWell = true }
+        if let told, isUp, now - told.since >= Runner.minute { hasRunWell = true }
         let hasFigures = program.metrics?.figures != nil
         let isChange = told?.state != state || state == .up && told?.hasFigures != hasFigures
-        guard isChange || state != .lost && now >= min(due.state, due.figures) else { return }
+        guard isChange || holdsCluster && now >= min(due.state, due.figures) else { return }
         told = (state, told?.state == state ? told?.since ?? now : now, hasFigures)
         due.state = now.nextMultiple(of: HeldShard.beatPeriod)
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
@@ -48,18 +50,21 @@ struct ClusterProcess: Sendable {
     /// - Returns: nil while another process speaks for the cluster.
     private func state(at now: Instant) -> HostedCluster.State? {
         let (held, run) = (program.runner.held, program.runner.run)
-        if run?.hasSwitched == true || held.contains(where: \.grant.isStandby) { return nil }
+        if run?.hasSwitched == true { return nil }
+        if held.contains(where: \.grant.isStandby) { return .standby }
         if held.contains(where: { $0.isLost || $0.grant.end <= now }) { return told == nil ? nil : .lost }
         guard let run else { return .down }
-        let isTrusted = now - run.startedAt >= Self.trustSpan
-        return held.allSatisfy { $0.health == .connected || $0.health == nil && isTrusted } ? .up : .down
+        if held.allSatisfy({ $0.health == .connected }) { return .up }
+        return held.allSatisfy { $0.health == nil } && now - run.startedAt >= Self.trustSpan
+            ? .unreported : .down
     }
 
     private mutating func warnIfSilent(at now: Instant, _ outbox: inout HostOutbox) {
-        guard !hasWarned, !program.hasSaidHello, let run = program.runner.run, run.health?.isSilent == true,
+        if program.runner.run?.health?.isSilent == false { isMute = false }
+        guard !isMute, !program.hasSaidHello, let run = program.runner.run, run.health?.isSilent == true,
             now - run.startedAt >= Self.reportPatience
         else { return }
-        hasWarned = true
+        isMute = true
         let text = """
             The program has reported nothing for \(Int(Self.reportPatience.seconds)) s. It hangs before its login, or lacks \
             Rollcall's adapter. Without the adapter, it must run only the shards in SHARDS, or messages are answered several times.

@@ -12,6 +12,8 @@ struct ClusterRestarts: Sendable {
         var notBefore = Instant.zero
         /// Whether its last program ended without a hello, so that the next one may lack the adapter too.
         var wasSilent = false
+        /// Whether a program was stopped for never reporting. It may have lost its adapter, so the next one is left running.
+        var isMute = false
     }
 
     enum Verdict: Equatable {
@@ -51,7 +53,7 @@ struct ClusterRestarts: Sendable {
         defer { records[process.identity] = record }
         switch program.runner.outcome {
         case .lost, nil: break
-        case .lostOffline: record.notBefore = now + Runner.spareHeadStart
+        case .lostOffline: (record.notBefore, record.isMute) = (now + Runner.spareHeadStart, process.isMute)
         case .exited(let code, let span):
             let isWanted = code == 0 && restartsAlways
             guard isWanted || program.runner.isFailure(code) else {

@@ -29,9 +29,10 @@ struct HostClusters: Sendable {
     private var finished: Set<Int> = []
     /// The sessions of ended programs that no coordinator has taken back yet.
     private var unreturned: [(session: String, dueAt: Instant)] = []
-    /// Whether any program of the pool has said hello, and whether any has reported at all.
+    /// Whether any program of the pool has said hello.
     private var hasAdapter = false
-    private var expectsReports = false
+    /// Whether any program of this host has reported at all.
+    private var hasReports = false
     private var status: [Int] = []
 
     init(_ settings: Host.Settings, _ limit: HostShare.Limit, host: UInt64) {
@@ -85,9 +86,7 @@ struct HostClusters: Sendable {
     private mutating func take(_ reply: NodeReply, at now: Instant, _ outbox: inout HostOutbox) {
         let id = reply.call.id
         share.take(reply.answer, at: now)
-        if case .claimed(_, let reports, let adapter) = reply.answer {
-            (expectsReports, hasAdapter) = (expectsReports || reports, hasAdapter || adapter)
-        }
+        if case .claimed(_, expectsAdapter: true) = reply.answer { hasAdapter = true }
         if case .disconnect(let session) = reply.call.request {
             if case .refused(let refusal) = reply.answer, refusal.isOfNode {
                 unreturned.append((session, now.nextMultiple(of: .seconds(1))))
@@ -175,6 +174,7 @@ struct HostClusters: Sendable {
             of: shards, size: settings.runner.shardsMax, count: first.shards,
             application: facts?.application ?? ShardApplication.defaultName)
         let (record, isWanted) = (restarts[identity], phase == .running && room > 0)
+        let expectsReports = (hasReports || facts?.hasProof == true) && record?.isMute != true
         var runner = Runner(
             settings.runner, cluster: grants, expectsReports: expectsReports
         )
@@ -201,7 +201,7 @@ struct HostClusters: Sendable {
         }
         processes[place].program.handle(input, at: now, &outbox)
         hasAdapter = hasAdapter || processes[place].program.hasSaidHello
-        expectsReports = expectsReports || processes[place].program.runner.run?.health?.hasNotified == true
+        hasReports = hasReports || processes[place].program.runner.run?.health?.hasNotified == true
         processes[place].report(figuresEvery: facts?.figurePeriod ?? HeldShard.beatPeriod, at: now, &outbox)
         if tookRoom, !processes[place].takesRoom, phase == .running { onEnd(of: place, at: now, &outbox) }
     }

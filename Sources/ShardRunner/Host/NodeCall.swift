@@ -115,7 +115,7 @@ extension NodeAnswer {
                 grant($0, of: cluster.shards, promise, isShort: cluster.isShort, isStandby: cluster.isStandby)
             }
             self = .claimed(
-                grants, expectsReports: cluster.expectsReports, expectsAdapter: cluster.expectsAdapter)
+                grants, expectsAdapter: cluster.expectsAdapter)
         case .renewed(let promise, let order, let share):
             let mustLeave = if case .leave = order { true } else { false }
             self = .renewed(

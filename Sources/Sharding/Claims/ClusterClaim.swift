@@ -58,8 +58,6 @@ package struct ClusterGrant: Hashable, Sendable {
     package var promiseMilliseconds: UInt64
     package var isShort = false
     package var isStandby = false
-    /// Whether a program of the pool has reported a connection. Then a silent one has not started yet.
-    package var expectsReports = false
     /// Whether a program of the pool has had an adapter, which asks for each turn itself.
     package var expectsAdapter = false
 }
@@ -86,14 +84,14 @@ extension ClusterClaim {
     }
 }
 
-/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby, 4 reports, 8 adapter)`
+/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby, 4 adapter)`
 extension ClusterGrant {
     func write(to writer: inout PayloadWriter) {
         writer.list(sessions) { $0.session($1) }
         writer.varint(UInt64(shards))
         writer.varint(promiseMilliseconds)
         writer.byte(
-            (isShort ? 1 : 0) | (isStandby ? 2 : 0) | (expectsReports ? 4 : 0) | (expectsAdapter ? 8 : 0))
+            (isShort ? 1 : 0) | (isStandby ? 2 : 0) | (expectsAdapter ? 4 : 0))
     }
 
     init?(from reader: inout PayloadReader) {
@@ -104,6 +102,6 @@ extension ClusterGrant {
         else { return nil }
         self.init(
             sessions: sessions, shards: Int(shards), promiseMilliseconds: promise, isShort: flags & 1 != 0,
-            isStandby: flags & 2 != 0, expectsReports: flags & 4 != 0, expectsAdapter: flags & 8 != 0)
+            isStandby: flags & 2 != 0, expectsAdapter: flags & 4 != 0)
     }
 }

@@ -75,7 +75,7 @@ extension PoolCoordinator {
             ClusterGrant(
                 sessions: granted.map(\.session), shards: resize.counts.count(of: first.session),
                 promiseMilliseconds: promiseMilliseconds(of: first), isShort: first.isShort,
-                expectsReports: clocks.hasProof, expectsAdapter: clocks.hasAdapter))
+                expectsAdapter: clocks.hasAdapter))
     }
 
     private mutating func offerStandbys(

@@ -4,13 +4,12 @@ import GossipCore
 struct ShardClocks: Sendable {
     /// Before the first proof, the time counts from the first beat. Under another count, a shard has other guilds.
     private var clocks: [Int: (since: Instant, generation: UInt8)] = [:]
-    /// Whether any cluster has reported a connection, and whether any has had an adapter.
-    private(set) var hasProof = false
+    /// Whether any cluster has had an adapter.
     private(set) var hasAdapter = false
 
     /// If the program does not report, its beats are all the proof there is.
     mutating func onBeat(_ report: SessionReport, of session: SessionID, at now: Instant) {
-        (hasProof, hasAdapter) = (hasProof || report.gateway == .connected, hasAdapter || report.hasGate)
+        hasAdapter = hasAdapter || report.hasGate
         if report.gateway ?? .connected == .connected { clocks[session.shard] = nil }
         start(session, at: now)
     }

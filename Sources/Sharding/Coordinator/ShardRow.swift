@@ -52,7 +52,7 @@ package struct ShardHolding: Hashable, Sendable {
     package var isFromSnapshot = false
     /// Since when the bot has not been connected; zero if it is, or does not report.
     package var darkSince = WallTime(milliseconds: 0)
-    /// `LeaseHealth.isRetry`.
+    /// Whether `darkSince` began under an earlier lease.
     package var isRetry = false
     /// As in `ShardPool.Holder`. They are not sent.
     package var count = 0
@@ -77,9 +77,9 @@ package struct ShardHolding: Hashable, Sendable {
         report = lease.report
         report.gateway = lease.health.shown(at: moment.now)
         isFromSnapshot = lease.health.isFromSnapshot
-        (isRetry, hasBeaten) = (lease.health.isRetry, lease.hasBeaten)
+        (isRetry, hasBeaten) = (lease.health.failedSince != nil, lease.hasBeaten)
         connectedAt = lease.health.connectedAt.map(wall)
-        if let since = lease.health.darkSince { darkSince = wall(since) }
+        if let since = lease.health.failedSince ?? lease.health.darkSince { darkSince = wall(since) }
     }
 }
 

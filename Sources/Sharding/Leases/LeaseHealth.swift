@@ -25,8 +25,8 @@ struct LeaseHealth: Sendable {
     /// The part of that time that counts towards a move.
     private(set) var darkFor = Instant.Span.zero
 
-    /// Whether an earlier process has failed on this shard, and none has been connected since.
-    private(set) var isRetry = false
+    /// When the shard was last proven connected, if an earlier process has failed on it and none has been connected since.
+    private(set) var failedSince: Instant?
 
     /// Three Argus heartbeats.
     private static let snapshotLife = Instant.Span.seconds(45)
@@ -101,7 +101,7 @@ struct LeaseHealth: Sendable {
 
     /// The shard has been dark since before this lease.
     mutating func retry(since: Instant) {
-        (isRetry, darkSince, reported, isStarting) = (true, since, .starting, true)
+        (failedSince, reported, isStarting) = (since, .starting, true)
     }
 
     mutating func restartClock() { (darkFor, isOwedTurn) = (.zero, true) }
@@ -110,7 +110,7 @@ struct LeaseHealth: Sendable {
         if isDark {
             darkSince = darkSince ?? now
         } else {
-            (darkSince, darkFor, isRetry) = (nil, .zero, false)
+            (darkSince, darkFor, failedSince) = (nil, .zero, nil)
         }
         if gateway == .connected { (firstTurn, isSlowed) = (nil, false) }
     }

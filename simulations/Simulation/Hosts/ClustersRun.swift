@@ -9,6 +9,7 @@ struct ClustersRun {
     private var view = ViewChecker()
     /// nil if the hosts differ in `--shards`, or the mesh grants only single shards.
     private var size: Int?
+    private let grantsClusters: Bool
     private var faults: [HostFault] = []
     /// The guilds that a fault of this round has touched, and when a healthy program must have started for them.
     private var deadlines: [Int: Double] = [:]
@@ -38,6 +39,7 @@ struct ClustersRun {
             seed: seed, hosts: hosts, shards: shards, buckets: size == 16 ? 16 : draw(1, 2, 16),
             level: variety == 0 ? FeatureLevel(3) : .current)
         (self.size, world.sink) = (variety < 2 && size > 1 ? nil : size, sink)
+        grantsClusters = variety > 0
         let (isNamed, fleet) = (draw(0, 1) == 1, draw(0, 1) == 1 ? "asia" : nil)
         world.hosted.execs = (0..<hosts).map {
             SimulatedExec(
@@ -130,8 +132,11 @@ struct ClustersRun {
         world.run(seconds: ProductWorld.step)
         noteVictims(among: world.hosted.programs)
         for index in faults.indices { faults[index].repairIfDue(&world) }
-        let mustAlarm = stopsPrograms ? [] : Set(deadlines.keys)
-        if let lie = view.observe(world, mustAlarm: mustAlarm, hasFault: faults.contains { !$0.isRepaired }) {
+        let mustAlarm = stopsPrograms || !grantsClusters ? [] : Set(deadlines.keys)
+        if let lie = view.observe(
+            world, mustAlarm: mustAlarm,
+            hasFault: faults.contains { !$0.isRepaired } || stopsPrograms && world.record?.formerShards != nil
+        ) {
             fail(lie)
         }
     }
@@ -263,7 +268,7 @@ extension ClustersRun {
             return
         }
         let reachable = world.reachableGuilds
-        if rollout.goal.movesShards,
+        if rollout.done > 0,
             let dark = Self.guilds.first(where: {
                 darkness($0) > TruthRecord.tolerance && !reachable.contains($0)
             })
