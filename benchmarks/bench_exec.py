@@ -77,7 +77,8 @@ def main() -> None:
     for size in (16, 4):
         for is_fast in (False, True):
             own, guards = measure(agent_binary(), size, is_fast, options.seconds)
-            line = f"{SHARDS // size} processes, {'short' if is_fast else 'long'} leases: exec {own:.2f} %, guards {guards:.2f} %"
+            line = f"{SHARDS // size} processes, {'short' if is_fast else 'long'} leases: "
+            line += f"exec {own:.2f} %, guards {guards:.2f} %"
             if options.other:
                 other, _ = measure(options.other, size, is_fast, options.seconds)
                 line += f"; the other exec {other:.2f} %, ratio {own / other:.2f}"

@@ -494,9 +494,9 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "waitsTooLongForBots",
-        JUDGEMENT + "Judge.swift",
-        ".margin: .seconds(13)",
-        ".margin: .seconds(20)",
+        JUDGEMENT + "PoolWatch.swift",
+        "patience = Instant.Span.seconds(13)",
+        "patience = Instant.Span.seconds(20)",
         "--shards --story product --seed 3",
         "INV-17",
     ),
@@ -794,8 +794,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "replacesUnheardStandbys",
         SHARDS + "Standbys/Standbys.swift",
-        "guard now >= opensAt else",
-        "guard now >= min(opensAt, now) else",
+        "guard now >= opensAt, ",
+        "guard now >= min(opensAt, now), ",
         "--shards --story standbys --seed 4",
         "INV-19",
     ),
@@ -804,7 +804,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Standbys/Standbys.swift",
         "loads[$0] ?? 0 < load &&",
         "loads[$0] ?? 0 < -load &&",
-        "--shards --story standbys --seed 20",
+        "--shards --story standbys --seed 24",
         "INV-19",
     ),
     Mutant(

@@ -89,7 +89,8 @@ def test_killed_programs_keep_their_indexes_beside_free_ones(host):
 
 def test_a_cluster_that_cannot_start_is_down_and_named(host):
     node, broken = host.node_with(2), host.directory / "broken"
-    places = host.run(f"import os, time\nif os.path.exists({str(broken)!r}): time.sleep(2); exit(1)" + BOT, "--processes", "auto")
+    flaw = f"import os, time\nif os.path.exists({str(broken)!r}): time.sleep(2); exit(1)"
+    places = host.run(flaw + BOT, "--processes", "auto")
     eventually("both are up", lambda: len(host.guilds()) == 2, within=30)
     name = f"asia #{node.numbers()['shard-1'][1]} is down"
     broken.touch()

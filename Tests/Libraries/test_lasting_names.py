@@ -20,7 +20,8 @@ class Watcher:
 
     def __init__(self, stage, size):
         self.stage, self.nodes = stage, list(stage.mesh.nodes)
-        self.blocks = {f"shards-{first}-{first + size - 1}": set(range(first, first + size)) for first in range(0, 3 * size, size)}
+        self.blocks = {f"shards-{first}-{first + size - 1}": set(range(first, first + size))
+                       for first in range(0, 3 * size, size)}
         self.numbers, self.agreed_at, self.longest = None, {}, 0.0
 
     def look(self):
@@ -44,20 +45,21 @@ class Watcher:
 
 def programs(bot):
     guards = subprocess.check_output(["pgrep", "-d", ",", "-P", str(bot.process.pid)], text=True).strip()
-    return [int(it) for it in subprocess.check_output(["pgrep", "-P", guards]).split() if Path(f"/proc/{int(it)}/exe").exists()]
+    children = map(int, subprocess.check_output(["pgrep", "-P", guards]).split())
+    return [child for child in children if Path(f"/proc/{child}/exe").exists()]
 
 
 @pytest.mark.long
 @pytest.mark.parametrize(("library", "size"), [("discord.py", 2), ("discord.js", 2), ("discord.py", 16)])
 def test_names_outlast_two_deploys_a_crash_and_a_dead_host(own, tmp_path, library, size):
     command, count = bot_command(library, "sharded"), 3 * size
-    stage = own(Stage(tmp_path, 3, shard_count=count, region="asia",
-                      fake={"shards": count, "guilds": count, "max_concurrency": count, "token": TOKEN, "global_limit": 1000}))
+    fake = {"shards": count, "guilds": count, "max_concurrency": count, "token": TOKEN, "global_limit": 1000}
+    stage = own(Stage(tmp_path, 3, shard_count=count, region="asia", fake=fake))
     for index, node in enumerate(stage.mesh.nodes):
         stage.add_bot(node, name=f"host{index}", prefix=under_exec("--processes", "auto", "--shards", str(size)),
                       command=command, **ADAPTER_VARIABLES)
     watcher = Watcher(stage, size)
-    eventually("the bot is up", lambda: all(node.native("/v1/overview")["bots"] == "up" for node in watcher.nodes), within=180)
+    eventually("the bot is up", lambda: all(it.native("/v1/overview")["bots"] == "up" for it in watcher.nodes), within=180)
     watcher.numbers = stage.node.numbers()
     assert set(watcher.numbers) == set(watcher.blocks)
     assert sorted(watcher.numbers.values()) == [("asia", 1), ("asia", 2), ("asia", 3)]
