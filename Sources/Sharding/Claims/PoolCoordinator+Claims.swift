@@ -27,7 +27,7 @@ extension PoolCoordinator {
             grant(session, to: connect, isShort: isShort, at: now)
             // Its program starts at once, and has no excuse before it has asked for a turn.
             leases.update(shard) { $0.turnAt = now }
-            if let since = clocks.darkSince(session) {
+            if let since = clocks.failure(before: session, at: now) {
                 leases.update(shard) { $0.health.retry(since: since) }
             }
         }

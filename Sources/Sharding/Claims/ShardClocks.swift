@@ -4,6 +4,8 @@ import GossipCore
 struct ShardClocks: Sendable {
     /// Before the first proof, the time counts from the first beat. Under another count, a shard has other guilds.
     private var clocks: [Int: (since: Instant, generation: UInt8)] = [:]
+    /// The shards that a live resize has brought. It stops no process, so their guilds go dark only by a fault.
+    private var owed: Set<Int> = []
     /// Whether any cluster has had an adapter.
     private(set) var hasAdapter = false
 
@@ -20,10 +22,19 @@ struct ShardClocks: Sendable {
     }
 
     /// An operator's restart begins anew, as a first start does.
-    mutating func onRelease(of shard: Int) { clocks[shard] = nil }
+    mutating func onRelease(of shard: Int) {
+        clocks[shard] = nil
+        owed.remove(shard)
+    }
 
-    mutating func onResize(to generation: UInt8) {
-        clocks = clocks.filter { $0.value.generation != generation }
+    mutating func onResize(_ record: PoolRecord) {
+        clocks = clocks.filter { $0.value.generation != record.generation }
+        owed = Set(0..<(record.phase.isLive ? record.size?.shards ?? 0 : 0))
+    }
+
+    /// - Returns: since when the guilds of a new lease have been dark; nil if no fault has caused that.
+    func failure(before session: SessionID, at now: Instant) -> Instant? {
+        darkSince(session) ?? (owed.contains(session.shard) ? now : nil)
     }
 
     /// - Returns: nil if no process has had the shard before this session.

@@ -260,7 +260,7 @@ struct PoolCoordinator: Sendable {
         // Under another count, a shard's number stands for other guilds.
         if size?.shards != record.size?.shards {
             supervisor.forgetShards()
-            clocks.onResize(to: record.generation)
+            clocks.onResize(record)
         }
         size = record.size
         resize.adopt(record, at: askedAt)
