@@ -199,7 +199,7 @@ struct Pool: Sendable {
                 outbox.proposals.append((slots.at(UInt32(block)), change))
             }
         }
-        self.coordinator = consume coordinator
+        self.coordinator = coordinator
     }
 
     func nextDeadline(at now: Instant) -> Instant? { coordinator?.nextDeadline(at: now) }
