@@ -142,16 +142,19 @@ struct ReleasedFormatTests {
         let application = ShardApplication().id
         let pool = try #require(registers[ShardRegisters.pool(application)])
         let record = try #require(PoolRecord(encoded: pool))
-        #expect(record.encoded == pool && record.size?.shards == 8 && record.formerShards == 4)
+        // The voter of this recording took part in the first number, and had given its vote away before the resize.
+        let isEarly = release == "0.5.0"
+        #expect(record.encoded == pool)
+        #expect((record.size?.shards, record.formerShards) == (isEarly ? (4, nil) : (8, 4)))
         let slots = try #require(registers[ShardRegisters.slots(0, of: application)])
         let block = try #require(SlotBlock(encoded: slots))
         let held = block.slots.filter { $0.session != nil }
         #expect(block.encoded == slots && held.count { !$0.isShort } == 3)
         #expect(held.count(where: \.isShort) == (release == Self.releases[0] ? 0 : 1))
         let numbers = registers.filter { $0.key.space == Ledger.space }.compactMap { Roll.run($0.value) }
-        // The first number was decided without this voter.
+
         #expect(
             numbers.sorted { $0.first < $1.first }.flatMap(\.items)
-                == ["node-1", "node-2"].map { Array($0.utf8) })
+                == ["node-0", "node-1", "node-2"].suffix(isEarly ? 3 : 2).map { Array($0.utf8) })
     }
 }
