@@ -555,6 +555,9 @@ extension Roster {
         conditions.isLevelSettling = meshLevel.isSettling(at: now)
         conditions.moveAfter = settings.moveAfter
         conditions.isBusy = node.isBusy
+        conditions.absentKeepers = shards.keepers.filter {
+            $0 != node.configuration.id && ![nil, .alive, .forgotten].contains(node.member($0)?.record.state)
+        }
         conditions.decisionTime = node.decisionTime
         conditions.mayGrow = settings.growHours?.contains(conditions.time) ?? true
         conditions.allowsStandbys = meshLevel.level >= Feature.standbys.level

@@ -48,6 +48,8 @@ struct HeldShard: Sendable {
     var loadingGuilds: UInt32 = 0
     /// Whether the program's other shards wait for this one to be asked to switch.
     var isAwaited = false
+    /// Until when Discord's witness lets the program handle events without a lease; zero while the lease suffices.
+    var witnessedUntil = Instant.zero
     /// Whether it came when the program could not use it.
     private(set) var isSurplus = false
     /// The time of its first event, once it is no standby any more; zero for new events only.
@@ -68,7 +70,19 @@ struct HeldShard: Sendable {
     var patience: Instant.Span { min(.seconds(5), grant.span / 4) }
 
     /// Until when the program may run.
-    var end: Instant { grant.end + (hasGate || grant.isStandby ? grant.hold : .zero) }
+    var end: Instant {
+        max(
+            grant.end + (hasGate || grant.isStandby ? grant.hold : .zero),
+            witnessedUntil > .zero ? witnessedUntil + ShortLease.lapse : .zero)
+    }
+
+    /// Until when the program may handle events.
+    var openUntil: Instant { max(grant.end, witnessedUntil) }
+
+    /// When the end of the lease begins to harm the program: it has to hold its events, or is told to end.
+    var harmedAt: Instant { grant.hold > .zero ? grant.end : grant.end + (.zero - patience) }
+
+    mutating func beatNow() { if case .resting = phase { phase = .beatIsDue } }
 
     private var news: News {
         News(health: health, isStandby: grant.isStandby, isReady: hasGate && loadingGuilds == 0)

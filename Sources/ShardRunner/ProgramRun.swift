@@ -81,6 +81,8 @@ struct ProgramRun: Sendable {
         guard !isEnding else { return }
         isEnding = isStopped || mustEnd
         let mustSwitch = !isEnding && gate.beginSwitch(shards, of: &all, at: now)
+        // An adapter leads for as long as its gate is open, so it has to resign first.
+        if shards.contains(where: { all.held[$0].witnessedUntil > .zero }) { lead(all[shards], &outbox) }
         if !isEnding { gate.advance(all[shards], &outbox) }
         lead(all[shards], &outbox)
         if mustSwitch { outbox.actions.append(.tell(.switchOver)) }
@@ -94,7 +96,8 @@ struct ProgramRun: Sendable {
     private mutating func lead(_ held: [HeldShard], _ outbox: inout RunnerOutbox) {
         guard let wasLeader = isLeader else { return }
         let leads =
-            !isEnding && !gate.isSwitching && held.contains { $0.grant.shard == 0 && !$0.grant.isStandby }
+            !isEnding && !gate.isSwitching
+            && held.contains { $0.grant.shard == 0 && !$0.grant.isStandby && $0.witnessedUntil == .zero }
         isLeader = leads
         if leads != wasLeader { outbox.actions.append(.tell(.leader(leads))) }
     }

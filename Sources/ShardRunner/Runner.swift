@@ -25,6 +25,8 @@ package struct Runner: Sendable {
         case gathering
         case awaitingTurn(IdentifyPermit)
         case running(ProgramRun)
+        /// The program has ended. Its leases are kept until it is known whether a coordinator could grant new ones.
+        case undecided(Outcome)
         case givingBack(Outcome)
         case pausing(until: Instant, hasFailed: Bool)
         case ended
@@ -54,6 +56,8 @@ package struct Runner: Sendable {
     package var mayStartEarly = false
     /// A cluster in back-off does not start before this.
     var notBefore = Instant.zero
+    /// Whether its host can renew its leases, and so start the program again without a coordinator.
+    var isKept = false
     private let settings: Settings
     private var phase = Phase.gathering
     private var shards: ProgramShards
@@ -88,6 +92,21 @@ package struct Runner: Sendable {
     var run: ProgramRun? { if case .running(let run) = phase { run } else { nil } }
 
     var hasEnded: Bool { if case .ended = phase { true } else { false } }
+
+    var isUndecided: Bool { if case .undecided = phase { true } else { false } }
+
+    /// Starts the ended program again on the same leases, or else gives them back.
+    mutating func decide(restartAt time: Instant?) {
+        guard case .undecided(let outcome) = phase else { return }
+        guard let time else { return phase = giveBack(outcome) }
+        (phase, self.outcome, notBefore) = (.gathering, nil, time)
+    }
+
+    mutating func beatNow() { for index in shards.held.indices { shards.held[index].beatNow() } }
+
+    mutating func witness(until end: Instant) {
+        for index in shards.held.indices { shards.held[index].witnessedUntil = end }
+    }
 
     /// The shards on which the program is connected.
     package var connected: [Int] {
@@ -200,11 +219,12 @@ package struct Runner: Sendable {
         case .givingBack(let outcome) where shards.areGivenBack:
             outbox.actions.append(.cutLifelines)
             return outbox.isOfCluster ? .ended : phase(after: outcome, at: now)
+        case .undecided(let outcome) where mustEnd || !isKept || shards.held.isLost: return giveBack(outcome)
         case .pausing where mustEnd: return exit()
         case .pausing(let until, let hasFailed) where until <= now:
             shards = ProgramShards(settings, hasFailed: hasFailed)
             return .gathering
-        case .givingBack, .pausing, .ended: break
+        case .undecided, .givingBack, .pausing, .ended: break
         }
         return nil
     }
@@ -225,7 +245,14 @@ package struct Runner: Sendable {
         if held.contains(where: { $0.isLost && $0.isOffline }) { return giveBack(.lostOffline) }
         if held.isLost { return giveBack(.lost) }
         guard run.isStopped, let permit = run.next, !mustEnd else {
-            return giveBack(.exited(code, after: now - run.startedAt))
+            let outcome = Outcome.exited(code, after: now - run.startedAt)
+            guard isKept else { return giveBack(outcome) }
+            for index in run.shards where shards.held[index].health?.closeCode == nil {
+                shards.held[index].health = shards.held[index].health.map { _ in .starting }
+            }
+            beatNow()
+            self.outcome = outcome
+            return .undecided(outcome)
         }
         for index in run.shards { shards.held[index].health = nil }
         return .awaitingTurn(permit)

@@ -51,6 +51,8 @@ package struct ShardRefusal: Error, Hashable {
     package var retryAfter: Instant.Span
     /// Whether this host is to get no shards, from any node.
     package var isHostDrained: Bool
+    /// Whether nothing listens at the node's address, or no answer came in time.
+    package var isSilence = false
 
     package init(
         status: Int?, text: String, retryAfter: Instant.Span = .seconds(1), isHostDrained: Bool = false

@@ -307,6 +307,9 @@ extension Shards {
         return isDraining ? place + voters.count : place
     }
 
+    /// `PoolRecord.keepers` of all pools.
+    package var keepers: [NodeID] { pools.values.flatMap { $0.record?.keepers ?? [] } }
+
     /// Lets a pool do something, and carries out what it wants.
     @discardableResult
     private mutating func withPool<Result>(
@@ -315,6 +318,7 @@ extension Shards {
     ) -> Result {
         var wants = Pool.Outbox()
         pools[application]?.isYielding = isYielding
+        conditions.onlyVoter = voters.count == 1 && voters[0] == own ? own : nil
         pools[application]?.conditions = conditions
         let result = act(&pools[application], &wants)
         outbox.proposals += wants.proposals

@@ -22,6 +22,9 @@ package struct ViewerConfiguration: Sendable {
     package var protectsStatus = false
     /// Whether bots run on while no majority of the voters is in reach, for `/v1/status`.
     package var runsWithoutMajority = false
+    package var asksWitness = false
+    /// `HostFacts.listener`.
+    package var listener: UInt64 = 0
     /// Whether bots that ask for a short lease get one (`--failover fast`).
     package var offersShortLeases = false
     /// The socket by which the node learns that a local bot has died; nil without one.

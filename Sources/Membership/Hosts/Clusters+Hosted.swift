@@ -50,7 +50,8 @@ extension Clusters {
             entry.since = moment.wall
         }
         (entry.fleet, entry.isDown, entry.isIdle, entry.run) = (fleet, isDown, cluster.state == .standby, run)
-        entry.block = ShardBlock(application: application, shards: cluster.shards, wasProven: wasProven)
+        entry.block = ShardBlock(
+            application: application, shards: cluster.shards, wasProven: wasProven, witness: cluster.witness)
         let isChange = entry != former || !isHere
         if isChange || moment.wall.age(of: entry.lastSeen) > Self.dayMilliseconds {
             entry.lastSeen = moment.wall

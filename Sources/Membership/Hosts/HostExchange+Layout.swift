@@ -12,7 +12,7 @@ private enum Bounds {
     static let textBytes = 256
 }
 
-/// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures | looks 1 | started as`
+/// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures, witness 1 | looks 1 | started as | greeting 1`
 extension HostMessage {
     /// No JSON and no form begins with it.
     fileprivate static let format: UInt8 = 1
@@ -26,9 +26,11 @@ extension HostMessage {
             writer.shards(cluster.shards)
             writer.byte(cluster.state.rawValue)
             writer.bytes(cluster.figures)
+            writer.byte(cluster.witness.rawValue)
         }
         writer.byte(looks ? 1 : 0)
         writer.text(startedAs, max: Bounds.textBytes)
+        writer.byte(isGreeting ? 1 : 0)
         return writer.bytes
     }
 
@@ -42,6 +44,7 @@ extension HostMessage {
         else { return nil }
         self.init()
         (self.requests, self.clusters, self.looks, startedAs) = (requests, clusters, looks, name)
+        isGreeting = reader.flag() == true
     }
 }
 
@@ -53,11 +56,13 @@ extension HostedCluster {
             let state = reader.byte().flatMap(State.init), let figures = reader.bytes(max: Bounds.figureBytes)
         else { return nil }
         self.init(identity: identity, fleet: fleet, shards: shards, state: state, figures: figures)
+        witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
     }
 }
 
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
-/// clusters, 2 drained, 4 proof)`
+/// clusters, 2 drained, 4 proof, 8 majority, 16 only voter) | witness 1, 255 for none | peers | machine, listener 8 |
+/// buckets, identifies varint`
 extension HostReply {
     package var encoded: [UInt8] {
         var writer = PayloadWriter()
@@ -70,7 +75,14 @@ extension HostReply {
         for number in [facts.nodes, facts.heartbeatSeconds, facts.shards ?? 0] {
             writer.varint(UInt64(number))
         }
-        writer.byte((facts.grantsClusters ? 1 : 0) | (facts.isDrained ? 2 : 0) | (facts.hasProof ? 4 : 0))
+        let flags = [
+            facts.grantsClusters, facts.isDrained, facts.hasProof, facts.hasMajority, facts.isOnlyVoter,
+        ]
+        writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
+        writer.byte(facts.witness?.rawValue ?? .max)
+        writer.list(facts.peers) { $0.text($1, max: Bounds.textBytes) }
+        for hash in [facts.machine, facts.listener] { writer.word64(hash) }
+        for number in [facts.buckets, facts.identifiesLeft] { writer.varint(UInt64(number)) }
         return writer.bytes
     }
 
@@ -80,13 +92,21 @@ extension HostReply {
             let fleet = reader.text(max: Bounds.textBytes),
             let application = reader.text(max: Bounds.textBytes),
             let nodes = reader.varint(), let heartbeat = reader.varint(),
-            let shards = reader.varint(max: UInt64(PoolSize.shardsMax)), let flags = reader.byte()
+            let shards = reader.varint(max: UInt64(PoolSize.shardsMax)), let flags = reader.byte(),
+            let witness = reader.byte(),
+            let peers = reader.list(max: HostFacts.peersMax, { $0.text(max: Bounds.textBytes) }),
+            let machine = reader.word64(), let listener = reader.word64(), let buckets = reader.varint(),
+            buckets > 0, let identifies = reader.varint()
         else { return nil }
         self.items = items
         facts = HostFacts(
             fleet: fleet, nodes: Int(nodes), heartbeatSeconds: Int(heartbeat),
             shards: shards == 0 ? nil : Int(shards))
         facts.hasProof = flags & 4 != 0
+        (facts.hasMajority, facts.isOnlyVoter) = (flags & 8 != 0, flags & 16 != 0)
+        (facts.witness, facts.peers) = (WitnessProof(rawValue: witness), peers)
+        (facts.machine, facts.listener) = (machine, listener)
+        (facts.buckets, facts.identifiesLeft) = (Int(buckets), Int(identifies))
         (facts.application, facts.grantsClusters, facts.isDrained) = (
             application, flags & 1 != 0, flags & 2 != 0
         )

@@ -12,6 +12,8 @@ package struct HostMessage: Hashable, Sendable {
     package var looks = false
     /// The name of an `exec` that has just started, or empty. Release 0.5.0 named its clusters after it.
     package var startedAs = ""
+    /// Whether its claim only asks for the facts, from which the host takes its name.
+    package var isGreeting = false
 
     package init() {}
 
@@ -23,7 +25,7 @@ package struct HostMessage: Hashable, Sendable {
             switch request {
             case .claim(var claim):
                 if !offersShortLeases { claim.abilities.remove(.shortLease) }
-                return facts.grantsClusters ? .claim(application, claim) : nil
+                return facts.grantsClusters && !isGreeting ? .claim(application, claim) : nil
             case .beat(let session, var report):
                 if !offersShortLeases { report.standby?.wantsShortLease = false }
                 report.extra = JSONText.compacted(report.extra, bytesMax: SessionReport.extraBytesMax) ?? []
@@ -58,53 +60,12 @@ package struct HostedCluster: Hashable, Sendable {
     package var state: State
     /// The body of an Argus heartbeat; empty if the former figures stand.
     package var figures: [UInt8]
+    package var witness = WitnessProof.untested
 
     package init(identity: String, fleet: String, shards: [Int], state: State, figures: [UInt8] = []) {
         (self.identity, self.fleet, self.shards, self.state, self.figures) = (
             identity, fleet, shards, state, figures
         )
-    }
-}
-
-/// What a host needs to know to take its share of the pool, and to name its clusters.
-package struct HostFacts: Hashable, Sendable {
-    /// The region of the node; empty if that is unknown.
-    package var fleet: String
-    /// The living nodes that are not drained.
-    package var nodes: Int
-    package var heartbeatSeconds: Int
-    /// The size of the pool, if the node knows it.
-    package var shards: Int?
-    package var application = ShardApplication.defaultName
-    /// False while a voter lacks `Feature.clusters`.
-    package var grantsClusters = false
-    package var isDrained = false
-    /// Whether a cluster of the pool has ever reported a connection. Then a silent program has not started yet.
-    package var hasProof = false
-
-    package init(fleet: String, nodes: Int, heartbeatSeconds: Int, shards: Int?) {
-        (self.fleet, self.nodes, self.heartbeatSeconds, self.shards) = (
-            fleet, nodes, heartbeatSeconds, shards
-        )
-    }
-
-    package init(_ picture: FleetPicture, _ id: ApplicationID) {
-        let living = picture.members.map(\.record).filter { !$0.state.isGone }
-        let drained = picture.nodeNotices.values(of: living) { $0.isDrained }.count { $0 == true }
-        let pool = picture.pools.first { $0.application == id }
-        self.init(
-            fleet: picture.status.own.region, nodes: living.count - drained,
-            heartbeatSeconds: Int(picture.settings.heartbeatInterval.seconds),
-            shards: pool?.source == .stale ? nil : pool?.size?.shards)
-        (application, isDrained) = (pool?.name ?? application, picture.status.isDrained)
-        hasProof = picture.fleets.contains {
-            $0.clusters.contains {
-                $0.block?.application == id && $0.block?.wasProven == true && !$0.isRetired
-            }
-        }
-        grantsClusters = picture.status.voting.voters.allSatisfy {
-            picture.nodeNotices.level(of: $0) ?? .current >= Feature.clusters.level
-        }
     }
 }
 

@@ -8,6 +8,8 @@ package struct ShardBlock: Hashable, Sendable {
     package var shards: [Int]
     /// Whether a program has ever reported that they are connected.
     package var wasProven = false
+    /// Of its host.
+    package var witness = WitnessProof.untested
 
     /// `shard-3`, `shards-4-7`, or `music-shards-4-7` in a further application. Scattered shards give `shards-1_4-5`.
     /// - Parameters:
@@ -29,12 +31,13 @@ package struct ShardBlock: Hashable, Sendable {
     }
 }
 
-/// `application 8 | shards: count, then each, varint | proven 1`
+/// `application 8 | shards: count, then each, varint | proven 1 | witness 1`
 extension ShardBlock {
     func write(to writer: inout PayloadWriter) {
         writer.word64(application.number)
         writer.shards(shards)
         writer.byte(wasProven ? 1 : 0)
+        writer.byte(witness.rawValue)
     }
 
     init?(from reader: inout PayloadReader) {
@@ -44,5 +47,6 @@ extension ShardBlock {
             return nil
         }
         self.init(application: ApplicationID(number: number), shards: shards, wasProven: wasProven)
+        witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
     }
 }

@@ -23,7 +23,8 @@ package import Sharding
 /// host             with flag 32 (`HostReport`)
 /// ticket           with flag 64 (`ActionTicket`)
 /// main region      with flag 128: varint length, UTF-8
-/// last action      there 1, then `ActionResult`; absent without one
+/// last action      there 1, then `ActionResult`; absent without one, unless more follows
+/// witness 1        absent unless it is set
 /// ```
 /// Flags of an application: 1 has a token, 2 shards, 4 buckets, 8 growsTo. The numbers are there where their flags are.
 /// Other flags, and bytes after the end, are of a later version, and are skipped.
@@ -154,8 +155,9 @@ extension NodeNotice {
             if hasReport { host.write(to: &writer, textBytes: hostTextBytes) }
             ticket?.write(to: &writer)
             if let mainRegion { writer.text(mainRegion, max: Limits.nameBytesMax) }
-            if lastAction != nil, level >= Feature.actionsInTurn.level {
+            if lastAction != nil || terms.asksWitness, level >= Feature.actionsInTurn.level {
                 writer.optional(lastAction) { $1.write(to: &$0) }
+                if terms.asksWitness { writer.byte(1) }
             }
         }
         return writer.bytes
@@ -207,6 +209,7 @@ extension NodeNotice {
         }
         if level >= Feature.actionsInTurn.level {
             lastAction = reader.optional { ActionResult(from: &$0) }?.value
+            terms.asksWitness = level >= Feature.clusters.level && reader.flag() == true
         }
     }
 

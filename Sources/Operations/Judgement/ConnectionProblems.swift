@@ -14,7 +14,10 @@ enum ConnectionProblems {
             refused(pool).map { [$0] } ?? [
                 disconnected(pool, evidence), starting(pool, evidence), loops(pool, evidence),
             ]
-        return (shards + [token(pool, evidence), unreported(pool, evidence)]).compactMap(\.self)
+        return
+            (shards + [
+                token(pool, evidence), unreported(pool, evidence), WitnessProblem.find(pool, evidence),
+            ]).compactMap(\.self)
     }
 
     private static func refused(_ pool: ShardPool) -> Problem? {

@@ -15,7 +15,8 @@ enum Headline {
         if !status.isSynchronised, !findings.wasSynchronised, startedAgo < 10 { return justStarted }
         // Without a majority, no coordinator knows which bots run.
         if let problem = problems.first(where: { $0.severity == .down && stopsBots($0, status) }) {
-            return (evidence.settings.shardTerms.runsWithoutMajority ? .unknown : .down, problem.what)
+            let mayRun = evidence.settings.shardTerms.runsWithoutMajority || evidence.clustersRunOn
+            return (mayRun ? .unknown : .down, problem.what)
         }
         if !status.isSynchronised, !status.hasMajority || findings.lacksShards {
             guard findings.wasSynchronised else { return startedAgo < 60 ? justStarted : alone }

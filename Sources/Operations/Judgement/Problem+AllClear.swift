@@ -64,6 +64,7 @@ extension Problem {
         case .shardDisconnected: "Shards\(ofPool) are no longer disconnected, hung or refused"
         case .shardStarting: "Shards\(ofPool) are no longer stuck while starting"
         case .crashLoop: "Shards\(ofPool) no longer identify again and again"
+        case .witness: "The hosts\(ofPool) can run on without a majority"
         case .unreported: "The programs\(ofPool) report their connections"
         case .extra: "The extra data of shards\(ofPool) is no longer dropped"
         case .botToken: "Discord no longer refuses the bot token\(ofPool)"

@@ -77,6 +77,7 @@ package struct Problem: Hashable, Sendable {
         case link
         case calls
         case unreported
+        case witness
     }
 
     /// Names a problem while it lasts, whatever becomes of it.
@@ -178,7 +179,7 @@ extension Problem.Kind {
     var isOfPool: Bool {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
-            .crashLoop, .botToken, .extra, .spares, .unreported:
+            .crashLoop, .botToken, .extra, .spares, .unreported, .witness:
             true
         default: false
         }

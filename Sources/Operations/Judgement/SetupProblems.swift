@@ -76,7 +76,8 @@ extension ShardTerms {
     /// As an operator types it.
     fileprivate var text: String {
         "--max-seconds \(shortest(promise)) --lease-grace \(shortest(grace))"
-            + (runsWithoutMajority ? " --without-majority run" : "")
+            + (runsWithoutMajority
+                ? " --without-majority run" : asksWitness ? " --without-majority witness" : "")
     }
 
     private func shortest(_ span: Instant.Span) -> String {

@@ -70,7 +70,8 @@ enum VoterProblems {
         let stops = isUsed && !evidence.settings.shardTerms.runsWithoutMajority
         let effect =
             stops
-            ? "The bots are stopping" : isUsed ? "Two bots may run one shard" : "New clusters get no number"
+            ? (evidence.clustersRunOn ? "No cluster can move" : "The bots are stopping")
+            : isUsed ? "Two bots may run one shard" : "New clusters get no number"
         let remedy: Phrase =
             RestoredVoters.needRecovery(margin)
             ? RestoredVoters.recovery(margin)
@@ -182,6 +183,8 @@ enum VoterProblems {
                     ? "" : " Without a majority, bots that hold shards stop too."
             } else if terms.runsWithoutMajority {
                 " Bots run on, but no new one gets a shard, and new clusters get no number."
+            } else if evidence.clustersRunOn {
+                " Its clusters run on until Discord counts an identify of another host. A process that ends there is not replaced."
             } else {
                 """
                  Its bots stop within \(Int(terms.promise.seconds)) s, and no bot gets a shard there. New clusters get no number.
@@ -202,6 +205,8 @@ enum VoterProblems {
                 "New clusters get no number: \(node) \(reach)"
             } else if terms.runsWithoutMajority {
                 "Two bots may run one shard: \(node) \(reach)"
+            } else if evidence.clustersRunOn {
+                "No cluster can start at \(node): it \(reach)"
             } else {
                 "The bots of \(node) are stopping: it \(reach)"
             }

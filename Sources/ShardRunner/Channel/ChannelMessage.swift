@@ -19,6 +19,8 @@ package enum ChannelMessage: Hashable, Sendable {
     case rest(demand: Int, isBanned: Bool)
     /// It wants to be stopped and started again.
     case restart
+    /// Discord has said that another process had answered one of its interactions.
+    case doubled
     /// The connection is for calls, and leads to the node from here on.
     case calls
     /// A type of a later release.
@@ -52,6 +54,7 @@ package enum ChannelMessage: Hashable, Sendable {
             guard let time = fields.from, (1...PayloadReader.numberMax).contains(time) else { return nil }
             self = .switched(from: time)
         case ("alive", _, _): self = .alive
+        case ("doubled", _, _): self = .doubled
         case ("calls", _, _): self = .calls
         case ("restart", _, _): self = .restart
         case ("rest", _, _): self = .rest(demand: Int(fields.demand ?? 0), isBanned: fields.banned == true)

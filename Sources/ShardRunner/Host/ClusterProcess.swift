@@ -11,7 +11,7 @@ struct ClusterProcess: Sendable {
     let shards: [Int]
     var program: HostedProgram
     /// Whether it has been up for a minute, which ends a row of failures.
-    private(set) var hasRunWell = false
+    var hasRunWell = false
     /// Whether it is up, and nothing is about to change.
     var isSteady: Bool { isUp && !program.runner.held.contains(where: \.isAskedToSwitch) }
     /// Whether its program runs, or is about to.
@@ -30,7 +30,9 @@ struct ClusterProcess: Sendable {
     private var isUp: Bool { told?.state == .up || told?.state == .unreported }
 
     /// Tells the node of a change at once, and otherwise along with the beats.
-    mutating func report(figuresEvery period: Instant.Span, at now: Instant, _ outbox: inout HostOutbox) {
+    mutating func report(
+        figuresEvery period: Instant.Span, _ proof: WitnessProof, at now: Instant, _ outbox: inout HostOutbox
+    ) {
         warnIfSilent(at: now, &outbox)
         guard let state = state(at: now), let fleet = program.fleet else { return told = nil }
         if let told, isUp, now - told.since >= Runner.minute { hasRunWell = true }
@@ -40,6 +42,7 @@ struct ClusterProcess: Sendable {
         told = (state, told?.state == state ? told?.since ?? now : now, hasFigures)
         due.state = now.nextMultiple(of: HeldShard.beatPeriod)
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
+        cluster.witness = isUp && program.runner.held.first?.hasGate != true ? .noGate : proof
         if isChange || now >= due.figures {
             cluster.figures = ProgramMetrics.heartbeat(as: identity, program.metrics, program.runner, at: now)
             due.figures = isChange ? due.state : now.nextMultiple(of: period)
@@ -52,7 +55,7 @@ struct ClusterProcess: Sendable {
         let (held, run) = (program.runner.held, program.runner.run)
         if run?.hasSwitched == true { return nil }
         if held.contains(where: \.grant.isStandby) { return .standby }
-        if held.contains(where: { $0.isLost || $0.grant.end <= now }) { return told == nil ? nil : .lost }
+        if held.contains(where: { $0.isLost || $0.openUntil <= now }) { return told == nil ? nil : .lost }
         guard let run else { return .down }
         if held.allSatisfy({ $0.health == .connected }) { return .up }
         return held.allSatisfy { $0.health == nil } && now - run.startedAt >= Self.trustSpan

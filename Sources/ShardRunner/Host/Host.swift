@@ -1,5 +1,4 @@
 package import GossipCore
-import Sharding
 
 /// All decisions of `member-agent exec` and `start`, without input or output: events in, effects out (docs/clusters.md).
 /// `Supervisor` drives it with real processes, and the simulator with simulated ones.
@@ -18,7 +17,7 @@ package struct Host: Sendable {
         outbox = HostOutbox(isBatching: settings.limit != nil)
         if let limit = settings.limit {
             clusters = HostClusters(
-                settings, limit, host: ClusterClaim.host(instance: settings.instance, run: run))
+                settings, limit, run: run)
         } else {
             single = SingleProgram(settings, host: run)
         }

@@ -14,7 +14,9 @@ struct HostClusters: Sendable {
     private static let own = 0
 
     private let settings: Host.Settings
-    private let host: UInt64
+    /// `ClusterClaim.host`.
+    private var host: UInt64
+    private var fallbacks: Fallbacks
     private var phase = Phase.running
     private var processes: [ClusterProcess] = []
     private var lastID = own
@@ -35,8 +37,9 @@ struct HostClusters: Sendable {
     private var hasReports = false
     private var status: [Int] = []
 
-    init(_ settings: Host.Settings, _ limit: HostShare.Limit, host: UInt64) {
-        (self.settings, self.host, fleet) = (settings, host, settings.fleet)
+    init(_ settings: Host.Settings, _ limit: HostShare.Limit, run: UInt64) {
+        (self.settings, fleet, fallbacks) = (settings, settings.fleet, Fallbacks(settings))
+        host = ClusterClaim.host(instance: settings.instance, run: run)
         share = HostShare(limit, shardsEach: settings.runner.shardsMax)
         restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
     }
@@ -46,18 +49,29 @@ struct HostClusters: Sendable {
     mutating func handle(_ event: Host.Event, at now: Instant, _ outbox: inout HostOutbox) {
         guard phase != .ended else { return }
         switch event {
+        case .counted(let reading):
+            fallbacks.witness.take(reading, at: now)
+            fallthrough
         case .tick: for place in processes.indices { hand(.tick, to: place, at: now, &outbox) }
         case .end: end(code: 0, at: now, &outbox)
         case .signal(let number):
             for place in processes.indices { hand(.signal(number), to: place, at: now, &outbox) }
         case .program(let id, let input):
+            if case .messages(let messages) = input, messages.contains(.doubled) {
+                fallbacks.witness.onDoubled(at: now)
+            }
             if let place = place(of: id) { hand(input, to: place, at: now, &outbox) }
-            if case .messages = input { return }
+            if case .messages = input, !fallbacks.keeper.isAlone { return }
         case .usage(let id, let usage):
             if let place = place(of: id) { processes[place].program.metrics?.measure(usage, at: now) }
             return
-        case .replies(let replies, let facts):
-            if let facts { take(facts, &outbox) }
+        case .replies(let replies, let news):
+            let peer = outbox.peer
+            fallbacks.take(replies, news, running: running, at: now, &outbox)
+            for place in processes.indices where peer != nil && outbox.peer == nil {
+                processes[place].program.runner.beatNow()
+            }
+            if let news { take(news, &outbox) }
             for reply in replies { take(reply, at: now, &outbox) }
         }
         advance(at: now, &outbox)
@@ -72,7 +86,14 @@ struct HostClusters: Sendable {
 
     // MARK: The node
 
-    private mutating func take(_ facts: HostFacts, _ outbox: inout HostOutbox) {
+    private mutating func take(_ news: NodeNews, _ outbox: inout HostOutbox) {
+        let facts = news.facts
+        // A later boot of this host has the same name, and so may replace the leases of this one.
+        if news.origin == .own, settings.instance == nil, let boot = settings.boot {
+            host = ClusterClaim.host(
+                instance: "\(facts.machine)/\(settings.hardware)/\(settings.name)", run: boot)
+        }
+        if self.facts == nil { intake.hurry() }
         (self.facts, fleet) = (facts, fleet ?? (facts.fleet.isEmpty ? nil : facts.fleet))
         for place in processes.indices where processes[place].program.fleet == nil {
             processes[place].program.fleet = fleet
@@ -98,7 +119,9 @@ struct HostClusters: Sendable {
             if !reply.lifelines.isEmpty, processes[place].takesRoom {
                 outbox.effects.append(.tie(id.process, lifelines: reply.lifelines))
             }
-            hand(.answer(id.request, reply.answer), to: place, at: now, &outbox)
+            let answer = fallbacks.answer(reply, for: processes[place].program, at: now, &outbox)
+            if case .renewed = answer { decide(place) }
+            hand(.answer(id.request, answer), to: place, at: now, &outbox)
         } else if id.process == Self.own, let cluster = intake.take(reply.answer, to: id.request, at: now) {
             outbox.effects.append(.tie(lastID + 1, lifelines: reply.lifelines))
             begin(cluster, at: now, &outbox)
@@ -109,7 +132,16 @@ struct HostClusters: Sendable {
         while let cluster = intake.gathered(size: settings.runner.shardsMax, at: now) {
             begin(cluster, at: now, &outbox)
         }
-        processes.removeAll { $0.program.runner.hasEnded }
+        for reply in fallbacks.advance(at: now, &outbox) {
+            if let place = place(of: reply.call.id.process) {
+                hand(.answer(reply.call.id.request, reply.answer), to: place, at: now, &outbox)
+            }
+        }
+        fallbacks.witness.advance(processes, at: now, &outbox)
+        for place in processes.indices.reversed() where processes[place].program.runner.hasEnded {
+            fallbacks.forget(processes.remove(at: place).program.id)
+        }
+        outbox.greets = facts == nil && settings.learnsNodes
         if running == 0, room <= 0 { end(code: 0, at: now, &outbox) }
         if let claim = claim(at: now) { intake.ask(claim, at: now) }
         for (session, dueAt) in unreturned where dueAt <= now {
@@ -119,7 +151,9 @@ struct HostClusters: Sendable {
         for action in exchange(&intake.outbox.actions, with: []) {
             if case .log(let severity, let text) = action { outbox.effects.append(.log(severity, text)) }
             guard case .ask(let id, let request) = action else { continue }
-            outbox.ask(NodeCall(id: .init(process: Self.own, request: id), request: request, sender: sender))
+            outbox.ask(
+                NodeCall(
+                    id: .init(process: Self.own, request: id), request: request, sender: sender, madeAt: now))
         }
         outbox.pending.message.looks = share.doubtsSize
         if now >= factsDueAt, share.doubtsSize || !intake.grantsClusters {
@@ -156,7 +190,9 @@ struct HostClusters: Sendable {
                 (holding, load) = (holding + 1, load + processes[place].shards.count)
             }
         }
-        guard phase == .running, room > 0, share.mayAsk(running: holding, at: now) else { return nil }
+        guard phase == .running, room > 0, share.mayAsk(running: holding, at: now),
+            fallbacks.mayClaim(running: running)
+        else { return nil }
         var claim = ClusterClaim(host: host, size: settings.runner.shardsMax, room: room)
         (claim.load, claim.avoided) = (load, restarts.avoided(at: now))
         claim.abilities = [
@@ -199,10 +235,13 @@ struct HostClusters: Sendable {
             processes[place].program.runner.mayStartEarly =
                 hasAdapter && restarts[processes[place].identity]?.wasSilent != true
         }
+        fallbacks.prepare(&processes[place].program, at: now)
         processes[place].program.handle(input, at: now, &outbox)
         hasAdapter = hasAdapter || processes[place].program.hasSaidHello
         hasReports = hasReports || processes[place].program.runner.run?.health?.hasNotified == true
-        processes[place].report(figuresEvery: facts?.figurePeriod ?? HeldShard.beatPeriod, at: now, &outbox)
+        processes[place].report(
+            figuresEvery: facts?.figurePeriod ?? HeldShard.beatPeriod, fallbacks.witness.proof, at: now,
+            &outbox)
         if tookRoom, !processes[place].takesRoom, phase == .running { onEnd(of: place, at: now, &outbox) }
     }
 
@@ -218,7 +257,18 @@ struct HostClusters: Sendable {
             )
         }
         processes[place].program.carryOut(log.actions, at: now, &outbox)
+        fallbacks.onExit(of: processes[place].program.id)
+        if verdict != .goOn { processes[place].program.runner.decide(restartAt: nil) }
+        if fallbacks.keeper.isAlone { decide(place) }
         if case .giveUp(let code) = verdict { end(code: code, at: now, &outbox) }
+    }
+
+    /// An ended program starts again on its former leases only if no coordinator could grant new ones.
+    private mutating func decide(_ place: Int) {
+        guard processes[place].program.runner.isUndecided else { return }
+        let time = fallbacks.keeper.isAlone ? restarts[processes[place].identity]?.notBefore : nil
+        processes[place].program.runner.decide(restartAt: time)
+        processes[place].hasRunWell = false
     }
 
     private mutating func end(code: Int32, at now: Instant, _ outbox: inout HostOutbox) {

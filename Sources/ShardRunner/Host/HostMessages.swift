@@ -1,5 +1,4 @@
 package import GossipCore
-package import Membership
 
 // What passes between a `Host` and its driver.
 extension Host {
@@ -16,6 +15,13 @@ extension Host {
         package var isNameShared = false
         /// Discord's global limit, if it is to be shared.
         package var restLimit: Int?
+        /// Whether the user has named only one node, so that `exec` has to find the others.
+        package var learnsNodes = false
+        /// Names this boot of the kernel; nil if that is unknown.
+        package var boot: UInt64?
+        /// What a copy of this host would not share, such as the addresses of its network cards.
+        package var hardware = ""
+        package var hasToken = false
 
         package init(_ runner: Runner.Settings, limit: HostShare.Limit?, name: String) {
             (self.runner, self.limit, self.name) = (runner, limit, name)
@@ -35,7 +41,9 @@ extension Host {
         case program(ProcessID, Runner.Input)
         case usage(ProcessID, ProcessTable.Usage)
         /// Follows each `ask`, `exchange` and `report` exactly once, with a reply for each call.
-        case replies([NodeReply], HostFacts?)
+        case replies([NodeReply], NodeNews?)
+        /// Follows each `count` exactly once.
+        case counted(CountReading)
     }
 
     package enum Effect: Sendable {
@@ -44,6 +52,8 @@ extension Host {
         case exchange(NodeExchange)
         /// `POST /place`, for the program of an `exec` without `--processes`.
         case report(body: [UInt8], fleet: String?)
+        /// Ask Discord how many identifies are left.
+        case count
         /// `Runner.Input.started` or `exited` has to follow at once.
         case start(ProcessID, Launch)
         /// Move the end of a running program.

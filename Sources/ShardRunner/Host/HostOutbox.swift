@@ -7,21 +7,29 @@ struct HostOutbox: Sendable {
     var pending = NodeExchange()
     /// Whether the exchange leaves even if it is empty, for the facts in its answer.
     var wantsFacts = false
+    /// `NodeCall.peer`.
+    var peer: String?
+    /// `HostMessage.isGreeting`.
+    var greets = false
     private let isBatching: Bool
 
     init(isBatching: Bool) { self.isBatching = isBatching }
 
     mutating func ask(_ call: NodeCall) {
+        var call = call
+        call.peer = peer
         guard isBatching, let request = call.hostRequest else { return effects.append(.ask(call)) }
         guard call.request.isClaim else { return pending.add(call, as: request) }
         // In a resize, its answer takes seconds. No beat may wait for that.
         var claim = NodeExchange()
+        (claim.peer, claim.message.isGreeting) = (peer, greets)
         claim.add(call, as: request)
         effects.append(.exchange(claim))
     }
 
     mutating func take() -> [Host.Effect] {
         if exchange(&wantsFacts, with: false) || !pending.calls.isEmpty || !pending.message.clusters.isEmpty {
+            pending.peer = peer
             effects.append(.exchange(exchange(&pending, with: NodeExchange())))
         }
         return exchange(&effects, with: [])

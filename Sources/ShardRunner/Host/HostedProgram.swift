@@ -20,7 +20,7 @@ struct HostedProgram: Sendable {
     private var sender = NodeCall.Sender()
     private var rounds = 0
     /// What all of its beats have in common.
-    private var common = SessionReport()
+    var common = SessionReport()
 
     init(
         _ id: Host.ProcessID, _ runner: Runner, cluster: String?, index: Int = 0, starts: Int = 0,
@@ -38,7 +38,10 @@ struct HostedProgram: Sendable {
 
     private mutating func beginRound() {
         rounds += 1
-        let name = "\(String(host, radix: 36))-\(id)-\(rounds)"
+        // Two runs of `exec` in one boot are the same host.
+        let name =
+            cluster.flatMap { _ in runner.held.first.map { String(Shards.hash($0.grant.session), radix: 36) }
+            } ?? "\(String(host, radix: 36))-\(id)-\(rounds)"
         (sender.process, common.process) = (name, Shards.tag(name))
     }
 
@@ -56,7 +59,7 @@ struct HostedProgram: Sendable {
     mutating func carryOut(_ actions: [Runner.Action], at now: Instant, _ outbox: inout HostOutbox) {
         for action in actions {
             switch action {
-            case .ask(let number, let request): outbox.ask(call(number, request))
+            case .ask(let number, let request): outbox.ask(call(number, request, at: now))
             case .start(let grants, let patience, let until):
                 (metrics, starts) = (ProgramMetrics(on: grants, restarts: starts, at: now), starts + 1)
                 let launch = Host.Launch(
@@ -77,7 +80,7 @@ struct HostedProgram: Sendable {
         }
     }
 
-    private func call(_ number: RequestID, _ request: NodeRequest) -> NodeCall {
+    private func call(_ number: RequestID, _ request: NodeRequest, at now: Instant) -> NodeCall {
         var (sender, report) = (sender, common)
         sender.hasCrashed = runner.hasCrashed
         if case .beat(let session, let health, _, let gate) = request {
@@ -96,7 +99,8 @@ struct HostedProgram: Sendable {
             metrics?.fill(&report, of: session)
         }
         return NodeCall(
-            id: .init(process: id, request: number), request: request, sender: sender, report: report)
+            id: .init(process: id, request: number), request: request, sender: sender, report: report,
+            madeAt: now)
     }
 }
 

@@ -29,6 +29,9 @@ package struct NodeCall: Sendable {
     package let sender: Sender
     /// All of a beat.
     package var report = SessionReport()
+    /// The address of the node to ask; nil for those that the user has named.
+    package var peer: String?
+    var madeAt = Instant.zero
 
     /// nil for a request that needs a route of its own. The answer to an identify can take 45 s.
     var hostRequest: HostRequest? {
@@ -53,6 +56,23 @@ package struct NodeReply: Sendable {
     }
 }
 
+/// The facts of the node that has answered.
+package struct NodeNews: Sendable {
+    package enum Origin: Sendable {
+        /// The one node that the user has named, which runs on this host.
+        case own
+        case named
+        case peer
+    }
+
+    var facts: HostFacts
+    var origin: Origin
+
+    package init(_ facts: HostFacts, from origin: Origin = .named) {
+        (self.facts, self.origin) = (facts, origin)
+    }
+}
+
 /// Calls that travel in one `HostMessage`.
 package struct NodeExchange: Sendable {
     /// A node answers within 3 s.
@@ -60,6 +80,8 @@ package struct NodeExchange: Sendable {
 
     package private(set) var calls: [NodeCall] = []
     package var message = HostMessage()
+    /// `NodeCall.peer`.
+    package var peer: String?
 
     mutating func add(_ call: NodeCall, as request: HostRequest) {
         calls.append(call)
@@ -68,8 +90,8 @@ package struct NodeExchange: Sendable {
 
     /// - Parameters:
     ///   - sentAt: leases count from here, because the answer may be read much later than it was given.
-    ///   - isLocal: whether the node is on this host.
-    package func event(for reply: HostReply, sentAt: Instant, isLocal: Bool) -> Host.Event {
+    ///   - isLocal: whether the node has a loopback address.
+    package func event(for reply: HostReply, sentAt: Instant, isLocal: Bool, isOwn: Bool) -> Host.Event {
         guard reply.items.count == calls.count else { return event(for: .unexpected) }
         let replies = zip(calls, reply.items).map { call, item in
             let answer = NodeAnswer(
@@ -77,7 +99,7 @@ package struct NodeExchange: Sendable {
                 isHostDrained: isLocal && reply.facts.isDrained && call.request.isClaim)
             return NodeReply(to: call, answer, lifelines: item.lifelines)
         }
-        return .replies(replies, reply.facts)
+        return .replies(replies, NodeNews(reply.facts, from: peer != nil ? .peer : isOwn ? .own : .named))
     }
 
     package func event(for refusal: ShardRefusal) -> Host.Event {

@@ -23,12 +23,14 @@ struct SingleProgram: Sendable {
         case .tick:
             program.handle(.tick, at: now, &outbox)
             if !program.runner.hasEnded { report(at: now, &outbox) }
+        case .counted: break
         case .end: program.handle(.end, at: now, &outbox)
         case .signal(let number): program.handle(.signal(number), at: now, &outbox)
         case .program(_, let input): program.handle(input, at: now, &outbox)
         case .usage(_, let usage):
             if sent != nil || program.metrics?.figures != nil { program.metrics?.measure(usage, at: now) }
-        case .replies(let replies, let facts) where replies.isEmpty:
+        case .replies(let replies, let news) where replies.isEmpty:
+            let facts = news?.facts
             (isAsking, period) = (false, facts?.figurePeriod ?? HeldShard.beatPeriod)
             program.fleet = program.fleet ?? facts?.fleet
         case .replies(let replies, _):

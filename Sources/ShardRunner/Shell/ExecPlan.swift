@@ -12,6 +12,8 @@ package protocol ExecPlan: Sendable {
     func name(after former: ProcessName?) -> ProcessName
     func settings(firstName: ProcessName) -> Host.Settings
     func environment(of launch: Host.Launch, named name: ProcessName) -> [String: String]
+    /// Asks Discord how many identifies are left.
+    func count() async -> CountReading
     /// Is called once a minute.
     func releaseMemory()
 }
@@ -23,7 +25,7 @@ package protocol NodeLink: Sendable {
     func report(_ body: [UInt8], fleet: String?) async -> HostFacts?
 
     /// Changes when another node is asked.
-    var chosenNode: Int { get }
+    var chosenAddress: String { get }
     /// Joins a program's connection for calls with one to that node, for as long as the result is kept.
     func relay(_ descriptor: Int32) -> AnyObject
 }

@@ -12,7 +12,7 @@ final class RunningProgram {
     /// Whether the guard has closed its socket, so that its exit is about to be seen.
     private var isEnding = false
     /// The newest ones. A program needs one at a time.
-    private var relays: [(node: Int, relay: AnyObject)] = []
+    private var relays: [(node: String, relay: AnyObject)] = []
 
     /// How many ticks' worth of lines are still read after the exit. The last one may have a close code.
     private static let lastReads = 10
@@ -56,7 +56,7 @@ final class RunningProgram {
         let code = program.poll(exits)
         for exit in exits { check?.onChildExit(exit.process, code: exit.code) }
         // Calls come to the node at which the program's shards beat.
-        relays.removeAll { $0.node != node.chosenNode }
+        if !relays.isEmpty { relays.removeAll { [chosen = node.chosenAddress] in $0.node != chosen } }
         var inputs: [Runner.Input] = []
         if code != nil || patience != nil || descriptors.contains(where: ready.contains) {
             inputs = listen(isLast: code != nil)
@@ -72,7 +72,7 @@ final class RunningProgram {
         let hasNotified = !inputs.isEmpty
         for _ in 0..<(isLast ? Self.lastReads : 1) {
             guard let (messages, hasEnded, forCalls) = channel?.poll(isLast: isLast) else { break }
-            relays = (relays + forCalls.map { (node.chosenNode, node.relay($0)) }).suffix(Self.relaysMax)
+            relays = (relays + forCalls.map { (node.chosenAddress, node.relay($0)) }).suffix(Self.relaysMax)
             if !messages.isEmpty { inputs.append(.messages(messages)) }
             if hasEnded { inputs.append(.channelEnded) }
         }

@@ -107,7 +107,9 @@ package final class Supervisor {
         switch effect {
         case .ask(let call): request { .replies([await $0.ask(call)], nil) }
         case .exchange(let exchange): request { await $0.send(exchange) }
-        case .report(let body, let fleet): request { .replies([], await $0.report(body, fleet: fleet)) }
+        case .report(let body, let fleet):
+            request { .replies([], await $0.report(body, fleet: fleet).map { NodeNews($0) }) }
+        case .count: request { [plan] _ in .counted(await plan.count()) }
         case .start(let id, let launch): return .program(id, start(id, launch))
         case .allow(let id, let end): programs[id]?.program.run(until: end)
         case .signal(let id, let number): programs[id]?.program.send(number)

@@ -273,9 +273,11 @@ struct Failover: Sendable {
         {
             return true
         }
-        // A bot's set-up can be slow, and a snapshot can be two heartbeats old. Doubling ends futile moves.
+        // A bot's set-up can be slow, and a snapshot can be two heartbeats old. A library backs off after an
+        // outage, and a move would cost the events that its resume brings. Doubling ends futile moves.
         let factor =
-            (health.isStarting ? 4 : health.isFromSnapshot ? 2 : 1) << min(moves[shard] ?? 0, 6)
+            (health.isStarting || health.mayResume ? 4 : health.isFromSnapshot ? 2 : 1)
+            << min(moves[shard] ?? 0, 6)
         guard darkTime(of: lease, at: now) >= patience * factor else { return false }
         // A restart helps a hung bot even without a spare.
         return health.isHung || hasSpare

@@ -17,6 +17,10 @@ extension PoolCoordinator {
         case .over, .freeing: return session.shard < size?.shards ?? 0 ? .notFound : .noShards
         case .held: break
         }
+        if report.isKept, !kept.admits(node, conditions) {
+            needsRenewal = true
+            return nil
+        }
         changed.insert(session.shard)
         // A renewal tells this bot that nobody else had its shard, which is unknown if grants were lost.
         let isUncertain = lease.isShort && now < grantsFrom && !terms.runsWithoutMajority
@@ -33,12 +37,13 @@ extension PoolCoordinator {
             lease.health.onBeat(report.gateway, at: now)
             let known = lease.report.switching
             lease.report = report
-            (lease.report.rest, lease.report.standby) = (nil, nil)
+            (lease.report.rest, lease.report.standby, lease.report.isKept) = (nil, nil, false)
             // An old beat that comes late does not undo what the bot said since.
             if let known, report.switching.map({ $0.since < known.since }) ?? false {
                 lease.report.switching = known
             }
         }
+        leases.classify(session.shard, by: report)
         if report.cluster != 0 {
             clocks.onBeat(report, of: session, at: now)
             if report.cluster != lease.cluster { leases.name(session.shard, cluster: report.cluster) }
@@ -125,11 +130,17 @@ extension PoolCoordinator {
         }
         pacer.end(session, at: now)
         handovers.leave(handover, on: session.shard, of: resize.counts.count(of: lease.session), at: now)
+        onSurrender(of: session.shard)
         // A bot that has sent a beat has shown that the session before it is gone.
         let mayHaveFormer = lease.phase == .over && !lease.hasBeaten
         leases.end(session.shard, deadline: mayHaveFormer ? max(now, lease.formerDeadline) : now)
         changed.insert(session.shard)
         return .ended
+    }
+
+    mutating func onSurrender(of shard: Int) {
+        surrendered.insert(shard)
+        leases.update(shard) { $0.keptUntil = nil }
     }
 
     /// An operator wants the bot whose session began at `since` to give its shard back.

@@ -27,6 +27,7 @@ extension PoolCoordinator {
 
     /// This coordinator could not act for a while, so it heard neither beats nor the repetitions of requests that it is granting.
     mutating func excuseSilence(at now: Instant) {
+        kept.prolong(&leases, terms, at: now)
         leases.excuseLapses(at: now)
         standbys.excuseSilence(at: now)
         for request in connects.keys where leases.shard(of: request) != nil {
@@ -99,6 +100,7 @@ extension PoolCoordinator {
         lease.node = connect.asker.node
         leases.grant(lease)
         released.remove(shard)
+        surrendered.remove(shard)
         supervisor.onGrant(of: shard, to: connect.spare)
         if supervisor.discountSpare(at: connect.asker.node) { changed.insert(ShardRow.poolKey) }
     }

@@ -47,6 +47,9 @@ struct PoolCoordinator: Sendable {
     var handovers = Handovers()
     var standbys = Standbys()
     var clocks = ShardClocks()
+    var kept = KeptLeases()
+    /// The shards whose last process has said that it handles no more events.
+    var surrendered: Set<Int> = []
     /// Nothing is granted before this.
     let grantsFrom: Instant
     /// Until then a promise of a former coordinator may run that is longer than those of this node.
@@ -93,6 +96,7 @@ struct PoolCoordinator: Sendable {
             term: record.term, reach: Int(clamping: record.reach), inheritedDeadline: inheritedDeadline,
             ofShortLeases: answeredUntil + (ShortLease.promise + ShortLease.grace).withClockMargin)
         if !terms.runsWithoutMajority { leases.toldDeadlines = former?.deadlines ?? [:] }
+        leases.asksWitness = terms.asksWitness
         grantsFrom = record.mayHaveLostGrants ? inheritedDeadline : now
         formerHoldEnd = inheritedDeadline
         pacer = IdentifyPacer(opensAt: former.map { $0.turnsEnd + IdentifyPacer.window } ?? now)
@@ -138,6 +142,9 @@ struct PoolCoordinator: Sendable {
 
     /// Frees shards, answers waiting bots and gives permits, as far as time and decisions allow by now.
     mutating func advance(at now: Instant, into replies: inout [Reply]) {
+        if !hasReadAll || kept.keepers.contains(where: conditions.absentKeepers.contains) {
+            kept.prolong(&leases, terms, at: now)
+        }
         changed.formUnion(leases.expire(at: now))
         if !hasReadAll {
             for lease in leases.held.compactMap({ leases[$0] }) where lease.cluster != 0 {
@@ -237,6 +244,7 @@ struct PoolCoordinator: Sendable {
         record.reach = max(record.reach, UInt64(record.size?.shards ?? 0))
         resize.update(&record, leases, at: now)
         record.idle = idleMilliseconds(at: now)
+        kept.update(&record, leases, conditions)
         if conditions.mayExtendRegisters { record.guilds = knownGuilds }
         budget.draw(
             from: &record, for: &pacer, wanted: connects.count, mayExtend: conditions.mayExtendRegisters,
@@ -252,6 +260,7 @@ struct PoolCoordinator: Sendable {
     /// The register has this record now.
     mutating func adopt(_ record: PoolRecord, askedAt: Instant) {
         needsRenewal = false
+        kept.keepers = record.keepers
         discord.adopt(record.discord)
         if size != record.size || record.discord != nil || resize.isUnderWay {
             changed.insert(ShardRow.poolKey)

@@ -16,6 +16,10 @@ package struct PoolConditions: Sendable {
     package var isLevelSettling = false
     /// Whether the mesh has `Feature.standbys`.
     package var allowsStandbys = true
+    /// This node, if no other one votes.
+    var onlyVoter: NodeID?
+    /// Those of `PoolRecord.keepers` that are members, and not known to run.
+    package var absentKeepers: [NodeID] = []
     /// `Node.isBusy`.
     package var isBusy = false
 

@@ -48,6 +48,9 @@ package struct PoolRecord: Hashable, Sendable {
     package var idle: UInt64?
     /// The last complete `GuildTotal`.
     var guilds: UInt64?
+    /// The nodes, now or formerly the only voter, beside which a host may renew its leases itself.
+    var keepers: [NodeID] = []
+    static let keepersMax = 4
     /// Flags and trailing fields of a later release, which a rewrite keeps.
     private var unknownFlags: UInt8 = 0
     package var tail: [UInt8] = []
@@ -82,9 +85,9 @@ package struct PoolRecord: Hashable, Sendable {
 /// `format 1 | coordinator 16 | boot 8 | term, renewal varint | state 1, with 128 added if grants may be lost |
 /// hold, turns, reach varint |
 /// size, discord: each a byte 1 and the value, or a byte 0`. Then, only if one of them is set:
-/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | extra 1 | guilds varint | tail`. The flags
-/// are 1 generation, 2 live resize, 4 if something follows without `idle`, and 8, 16 and 32 if there are an assumed budget, extra
-/// seconds and guilds.
+/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | extra 1 | guilds varint | keepers | tail`. The flags
+/// are 1 generation, 2 live resize, 4 if something follows without `idle`, and 8, 16, 32 and 64 if there are an assumed budget, extra
+/// seconds, guilds and keepers.
 extension PoolRecord {
     private static let format: UInt8 = 1
     private static let lostGrantsFlag: UInt8 = 0x80
@@ -102,13 +105,16 @@ extension PoolRecord {
         for number in [hold, turns, reach] { writer.varint(number) }
         writer.optional(size) { $1.write(to: &$0) }
         writer.optional(discord) { $1.write(to: &$0) }
-        let skipsIdle = idle == nil && (assumed != nil || extraSeconds > 0 || guilds != nil || !tail.isEmpty)
+        let skipsIdle =
+            idle == nil
+            && (assumed != nil || extraSeconds > 0 || guilds != nil || !keepers.isEmpty || !tail.isEmpty)
         var flags = generation | unknownFlags
         if phase.isLive { flags |= 2 }
         if skipsIdle { flags |= 4 }
         if assumed != nil { flags |= 8 }
         if extraSeconds > 0 { flags |= 16 }
         if guilds != nil { flags |= 32 }
+        if !keepers.isEmpty { flags |= 64 }
         if formerShards != nil || flags != 0 || idle != nil {
             writer.varint(UInt64(formerShards ?? 0))
             writer.byte(flags)
@@ -116,6 +122,7 @@ extension PoolRecord {
             assumed?.write(to: &writer)
             if extraSeconds > 0 { writer.byte(extraSeconds) }
             if let guilds { writer.varint(guilds) }
+            if !keepers.isEmpty { writer.list(keepers) { $0.node($1) } }
         }
         return writer.bytes + tail
     }
@@ -140,7 +147,7 @@ extension PoolRecord {
         else { return nil }
         phase = ResizePhase(from: former == 0 ? nil : Int(former), isLive: generation & 2 != 0)
         self.generation = generation & 1
-        unknownFlags = generation & ~63
+        unknownFlags = generation & ~127
         if generation & 4 == 0, reader.remaining > 0 {
             guard let idle = reader.varint() else { return nil }
             self.idle = idle
@@ -156,6 +163,10 @@ extension PoolRecord {
         if generation & 32 != 0 {
             guard let guilds = reader.varint() else { return nil }
             self.guilds = guilds
+        }
+        if generation & 64 != 0 {
+            guard let keepers = reader.list(max: Self.keepersMax, { $0.node() }) else { return nil }
+            self.keepers = keepers
         }
         tail = reader.tail()
     }

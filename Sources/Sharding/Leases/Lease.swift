@@ -40,6 +40,10 @@ struct Lease: Sendable {
     /// The first of the sessions with which it shared a turn to identify.
     var turnLeader: SessionID?
     var isShort = false
+    /// Whether its process may run on as Discord's witness allows. Then the lease lapses, and ends only for a spare.
+    var mayRunOn = false
+    /// Until when its host may have renewed it itself; nil if it is known not to do that (`KeptLeases`).
+    var keptUntil: Instant?
     /// Set when an operator wants the bot to give the shard back. After `until`, its beats are refused.
     var leave: (reason: LeaveReason, until: Instant)?
     /// Its bot has left the events from this time on to its standbys. Times of events are Discord's milliseconds.
@@ -51,9 +55,14 @@ struct Lease: Sendable {
     static let leaveSpan = Instant.Span.seconds(20)
 
     /// When the shard is freed although no spare asks for it.
-    var expiry: Instant { isShort && phase == .held ? deadline + ShortLease.lapse : deadline }
+    var expiry: Instant {
+        guard phase != .held || !mayRunOn else { return Instant(nanoseconds: .max) }
+        return max(isShort && phase == .held ? deadline + ShortLease.lapse : deadline, keptUntil ?? .zero)
+    }
 
-    func hasLapsed(at now: Instant) -> Bool { isShort && phase == .held && deadline <= now }
+    func hasLapsed(at now: Instant) -> Bool {
+        (isShort || mayRunOn) && phase == .held && max(deadline, keptUntil ?? .zero) <= now
+    }
 
     var bot: BotPlace? { node.map { BotPlace(node: $0, instance: instance) } }
 

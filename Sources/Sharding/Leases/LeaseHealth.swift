@@ -20,6 +20,9 @@ struct LeaseHealth: Sendable {
     private var firstTurn: Instant?
     /// Whether its last try fell into an outage of Discord, so that waiting for the next one is no failure.
     private var isOwedTurn = false
+    /// Whether it has lost its connection in an outage of Discord, and has not asked to identify since.
+    var mayResume: Bool { isOwedTurn && !hasAskedForTurn && !isHung && !isBanned }
+    private var hasAskedForTurn = true
     /// When the bot was first seen without a connection.
     private(set) var darkSince: Instant?
     /// The part of that time that counts towards a move.
@@ -86,7 +89,7 @@ struct LeaseHealth: Sendable {
     }
 
     mutating func onWait(until turn: Instant, isSlowed: Bool = false) {
-        (waitsUntil, self.isSlowed) = (turn, isSlowed)
+        (waitsUntil, self.isSlowed, hasAskedForTurn) = (turn, isSlowed, true)
     }
 
     mutating func onTurn(at turn: Instant) {
@@ -112,6 +115,8 @@ struct LeaseHealth: Sendable {
         } else {
             (darkSince, darkFor, failedSince) = (nil, .zero, nil)
         }
-        if gateway == .connected { (firstTurn, isSlowed) = (nil, false) }
+        if gateway == .connected {
+            (firstTurn, isSlowed, isOwedTurn, hasAskedForTurn) = (nil, false, false, false)
+        }
     }
 }

@@ -27,6 +27,8 @@ struct LeaseTable: Sendable {
     private let inheritedShortDeadline: Instant
     /// The earlier deadlines that the last of them named in its `Farewell`.
     var toldDeadlines: [SessionID: Instant] = [:]
+    /// `ShardTerms.asksWitness`.
+    var asksWitness = false
     /// No lapsed lease goes to a spare before this.
     private var nextReclaim = Instant.zero
     private var leases: [Lease?] = []
@@ -178,6 +180,13 @@ struct LeaseTable: Sendable {
     mutating func move(_ shard: Int, to generation: UInt8) {
         leases[shard]?.move(to: generation)
         enqueue(shard / SlotBlock.shards)
+    }
+
+    /// A beat has told whether the process may outlast its lease.
+    mutating func classify(_ shard: Int, by report: SessionReport) {
+        leases[shard]?.mayRunOn = asksWitness && report.cluster != 0
+        leases[shard]?.keptUntil = report.isKept ? .zero : nil
+        nextExpiry = min(nextExpiry, leases[shard]?.expiry ?? nextExpiry)
     }
 
     /// A host names its cluster once it knows the shards.
@@ -372,6 +381,9 @@ struct LeaseTable: Sendable {
                 formerDeadline: formerDeadline, deadline: inheritedDeadline, promisedUntil: inheritedDeadline)
             leases[shard]?.isShort = slot.isShort
             leases[shard]?.beginsAt = slot.beginsAt
+            // The leases of a host always have an instance.
+            leases[shard]?.mayRunOn = asksWitness && slot.instance != 0
+            leases[shard]?.keptUntil = slot.instance == 0 ? nil : .zero
             shards[session.request] = shard
             nextExpiry = min(nextExpiry, inheritedDeadline)
             return true

@@ -26,6 +26,8 @@ package struct SessionReport: Hashable, Sendable {
     package var standby: StandbyReport?
     /// A hash of the cluster that `exec` has named after its shards, zero for other bots. It ends the tail of a beat.
     package var cluster: UInt64 = 0
+    /// Whether its host renews the lease itself while the only voter does not. It follows `cluster`.
+    package var isKept = false
 
     package init() {}
 }

@@ -225,6 +225,7 @@ extension ShardQuestion {
             }
             if report.hasReadiness { report.writeReadiness(to: &writer) }
             if report.cluster != 0 { writer.word64(report.cluster) }
+            if report.cluster != 0, report.isKept { writer.byte(1) }
         case .claim(let request, let claim):
             writer.byte(10)
             writer.session(request)
@@ -306,6 +307,7 @@ extension ShardQuestion {
             }
             report.readReadiness(from: &reader)
             report.cluster = reader.word64() ?? 0
+            report.isKept = report.cluster != 0 && reader.flag() == true
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }

@@ -77,6 +77,7 @@ extension PoolCoordinator {
         }
         guard lease.switchedAt == nil else { return nil }
         pacer.end(session, at: now)
+        onSurrender(of: session.shard)
         leases.endAlone(session.shard, deadline: now + Self.switchSpan)
         leases.update(session.shard) { $0.switchedAt = time }
         return nil
@@ -90,6 +91,13 @@ extension PoolCoordinator {
             guard let report = standby.report, now - standby.heardAt < Self.switchSpan,
                 Standbys.fits(standby.session, standby.terms, resize), let begin = begin(on: shard, at: now)
             else { continue }
+            // A holder that is only cut off would not notice a standby, which has identified already.
+            let group = shard % resize.counts.groups
+            if terms.asksWitness, leases.isFree(group), !surrendered.contains(group) {
+                standbys.drop(shard, hasFailed: false, &leases, at: now)
+            }
+            guard standbys.table[shard] != nil else { continue }
+            surrendered.remove(shard)
             var lease = Lease(
                 session: standby.session, instance: standby.terms.instance,
                 cluster: report.standby?.cluster ?? standby.terms.cluster,

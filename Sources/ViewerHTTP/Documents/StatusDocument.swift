@@ -118,7 +118,9 @@ extension JSONWriter {
     /// Whether the voters can decide, and what the bots do if not.
     mutating func majority(_ status: FleetPicture.Status, _ configuration: ViewerConfiguration) {
         field("has_majority", status.hasMajority)
-        field("without_majority", configuration.runsWithoutMajority ? "run" : "stop")
+        field(
+            "without_majority",
+            configuration.runsWithoutMajority ? "run" : configuration.asksWitness ? "witness" : "stop")
     }
 
     /// `upgrade`: which features wait for which nodes.

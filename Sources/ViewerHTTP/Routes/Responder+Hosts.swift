@@ -17,7 +17,8 @@ extension Responder {
         let requests = message.shardRequests(
             of: call.bots, HostFacts(service.picture, call.bots),
             offersShortLeases: configuration.offersShortLeases)
-        return later(loop) { [service, lifelines = configuration.lifelines] in
+        return later(loop) {
+            [service, lifelines = configuration.lifelines, listener = configuration.listener] in
             var answers = [ShardAnswer?](repeating: nil, count: requests.count)
             await withTaskGroup(of: (Int, ShardAnswer?).self) { group in
                 for case (let index, let request?) in requests.enumerated() {
@@ -25,9 +26,10 @@ extension Responder {
                 }
                 for await (index, answer) in group { answers[index] = answer }
             }
-            let reply = HostReply(to: message, HostFacts(service.picture, call.bots), answers) {
+            var reply = HostReply(to: message, HostFacts(service.picture, call.bots), answers) {
                 lifelines?.offer(for: $0, of: call.bots)
             }
+            reply.facts.listener = listener
             return Reply(
                 status: .ok, headers: [("Content-Type", HostMessage.contentType)],
                 body: ByteBuffer(bytes: reply.encoded))

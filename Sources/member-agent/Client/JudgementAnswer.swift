@@ -35,8 +35,9 @@ struct ProblemAnswer: Codable, Equatable {
     var why: PhraseAnswer
     var remedy: PhraseAnswer
     var consequences: [PhraseAnswer] = []
+    var kind: String? = nil
 
-    private enum CodingKeys: CodingKey { case severity, since, what, why, remedy, consequences }
+    private enum CodingKeys: CodingKey { case severity, since, what, why, remedy, consequences, kind }
 
     /// An unknown start is null, as in the node's own answer.
     func encode(to encoder: any Encoder) throws {

@@ -90,11 +90,15 @@ struct NodeClient: Sendable {
                 "Cannot read the root certificates of this host\(authorityFile.map { " or those in \($0)" } ?? "")."
             )
         } catch let error where Self.isOfConnecting(error) {
-            throw .failed(
-                "No node answers at \(endpoint). Start member-agent there, or set --http to a running node.")
+            throw .failed(absence)
         } catch {
             throw .failed("The node at \(endpoint) gave no answer. " + advice(error))
         }
+    }
+
+    /// The failure if nothing listens there.
+    var absence: String {
+        "No node answers at \(endpoint). Start member-agent there, or set --http to a running node."
     }
 
     private func advice(_ error: any Error) -> String {

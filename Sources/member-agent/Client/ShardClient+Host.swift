@@ -9,7 +9,14 @@ import Synchronization
 
 /// The requests of a whole host (docs/clusters.md, The exchange).
 extension ShardClient: NodeLink {
+    var chosenAddress: String { choice.peer.withLock { $0 } ?? String(chosenNode) }
+
     func send(_ exchange: NodeExchange) async -> Host.Event {
+        if !exchange.calls.isEmpty { choice.peer.withLock { $0 = exchange.peer } }
+        return await towards(exchange.peer).deliver(exchange)
+    }
+
+    private func deliver(_ exchange: NodeExchange) async -> Host.Event {
         let isClaim = exchange.calls.contains(where: \.request.isClaim)
         if isClaim { await returnIfDue() }
         let (place, sentAt) = (chosenNode, Clocks.monotonic())
@@ -22,7 +29,10 @@ extension ShardClient: NodeLink {
             if !reply.items.isEmpty, reply.items.allSatisfy(\.answer.isUnavailable), !isDrained {
                 leave(place)
             }
-            return exchange.event(for: reply, sentAt: sentAt, isLocal: isLocal)
+            let isOwn =
+                isLocal && nodes.count == 1
+                && reply.facts.listener == ThisHost.listener(port: nodes[0].endpoint.port)
+            return exchange.event(for: reply, sentAt: sentAt, isLocal: isLocal, isOwn: isOwn)
         } catch {
             if error.status == 422 { return await sendSingly(exchange) }
             if error.isOfNode { leave(place) }
@@ -61,7 +71,11 @@ extension ShardClient: NodeLink {
         // Without a snapshot, nothing is registered.
         let facts = await place(
             Array(#"{"identity":"exec"}"#.utf8), query: exchange.message.looks ? "look=yes" : "")
-        return .replies(replies, facts ?? HostFacts(fleet: "", nodes: 1, heartbeatSeconds: 15, shards: nil))
+        return .replies(
+            replies,
+            NodeNews(
+                facts ?? HostFacts(fleet: "", nodes: 1, heartbeatSeconds: 15, shards: nil),
+                from: exchange.peer == nil ? .named : .peer))
     }
 
     func report(_ body: [UInt8], fleet: String?) async -> HostFacts? {
@@ -86,7 +100,9 @@ extension ShardClient: NodeLink {
             fleet: document.fleet, nodes: document.nodes, heartbeatSeconds: seconds, shards: document.shards)
     }
 
-    func relay(_ descriptor: Int32) -> AnyObject { CallRelay(descriptor, to: self) }
+    func relay(_ descriptor: Int32) -> AnyObject {
+        CallRelay(descriptor, to: towards(choice.peer.withLock { $0 }))
+    }
 }
 
 extension ShardAnswer {

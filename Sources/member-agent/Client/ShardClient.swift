@@ -16,6 +16,8 @@ struct ShardClient: Sendable {
         let place = Atomic(0)
         /// When the first was left, or last tried.
         let triedAt = Mutex(Instant.zero)
+        /// The node that the beats go to instead, by the choice of the `Host`.
+        let peer = Mutex<String?>(nil)
     }
 
     /// The first is preferred. The next one is asked when one fails.
@@ -24,6 +26,8 @@ struct ShardClient: Sendable {
     /// Of the request at hand.
     var sender = NodeCall.Sender()
     let choice = Choice()
+    /// For the nodes that the user has not named.
+    var peerConnections: HTTPClient?
 
     /// The first node may answer its probe, and still give out no shard.
     private static let returnSpan = Instant.Span.seconds(60)
@@ -33,11 +37,25 @@ struct ShardClient: Sendable {
     func keepingConnections() -> ShardClient {
         var nodes = nodes
         for index in nodes.indices { nodes[index].connections = .lasting(tls: nodes[index].protection()) }
-        return ShardClient(nodes: nodes, secret: secret)
+        let tls = NodeClient(endpoint: nodes[0].endpoint, token: nil, security: peerSecurity).protection()
+        return ShardClient(nodes: nodes, secret: secret, peerConnections: .lasting(tls: tls))
+    }
+
+    /// If the own node has HTTPS, the secret goes to no other without a valid certificate.
+    private var peerSecurity: NodeClient.Security { nodes[0].security == .none ? .none : .checked }
+
+    /// - Parameter peer: `NodeCall.peer`.
+    func towards(_ peer: String?) -> ShardClient {
+        guard let endpoint = peer.flatMap({ Endpoint($0) }) else { return self }
+        return ShardClient(
+            nodes: [
+                NodeClient(
+                    endpoint: endpoint, token: nil, security: peerSecurity, connections: peerConnections)
+            ], secret: secret)
     }
 
     func ask(_ call: NodeCall) async -> NodeReply {
-        var client = self
+        var client = towards(call.peer)
         client.sender = call.sender
         let (answer, lifelines) = await client.answer(to: call)
         return NodeReply(to: call, answer, lifelines: lifelines)
@@ -211,7 +229,10 @@ struct ShardClient: Sendable {
         do throws(Failure) {
             answer = try await node.send(request, within: limit)
         } catch {
-            throw ShardRefusal(status: nil, text: "\(error)")
+            var refusal = ShardRefusal(status: nil, text: "\(error)")
+            refusal.isSilence =
+                refusal.text == node.absence || (Clocks.monotonic() - sentAt).nanoseconds >= limit.nanoseconds
+            throw refusal
         }
         guard (200..<300).contains(answer.status) else {
             let seconds = answer.headers.first(name: "Retry-After").flatMap(Int.init) ?? 2

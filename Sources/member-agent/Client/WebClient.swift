@@ -24,9 +24,9 @@ struct WebClient: Sendable {
     var authorityFile: String?
     /// Discord's answers have at most 1 KB.
     var answerBytesMax = 64 << 10
+    var answerTimeout = TimeAmount.seconds(10)
 
     private static let connectTimeout = TimeAmount.seconds(5)
-    private static let answerTimeout = TimeAmount.seconds(10)
 
     /// - Throws: if no complete answer came.
     func send(_ request: HTTPRequest, to address: WebAddress) async throws -> HTTPResponse {
@@ -52,7 +52,7 @@ struct WebClient: Sendable {
                 do {
                     return try await request.send(
                         to: "\(address)\(address.path)", with: client, answerBytesMax: answerBytesMax,
-                        within: Self.answerTimeout)
+                        within: answerTimeout)
                 } catch let error as HTTPClientError {
                     throw Trouble(description: error.shortDescription + way)
                 } catch {

@@ -121,7 +121,10 @@ struct MembersCommand: AsyncParsableCommand {
         guard let epoch = status.epoch else {
             return TerminalText("No voters yet: new clusters get no number.", .bad)
         }
-        let bots = status.withoutMajority == "run" ? "two bots may run one shard" : "bots lose their shards"
+        let bots =
+            status.withoutMajority == "run"
+            ? "two bots may run one shard"
+            : status.withoutMajority == "witness" ? "no cluster can start or move" : "bots lose their shards"
         let voters = Figures.plural(status.voters?.count ?? 0, "voter", "voters")
         return TerminalText("Epoch \(epoch), \(voters), ")
             + (status.hasMajority == false

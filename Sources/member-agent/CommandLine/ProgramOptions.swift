@@ -139,7 +139,7 @@ struct ProgramOptions: ParsableArguments {
             command: program, runner: runner, limit: limit, check: check,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 },
             environment: environment, sidecar: sidecar, client: client,
-            restLimit: restLimit == 0 ? nil : restLimit)
+            restLimit: restLimit == 0 ? nil : restLimit, counter: CountReader(environment))
     }
 
     /// Runs the programs, and ends this process.

@@ -72,13 +72,16 @@ final class DiscordAsker: Sendable {
         }
     }
 
+    static func request(with token: Secret) -> HTTPRequest {
+        HTTPRequest(headers: [
+            "Authorization": "Bot " + token.text, "User-Agent": userAgent, "Accept": "application/json",
+        ])
+    }
+
     private func reply(to token: Secret) async -> DiscordReply {
         let askedAt = Clocks.wall()
-        let headers: HTTPHeaders = [
-            "Authorization": "Bot " + token.text, "User-Agent": Self.userAgent, "Accept": "application/json",
-        ]
         do {
-            let response = try await client.send(HTTPRequest(headers: headers), to: address)
+            let response = try await client.send(Self.request(with: token), to: address)
             return DiscordReply(response, from: address, askedAt: askedAt)
         } catch {
             return .silent("\(error)")

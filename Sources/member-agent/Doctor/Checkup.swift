@@ -16,10 +16,13 @@ struct Checkup {
     /// The time at the node.
     var moment: Moment
 
+    private let lacksWitness: Bool
+
     var isHealthy: Bool { problems.isEmpty }
 
     init(_ judgement: JudgementAnswer, own: Date = Date()) {
         bots = judgement.bots
+        lacksWitness = judgement.problems.contains { $0.kind == "witness" }
         headline = judgement.headline.text
         moment = Moment(generatedAt: judgement.generatedAt)
         problems = judgement.problems.filter { $0.severity != "notice" }
@@ -66,6 +69,11 @@ struct Checkup {
         )
         if let voters = status.voters, !voters.isEmpty {
             notes.append("Voters: \(voters.joined(separator: ", ")).")
+        }
+        if status.withoutMajority == "witness", members.count > 1, bots == .up, !lacksWitness {
+            notes.append(
+                "Without a majority, the bot runs on until another host takes over: Discord has proved a prompt witness."
+            )
         }
         let versions = RunningVersions(members)
         // Different versions work together.

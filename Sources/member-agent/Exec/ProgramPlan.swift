@@ -14,6 +14,7 @@ struct ProgramPlan: ExecPlan {
     var client: ShardClient
     /// Discord's global limit, if it is to be shared.
     var restLimit: Int?
+    var counter: CountReader?
 
     /// The identity that the environment has for Argus.
     var argusIdentity: String? {
@@ -40,8 +41,12 @@ struct ProgramPlan: ExecPlan {
             instance, restLimit, argusIdentity != nil
         )
         settings.fleet = environment["ARGUS_FLEET_GROUP"].flatMap { $0.isEmpty ? nil : $0 }
+        (settings.learnsNodes, settings.hasToken) = (client.nodes.count == 1, counter != nil)
+        (settings.boot, settings.hardware) = (ThisHost.boot, ThisHost.hardware)
         return settings
     }
+
+    func count() async -> CountReading { await counter?.read() ?? .tokenRefused }
 
     func releaseMemory() { UnusedCode.release() }
 

@@ -62,7 +62,7 @@ final class RosterMachine: StateMachine {
         let own = roster.node.configuration
         self.reporter = ChangeReporter(
             log: log, applications: roster.settings.applications, own: (own.id, own.name),
-            runsWithoutMajority: roster.settings.shardTerms.runsWithoutMajority)
+            terms: roster.settings.shardTerms)
         reminder = loop.assumeIsolated().scheduleTask(in: Self.reminderDelay) {
             self.reporter.remind(
                 self.roster.node.voting, founder: founder, expected: own.voting?.bootstrapExpect ?? 0,

@@ -70,6 +70,8 @@ extension Agent {
             application.secrets.map { (secret: $0.text, application: application.plan.id) }
         }
         configuration.runsWithoutMajority = settings.shards.withoutMajority == .run
+        configuration.asksWitness = settings.shards.withoutMajority == .witness
+        configuration.listener = ThisHost.listener(port: httpAddress.port) ?? 0
         configuration.offersShortLeases = settings.shards.failover == .fast
         configuration.heartbeatInterval = settings.modules.roster.heartbeatInterval.seconds
         configuration.founder = settings.founder?.description

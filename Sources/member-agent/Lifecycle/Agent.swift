@@ -119,6 +119,7 @@ extension RunSettings {
         var settings = modules.roster
         settings.applications = shards.applications.map(\.plan)
         settings.shardTerms.runsWithoutMajority = shards.withoutMajority == .run
+        settings.shardTerms.asksWitness = shards.withoutMajority == .witness
         settings.growHours = shards.growHours
         settings.mainRegion = mainRegion
         settings.founder = founder?.description

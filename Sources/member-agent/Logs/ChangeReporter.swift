@@ -17,7 +17,7 @@ struct ChangeReporter {
     var isLeaving = false
 
     /// Whether bots run on without a majority.
-    private let runsWithoutMajority: Bool
+    private let terms: ShardTerms
     private let applications: [ApplicationID: String]
     private let own: NodeID
     private var names: [NodeID: String]
@@ -27,10 +27,10 @@ struct ChangeReporter {
     ///   - own: this node, for which the roster reports no changes.
     init(
         log: Logger, applications: [ShardApplication], own: (id: NodeID, name: String),
-        runsWithoutMajority: Bool
+        terms: ShardTerms
     ) {
         self.log = log
-        self.runsWithoutMajority = runsWithoutMajority
+        self.terms = terms
         self.own = own.id
         names = [own.id: own.name]
         self.applications = Dictionary(
@@ -136,8 +136,10 @@ struct ChangeReporter {
                 log.notice("majority of the voters reached")
             } else if !isLeaving {
                 let bots =
-                    runsWithoutMajority
-                    ? "bots run on, but two may run one shard" : "bots stop when their shard leases end"
+                    terms.runsWithoutMajority
+                    ? "bots run on, but two may run one shard"
+                    : terms.asksWitness
+                        ? "bots run on only as the witness allows" : "bots stop when their shard leases end"
                 log.warning("no majority of the voters; \(bots), and new clusters get no number")
             }
         }

@@ -300,8 +300,8 @@ enum Setting: String, CaseIterable, Sendable {
             .init(
                 .shards, .choice(default: ShardSettings.WithoutMajority.stop),
                 """
-                What bots do while no majority of the voters is in reach: "stop", or "run" on at the risk that two run \
-                one shard. Set the same on all nodes.
+                What bots do while no majority of the voters is in reach: "stop"; "witness" runs on until Discord shows that another \
+                host has taken over; "run" goes on at the risk that two run one shard. Set the same on all nodes.
                 """)
         case .maxShards:
             .init(

@@ -38,6 +38,8 @@ struct ShardSettings: Sendable {
     /// What bots do while no majority of the voters is in reach.
     enum WithoutMajority: String, CaseIterable, Sendable {
         case stop
+        /// Those under `exec` run on until Discord counts an identify.
+        case witness
         /// They run on, and two of them may run one shard.
         case run
     }

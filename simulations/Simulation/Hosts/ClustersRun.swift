@@ -37,7 +37,7 @@ struct ClustersRun {
         let shards = size == 16 ? draw(16, 32) : size * draw(1, 2, 3, 3) + draw(0, 0, size / 2)
         world = ProductWorld(
             seed: seed, hosts: hosts, shards: shards, buckets: size == 16 ? 16 : draw(1, 2, 16),
-            level: variety == 0 ? FeatureLevel(3) : .current)
+            level: variety == 0 ? FeatureLevel(3) : .current, asksWitness: variety > 6)
         (self.size, world.sink) = (variety < 2 && size > 1 ? nil : size, sink)
         grantsClusters = variety > 0
         let (isNamed, fleet) = (draw(0, 1) == 1, draw(0, 1) == 1 ? "asia" : nil)
@@ -56,6 +56,7 @@ struct ClustersRun {
             "seeds with \(hosts) hosts",
             "\(shards) shards in \(world.buckets) buckets, \(size) each, short \(world.hosted.hasShortLeases), named \(isNamed), Argus \(world.hosted.usesArgus), \(world.hosted.code)"
         )
+        if variety > 6 { world.note("seeds with a witness") }
         if variety < 2 { world.note(variety == 0 ? "seeds with single shards" : "seeds with mixed sizes") }
         world.run(seconds: 20)
         for host in 0..<hosts { world.startExec(host) }
@@ -91,6 +92,9 @@ struct ClustersRun {
         (faults, deadlines, stopsPrograms) = ([], [:], false)
         let (first, kinds) = (world.hosted.discord.events.count, HostFault.Kind.allCases)
         let fault = kinds[world.random.below(kinds.count)]
+        world.hosted.discord.allow(
+            doubled: fault == .partition && world.mesh.options.settings.shardTerms.asksWitness
+                ? OutagesRun.doubledMax : 0)
         switch world.random.below(8) {
         case 0..<4:
             strike(fault)

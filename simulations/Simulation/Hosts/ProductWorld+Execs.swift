@@ -31,9 +31,12 @@ extension ProductWorld {
     mutating func cutPower(of host: Int) {
         killNode(host)
         killExec(host)
+        hosted.execs[host].isPoweredOff = true
+        hosted.execs[host].settings.boot? += 1
     }
 
     mutating func powerOn(_ host: Int) {
+        hosted.execs[host].isPoweredOff = false
         if !mesh.hosts[host].isUp { startNode(host) }
         startExec(host)
     }
@@ -97,11 +100,19 @@ extension ProductWorld {
             switch effect {
             case .ask(let call): post(.call(call), from: host)
             case .exchange(let exchange): post(.exchange(exchange), from: host)
+            case .count:
+                let reading =
+                    hosted.execs[host].isUplinkSilent
+                    ? .silent : hosted.discord.count.read(at: time, clock: clock)
+                hosted.execs[host].waiting.append(.counted(reading))
             case .start(let id, let launch): start(launch, at: (host, id))
             case .allow(let id, let until): hosted[(host, id)]?.until = until
             case .tell(let id, let news):
                 if case .turn(let shard) = news {
                     checker.onIdentify(shard, buckets: buckets, at: Double(time) / 1_000)
+                    if !hosted.execs[host].isUplinkSilent, hosted[(host, id)]?.isHung == false {
+                        hosted.discord.count.identifies.append(time)
+                    }
                 }
                 hosted[(host, id)]?.take(news, at: time)
             case .tie(let id, let offers):

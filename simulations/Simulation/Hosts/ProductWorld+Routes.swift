@@ -7,10 +7,16 @@ import Sharding
 /// Stands in for HTTP between `exec` and its node. Messages and replies pass through their real encodings.
 extension ProductWorld {
     mutating func post(_ body: SimulatedExec.Request.Body, from host: Int) {
-        var request = SimulatedExec.Request(body: body, sentAt: mesh.monotonic(at: host))
-        if let facts = hostFacts(at: host) {
-            request.boot = mesh.hosts[host].boots
-            request.questions = questions(body, facts, at: host).map { $0.map { mesh.send($0, to: host) } }
+        let peer =
+            switch body {
+            case .call(let call): call.peer
+            case .exchange(let exchange): exchange.peer
+            }
+        let node = mesh.hosts.firstIndex { $0.name == peer } ?? host
+        var request = SimulatedExec.Request(body: body, sentAt: mesh.monotonic(at: host), node: node)
+        if reaches(node, from: host), let facts = hostFacts(at: node) {
+            request.boot = mesh.hosts[node].boots
+            request.questions = questions(body, facts, at: node).map { $0.map { mesh.send($0, to: node) } }
         }
         hosted.execs[host].requests.append(request)
     }
@@ -25,9 +31,15 @@ extension ProductWorld {
         }
     }
 
+    private func reaches(_ node: Int, from host: Int) -> Bool {
+        hosts[node].side == hosts[host].side && !hosted.execs[node].isPoweredOff
+    }
+
     private func hostFacts(at host: Int) -> HostFacts? {
         mesh.hosts[host].isUp
-            ? operations[host].assessment.map { HostFacts($0.picture, Self.application) } : nil
+            ? operations[host].assessment.map {
+                HostFacts($0.picture, Self.application) { hosted.isLoopbackOnly ? nil : $0.name }
+            } : nil
     }
 
     private mutating func questions(_ body: SimulatedExec.Request.Body, _ facts: HostFacts, at host: Int)
@@ -74,22 +86,31 @@ extension ProductWorld {
 
     /// - Returns: nil while the node has not answered all of it.
     private mutating func answer(_ request: SimulatedExec.Request, at host: Int) -> ShardRunner.Host.Event? {
-        let isOpen = mesh.hosts[host].isUp && request.boot == mesh.hosts[host].boots
+        let node = request.node
+        if !reaches(node, from: host), mesh.monotonic(at: host) - request.sentAt < NodeExchange.timeout {
+            return nil
+        }
+        let isOpen =
+            reaches(node, from: host) && mesh.hosts[node].isUp && request.boot == mesh.hosts[node].boots
         if isOpen, request.questions.contains(where: { $0.map { mesh.shardAnswers[$0] == nil } ?? false }) {
             return nil
         }
         let answers = request.questions.map { $0.flatMap { mesh.shardAnswers.removeValue(forKey: $0) } }
-        let reset = ShardRefusal(status: nil, text: "The node gives no answer.")
+        var reset = ShardRefusal(status: nil, text: "The node gives no answer.")
+        reset.isSilence = request.boot == nil
         switch request.body {
         case .call(let call):
             let answer = isOpen ? answers[0].map { NodeAnswer($0, sentAt: request.sentAt) } : nil
             return .replies([NodeReply(to: call, answer ?? .refused(reset))], nil)
         case .exchange(let exchange):
-            guard isOpen, let facts = hostFacts(at: host),
+            guard isOpen, let facts = hostFacts(at: node),
                 let reply = HostReply(
-                    encoded: HostReply(to: exchange.message, facts, answers, offer: \.description).encoded)
+                    encoded: HostReply(
+                        to: exchange.message, facts, answers, offer: { node == host ? $0.description : nil }
+                    ).encoded)
             else { return exchange.event(for: reset) }
-            return exchange.event(for: reply, sentAt: request.sentAt, isLocal: true)
+            return exchange.event(
+                for: reply, sentAt: request.sentAt, isLocal: node == host, isOwn: node == host)
         }
     }
 }

@@ -6,6 +6,11 @@ struct SimulatedDiscord {
     static let deadline: UInt64 = 3_000
 
     private(set) var events: [(event: GatedProgram.Event, handledAt: UInt64?)] = []
+    var count = SimulatedCount()
+    /// For each guild, how many messages had a second handler since a story has last set this to zero.
+    var doubled = [Int](repeating: 0, count: guilds)
+    /// How many it may be.
+    var doubledMax = 0
     /// For each guild, the last message that was answered in time.
     private var answered = [UInt64](repeating: 0, count: guilds)
 
@@ -18,10 +23,25 @@ struct SimulatedDiscord {
         return new
     }
 
-    /// - Returns: false if the event has had a handler before.
+    /// - Returns: false if too many events have had a second handler.
     mutating func onHandled(_ event: GatedProgram.Event, at now: UInt64) -> Bool {
         if now - event.at <= Self.deadline { answered[event.guild] = max(answered[event.guild], event.at) }
-        return exchange(&events[event.number].handledAt, with: now) == nil
+        guard events[event.number].handledAt != nil else {
+            events[event.number].handledAt = now
+            return true
+        }
+        doubled[event.guild] += 1
+        return doubled[event.guild] <= doubledMax
+    }
+
+    /// Begins a round in which each guild may get so many answers twice.
+    mutating func allow(doubled most: Int) { (doubled, doubledMax) = (doubled.map { _ in 0 }, most) }
+
+    /// For each guild, how many seconds' messages from this event on got no answer in time.
+    func darkSeconds(from first: Int, at now: UInt64) -> [Int] {
+        events[first...].reduce(into: doubled.map { _ in 0 }) {
+            if ($1.handledAt ?? now) - $1.event.at > Self.deadline { $0[$1.event.guild] += 1 }
+        }
     }
 
     /// The age in seconds of the first message without an answer; zero while that may still come in time.

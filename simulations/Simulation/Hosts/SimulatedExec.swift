@@ -14,6 +14,8 @@ struct SimulatedExec {
 
         var body: Body
         var sentAt: Instant
+        /// The host of the node that it goes to.
+        var node: Int
         /// The run of the node that got it; nil if none ran.
         var boot: Int32?
         /// nil where the node refuses without asking the coordinator.
@@ -31,6 +33,7 @@ struct SimulatedExec {
     var pausedUntil: UInt64 = 0
     var waiting: [ShardRunner.Host.Event] = []
     var isUplinkSilent = false
+    var isPoweredOff = false
     /// Replaces `HostedBot.code` on this host.
     var code: GatedProgram.Code?
 
@@ -40,6 +43,7 @@ struct SimulatedExec {
         runner.restartsAlways = true
         var settings = ShardRunner.Host.Settings(runner, limit: .automatic(cap: 64), name: name)
         (settings.instance, settings.fleet) = (isNamed ? name : nil, fleet)
+        (settings.learnsNodes, settings.hasToken, settings.boot) = (true, true, 1)
         self.settings = settings
     }
 }
@@ -57,6 +61,8 @@ struct HostedBot {
     /// `--failover fast`.
     var hasShortLeases = false
     var usesArgus = false
+    /// Whether the nodes bind only loopback.
+    var isLoopbackOnly = false
     /// How many programs have been started on each shard.
     var starts: [Int: Int] = [:]
     /// What is on the disks now.

@@ -21,6 +21,8 @@ enum ProductStory: String, CaseIterable {
     case standbys
     /// Faults and actions under the real logic of `exec`, judged by what Discord sees.
     case clusters
+    /// Outages of nodes, hosts and their network, compared with fixed shards.
+    case outages
     /// The grant to a healthy spare comes too late, while a broken one waits.
     case lateSpare
     /// Brief moments in which a judge could err.
@@ -38,6 +40,7 @@ enum ProductStory: String, CaseIterable {
             case .bans: BansRun.run(seed: seed, sink: sink)
             case .standbys: StandbysRun.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
+            case .outages: OutagesRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
             }

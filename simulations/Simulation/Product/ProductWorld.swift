@@ -54,7 +54,8 @@ struct ProductWorld {
     ///   - identifies: `--identifies-per-day`.
     init(
         seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false,
-        identifies: Int? = nil, geography: Geography? = nil, level: FeatureLevel = .current
+        identifies: Int? = nil, geography: Geography? = nil, level: FeatureLevel = .current,
+        asksWitness: Bool = false
     ) {
         (self.shards, self.buckets, self.geography) = (shards, buckets, geography)
         random = SeededGenerator(seed: seed)
@@ -64,6 +65,7 @@ struct ProductWorld {
             ShardApplication(name: Self.applicationName, shards: shards, buckets: buckets, hasToken: hasToken)
         ]
         options.settings.applications[0].identifies = identifies
+        options.settings.shardTerms.asksWitness = asksWitness
         options.settings.mainRegion = geography?.main
         mesh = World(options: options)
         geography?.place(&mesh.hosts)

@@ -1,0 +1,94 @@
+package import GossipCore
+package import Sharding
+
+/// What a host needs to know to take its share of the pool, to name its clusters, and to outlast its node.
+package struct HostFacts: Hashable, Sendable {
+    /// The region of the node; empty if that is unknown.
+    package var fleet: String
+    /// The living nodes that are not drained.
+    package var nodes: Int
+    package var heartbeatSeconds: Int
+    /// The size of the pool, if the node knows it.
+    package var shards: Int?
+    package var application = ShardApplication.defaultName
+    /// False while a voter lacks `Feature.clusters`.
+    package var grantsClusters = false
+    package var isDrained = false
+    /// Whether a cluster of the pool has ever reported a connection. Then a silent program has not started yet.
+    package var hasProof = false
+    package var hasMajority = true
+    /// Whether no other node can give out shards.
+    package var isOnlyVoter = false
+    /// nil without `--without-majority witness`.
+    package var witness: WitnessProof?
+    /// The HTTP addresses of some other nodes.
+    package var peers: [String] = []
+    package static let peersMax = 4
+    /// A hash of the node's id and address. It outlasts a reboot, and differs in a copy of the host.
+    package var machine: UInt64 = 0
+    /// A hash of the kernel's boot and the node's port, by which `exec` tells its own node from a tunnel to another.
+    package var listener: UInt64 = 0
+    package var buckets = 1
+    package var identifiesLeft = 0
+
+    /// nil if only the member's own host can reach it.
+    package static func publicAddress(of member: MemberRecord) -> String? {
+        member.http.map(\.description).flatMap { $0.hasPrefix("127.") || $0.hasPrefix("[::1]") ? nil : $0 }
+    }
+
+    package init(fleet: String, nodes: Int, heartbeatSeconds: Int, shards: Int?) {
+        (self.fleet, self.nodes, self.heartbeatSeconds, self.shards) = (
+            fleet, nodes, heartbeatSeconds, shards
+        )
+    }
+
+    package init(
+        _ picture: FleetPicture, _ id: ApplicationID,
+        address: (MemberRecord) -> String? = HostFacts.publicAddress
+    ) {
+        let living = picture.members.map(\.record).filter { !$0.state.isGone }
+        let drained = picture.nodeNotices.values(of: living) { $0.isDrained }
+        let pool = picture.pools.first { $0.application == id }
+        self.init(
+            fleet: picture.status.own.region, nodes: living.count - drained.count { $0 == true },
+            heartbeatSeconds: Int(picture.settings.heartbeatInterval.seconds),
+            shards: pool?.source == .stale ? nil : pool?.size?.shards)
+        (application, isDrained) = (pool?.name ?? application, picture.status.isDrained)
+        let blocks = picture.fleets.flatMap { $0.clusters.compactMap { $0.isRetired ? nil : $0.block } }
+            .filter { $0.application == id }
+        hasProof = blocks.contains(where: \.wasProven)
+        grantsClusters = picture.status.voting.voters.allSatisfy {
+            picture.nodeNotices.level(of: $0) ?? .current >= Feature.clusters.level
+        }
+        let (own, voting) = (picture.status.own, picture.status.voting)
+        hasMajority = picture.status.hasMajority
+        isOnlyVoter = voting.voters.allSatisfy { $0 == own.id } && voting.quarrel == nil
+        if picture.settings.shardTerms.asksWitness, grantsClusters {
+            witness = WitnessProof(ofPool: blocks.map(\.witness))
+        }
+        let others = zip(living, drained).filter { $0.id != own.id && $1 != true }.map(\.0)
+        for member in others.filter({ $0.region == own.region }) + others.filter({ $0.region != own.region })
+        where peers.count < Self.peersMax {
+            if let text = address(member) { peers.append(text) }
+        }
+        machine = Shards.hash("\(own.id)/\(own.gossip)")
+        (buckets, identifiesLeft) = (pool?.size?.buckets ?? 1, Int(UInt32(clamping: pool?.budget?.left ?? 0)))
+    }
+}
+
+/// What a host has seen of Discord's count of identifies (docs/fail-open.md).
+package enum WitnessProof: UInt8, Sendable {
+    case untested
+    /// An identify has lowered the count in time.
+    case prompt
+    case late
+    /// The host has no token that Discord accepts.
+    case noToken
+    /// The program cannot hold its events.
+    case noGate
+
+    /// While many shards identify, a count that lags falls all the time. Only the first host sees the lag, so its word counts.
+    package init(ofPool proofs: [WitnessProof]) {
+        self = proofs.contains(.late) ? .late : proofs.contains(.prompt) ? .prompt : .untested
+    }
+}

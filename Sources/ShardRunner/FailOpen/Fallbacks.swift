@@ -1,0 +1,79 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// The ways in which a host keeps its programs running when its node renews no leases (docs/fail-open.md).
+struct Fallbacks: Sendable {
+    var witness: Witness
+    private(set) var keeper = LeaseKeeper()
+    private var routes = NodeRoutes()
+    private var turns = OwnTurns()
+    private let learnsNodes: Bool
+    /// Whether an identify of this host would look like a takeover to the witnesses of others.
+    private var isWatched = false
+    /// How many processes it ran when its own node was last heard.
+    private var share = 0
+    private var lastOrigin = NodeNews.Origin.own
+
+    init(_ settings: Host.Settings) {
+        (witness, learnsNodes) = (Witness(hasToken: settings.hasToken), settings.learnsNodes)
+    }
+
+    /// At another node a host only replaces its processes, since its own node may be drained or retired.
+    func mayClaim(running: Int) -> Bool { routes.peer == nil || running < share }
+
+    mutating func take(
+        _ replies: [NodeReply], _ news: NodeNews?, running: Int, at now: Instant, _ outbox: inout HostOutbox
+    ) {
+        if let news {
+            keeper.take(news)
+            if !keeper.isAlone { turns.take(news.facts) }
+            (witness.ofPool, isWatched) = (
+                news.facts.witness, news.facts.witness != nil && news.facts.nodes > 1
+            )
+            if news.origin != .peer, news.facts.hasMajority { share = news.facts.isDrained ? 0 : running }
+            if news.facts.hasMajority, exchange(&lastOrigin, with: news.origin) != .peer,
+                let peer = routes.peer, news.origin == .peer
+            {
+                outbox.effects.append(.log(.notice, "Using the node at \(peer) until the usual one is back."))
+            }
+        }
+        routes.take(replies, news, mayLeave: learnsNodes && !keeper.isOffered, at: now)
+        outbox.peer = routes.peer
+    }
+
+    /// - Returns: the answer that the program's runner is to get.
+    mutating func answer(
+        _ reply: NodeReply, for program: HostedProgram, at now: Instant, _ outbox: inout HostOutbox
+    ) -> NodeAnswer {
+        let (wasAlone, answer) = (keeper.isAlone, keeper.answer(reply, program.runner.held, at: now))
+        if keeper.isAlone != wasAlone {
+            let text =
+                wasAlone
+                ? "The node renews the leases again."
+                : "The node renews no leases. The programs run on, since no other node can give out their shards."
+            outbox.effects.append(.log(wasAlone ? .info : .warning, text))
+        }
+        return turns.answer(answer, to: reply.call, at: now)
+    }
+
+    /// Call it before the program gets an input.
+    func prepare(_ program: inout HostedProgram, at now: Instant) {
+        (program.common.isKept, program.runner.isKept) = (
+            keeper.isOffered, keeper.keeps(program) && !isWatched
+        )
+        if witness.ofPool != nil || program.runner.held.first?.witnessedUntil != .zero {
+            program.runner.witness(until: witness.end(for: program.runner.held, at: now))
+        }
+    }
+
+    mutating func onExit(of process: Host.ProcessID) { turns.forget(process) }
+
+    mutating func forget(_ process: Host.ProcessID) { keeper.forget(process) }
+
+    /// - Returns: the answers to requests for turns that are due.
+    mutating func advance(at now: Instant, _ outbox: inout HostOutbox) -> [NodeReply] {
+        routes.probe(at: now, &outbox)
+        return turns.serve(isAlone: keeper.isAlone && !isWatched, at: now, &outbox)
+    }
+}

@@ -1,0 +1,52 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// Stands in for the coordinator while the only voter, on this host, gives out no shards (docs/fail-open.md). Nobody else can
+/// get them then. `KeptLeases` is the coordinator's side.
+struct LeaseKeeper: Sendable {
+    /// Whether its own node has last said that it is the only voter.
+    private(set) var isOffered = false
+    /// Whether it renews the leases at present.
+    private(set) var isAlone = false
+    /// The sessions that a coordinator knows to be kept.
+    private var kept: [Host.ProcessID: Set<String>] = [:]
+    private var machine: UInt64 = 0
+
+    mutating func take(_ news: NodeNews) {
+        guard news.origin != .peer else { return }
+        isOffered = news.origin == .own && news.facts.isOnlyVoter
+        if exchange(&machine, with: news.facts.machine) != machine || !isOffered {
+            (kept, isAlone) = ([:], false)
+        }
+    }
+
+    mutating func forget(_ process: Host.ProcessID) {
+        kept[process] = nil
+        if kept.isEmpty { isAlone = false }
+    }
+
+    func keeps(_ program: HostedProgram) -> Bool { kept[program.id]?.count == program.runner.held.count }
+
+    /// - Returns: the answer to a beat, or a renewal of its own instead.
+    mutating func answer(_ reply: NodeReply, _ held: [HeldShard], at now: Instant) -> NodeAnswer {
+        guard isOffered, case .beat(let session, _, _, let gate) = reply.call.request, reply.call.peer == nil
+        else { return reply.answer }
+        let process = reply.call.id.process
+        switch reply.answer {
+        case .renewed:
+            isAlone = false
+            if reply.call.report.isKept, gate.standby == nil { kept[process, default: []].insert(session) }
+        case .refused(let refusal) where refusal.isSilence || refusal.status == 503:
+            // After a gap, a coordinator may have served for a whole lease.
+            guard kept[process]?.contains(session) == true,
+                let grant = held.first(where: { $0.grant.session == session })?.grant, now < grant.end
+            else { break }
+            isAlone = true
+            return .renewed(
+                until: min(now, reply.call.madeAt + NodeExchange.timeout) + grant.span, isAskedToLeave: false)
+        default: break
+        }
+        return reply.answer
+    }
+}
