@@ -146,6 +146,102 @@ struct SetupTests {
         #expect(try setup.change(values).isEmpty)
     }
 
+    /// Runs `init` for a host whose state is in the same directory.
+    @discardableResult
+    private func setUp(_ directory: String, _ flags: [String] = [], joining code: JoinCode? = nil) throws
+        -> HostSetup
+    {
+        let setup = HostSetup(directory: directory, givenStateDirectory: directory)
+        var choices = try SetupChoices.parse(
+            flags + ["--address", code == nil ? "127.0.0.1" : "127.0.0.2", "--yes"])
+        if let started = StartedState(directory: directory).settings { choices.inherit(started) }
+        try choices.write(setup, joining: code)
+        return setup
+    }
+
+    private func modes(_ environment: [String: String]) throws -> String {
+        let shards = try RunFlags().settings(environment: environment).shards
+        return "\(shards.failover.rawValue) \(shards.withoutMajority.rawValue)"
+    }
+
+    private func modes(_ setup: HostSetup) throws -> String {
+        try modes(["ROLLCALL_CONFIG": setup.configurationPath, "HOME": setup.directory])
+    }
+
+    /// - Returns: the modes of the node under `start`.
+    private func start(_ directory: String, _ variables: [String: String] = [:], isUp: Bool = true) throws
+        -> String
+    {
+        var state = StartedState(directory: directory)
+        let own = variables.merging(["ROLLCALL_STATE_DIR": directory]) { $1 }
+        let chosen = state.chooseModes(for: try RunFlags().settings(environment: own))
+        try FileAccess.writeSecret([], to: directory + "/state.sqlite")
+        if isUp { state.record(region: "asia", shards: 2) }
+        return try modes(own.merging(chosen) { $1 })
+    }
+
+    @Test("A new mesh gets the witness and fast failover, and its code passes them on")
+    func newMeshModes() throws {
+        let directory = try TemporaryDirectory()
+        let first = try setUp(directory.file("a"))
+        #expect(try modes(first) == "fast witness")
+        let code = try JoinCode(text: try first.joinCode().text())
+        #expect(try modes(setUp(directory.file("b"), joining: code)) == "fast witness")
+        let strict = ["--failover", "standard", "--without-majority", "Stop"]
+        #expect(try modes(setUp(directory.file("b"), strict, joining: code)) == "standard stop")
+        #expect(try modes(setUp(directory.file("c"), strict)) == "standard stop")
+        #expect(throws: Failure.self) { try setUp(directory.file("d"), ["--without-majority", "go"]) }
+        #expect(!FileAccess.exists(directory.file("d")))
+    }
+
+    @Test("A host with a code of 0.5.0 keeps the modes of that release, until a flag changes them")
+    func formerCode() throws {
+        let directory = try TemporaryDirectory()
+        let code = try JoinCode(
+            text: "LHxk/nsiZ3JvdXBLZXkiOiJMWEVXUXJjbXNFUUJZbnlwKzZ3eTljaFREN0dRUE1UYkFpV0hGNUlhU0lFPS"
+                + "IsImpvaW4iOlsiMTI3LjAuMC4xOjkxODkiXSwibWF4U2hhcmRzIjoyLCJ0b2tlbiI6InNlY3JldCJ9")
+        let setup = try setUp(directory.path, joining: code)
+        #expect(try setup.change(SetupChoices.parse([]).changes(to: setup)).isEmpty)
+        #expect(try modes(setup) == "standard stop")
+        #expect(try setup.joinCode().withoutMajority == nil)
+        for mode in ["witness", "run", "stop"] {
+            let changes = try SetupChoices.parse(["--without-majority", mode]).changes(to: setup)
+            #expect(try setup.change(changes) == [.withoutMajority])
+            #expect(try setup.joinCode().withoutMajority == mode)
+        }
+    }
+
+    @Test("A new state of `start` gets the witness and fast failover, even if its first start fails")
+    func startedModes() throws {
+        let directory = try TemporaryDirectory()
+        #expect(try start(directory.file("new/state"), isUp: false) == "fast witness")
+        #expect(try start(directory.file("new/state")) == "fast witness")
+        #expect(try modes(setUp(directory.file("new/state"))) == "fast witness")
+    }
+
+    @Test("The user's settings win under `start`, and `init` keeps the last ones")
+    func startedWithSettings() throws {
+        let directory = try TemporaryDirectory()
+        let state = directory.file("state")
+        #expect(try start(state, ["ROLLCALL_MAX_SECONDS": "10"]) == "standard witness")
+        #expect(try start(state, ["ROLLCALL_FAILOVER": "standard"]) == "standard witness")
+        _ = try directory.write(#"{"without_majority": "run"}"#, to: "own.json")
+        #expect(try start(state, ["ROLLCALL_CONFIG": directory.file("own.json")]) == "fast run")
+        #expect(try start(state, ["ROLLCALL_WITHOUT_MAJORITY": "stop"]) == "fast stop")
+        #expect(try modes(setUp(state)) == "fast stop")
+    }
+
+    @Test("A state from `start` of 0.5.0 keeps its modes", arguments: [false, true])
+    func formerState(startsAgain: Bool) throws {
+        let directory = try TemporaryDirectory()
+        _ = try directory.write(#"{"region":"asia","shards":2}"#, to: "started.json")
+        _ = try directory.write("", to: "state.sqlite")
+        if startsAgain { #expect(try start(directory.path) == "standard stop") }
+        let setup = try setUp(directory.path)
+        #expect(try modes(setup) == "standard stop")
+        #expect(try setup.region() == "asia")
+    }
+
     private static let lineage = Lineage(high: 1, low: 2)
 
     @Test("A further node on a host is like the first one, with a name and ports of its own")

@@ -85,6 +85,7 @@ def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, new_fake, plat
     patiently("two bots have a shard", lambda: len(site.holders()) == 2)
     patiently("one of them is connected", discord.live)
     assert first.native("/v1/scale")["wished_replicas"] == 2
+    assert {node.status()["without_majority"] for node in site.nodes} == {"witness"}
     if autoscaler := {Kubernetes: keda_replicas, Nomad: nomad_replicas}.get(platform):
         assert autoscaler(site.deployment, first) == len(site.nodes)
     identity = site.deployment.bot_variables(first.machine)["ARGUS_CLUSTER_ID"]

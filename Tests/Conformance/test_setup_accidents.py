@@ -259,6 +259,17 @@ def test_a_join_that_fails_says_so_and_takes_a_fresh_code(hosts):
 
 
 @pytest.mark.long
+def test_the_code_passes_on_what_bots_do_without_a_majority(hosts):
+    first, second, _ = hosts.nodes
+    first.has_service = second.has_service = True
+    second.init("--join", typed=code_in(first.init()))
+    assert [node.status()["without_majority"] for node in (first, second)] == ["witness", "witness"]
+    assert "The other hosts need the same" in first.init("--without-majority", "stop")
+    assert "Changed without_majority in" in second.init("--join", typed=code_in(first.init()))
+    assert [node.status()["without_majority"] for node in (first, second)] == ["stop", "stop"]
+
+
+@pytest.mark.long
 def test_a_mesh_without_shards_gets_them_and_a_webhook(hosts):
     set_up(hosts)
     first, *others = hosts.nodes
@@ -266,7 +277,8 @@ def test_a_mesh_without_shards_gets_them_and_a_webhook(hosts):
     for node in hosts.nodes:
         node.has_service = True
     before = (first.files / "rollcall.json").read_bytes()
-    for wrong in (["--max-shards", "0"], ["--failover", "slow"], ["--region", ""], ["--webhook"]):
+    for wrong in (["--max-shards", "0"], ["--failover", "slow"], ["--without-majority", "go"], ["--region", ""],
+                  ["--webhook"]):
         first.init(*wrong, typed="no URL", code=2)
     assert (first.files / "rollcall.json").read_bytes() == before
 

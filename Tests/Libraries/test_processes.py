@@ -74,6 +74,7 @@ def test_one_command_runs_a_sharded_bot_twice_with_the_same_names(start, library
             return len(metrics) == count and all(it["guilds"] == 2 and it["latency_seconds"] > 0 for it in metrics)
         eventually("each process is in the view with its guilds and its latency", has_figures, within=60, every=0.5)
         all_answer(host.fake, 2 * count)
+        assert requests.get(f"{host.url}/v1/status", timeout=5).json()["without_majority"] == "witness"
         identities.append({name: it["identity"] for name, it in host.clusters().items()})
         assert host.bot.terminate() == 0
     assert "no majority" not in host.bot.log.read_text()

@@ -78,6 +78,9 @@ def test_one_command_sets_up_a_node(booted):
     code = next(line for line in said.splitlines() if len(line) > 100 and " " not in line.strip()).strip()
     document = json.loads(base64.b64decode(code)[4:])
     assert len(document["lineage"]) == 32 and "invitation" in document
+    assert (document["failover"], document["withoutMajority"]) == ("fast", "witness")
+    # Without the boot id, `exec` would not know that this node is on its host.
+    assert booted.run("nsenter", "--mount", f"--target={main_process(booted)}", "cat", "/proc/sys/kernel/random/boot_id")
     assert "member-agent admit" not in said
     state = booted.run("stat", "--format=%U %a", "/var/lib/rollcall")
     assert state == "rollcall 700"

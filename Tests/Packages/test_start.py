@@ -45,6 +45,8 @@ class Host:
 
     def shell(self, commands: str) -> list[str]:
         commands = re.sub(r"10\.0\.0\.\d", f"{NETWORK}.{self.number}", commands).replace("your-token", TOKEN)
+        # The witness of the service must ask the fake too.
+        commands = commands.replace("BOT_COMMAND=", f"ROLLCALL_DISCORD_URL={self.fake}/api/v10\nBOT_COMMAND=")
         return ["nsenter", f"--target={self.debian.init}", "--all", "--root", "--wd", "runuser", "--login", "bot", "-c",
                 f"set -e; export ROLLCALL_DISCORD_URL={self.fake}/api/v10\n{commands}"]
 
@@ -143,6 +145,9 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     for host in hosts[1:]:
         host.type(join, input=code)
         host.type(service)
+    for host in hosts:
+        settings = json.loads((host.debian.root / "etc/rollcall/rollcall.json").read_text())
+        assert (settings["failover"], settings["without_majority"]) == ("fast", "witness")
     eventually("all three vote", lambda: "all 3 voters vote" in first.type("sudo member-agent status"), within=60, every=1)
     assert judge.overlap_ms(fake.events()) == 0
     has(hosts[2].type(spread), healthy)
@@ -157,7 +162,7 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     first.debian.shut()
     eventually("its shard is dark", lambda: len(fake.live()) < SHARDS, within=60)
     since = time.monotonic()
-    wait_for_all(within=150)
+    wait_for_all(within=60)
     print(f"the others ran its shard after {time.monotonic() - since:.0f} s")
     first.boot()
     eventually("its bot is back after the reboot", within=90, every=1, probe=lambda: re.search(

@@ -78,6 +78,9 @@ spec:
             - {name: ROLLCALL_REGION, value: default} # your region
             # Only for a new mesh. Remove it if your bot chooses its shards itself.
             - {name: ROLLCALL_MAX_SHARDS, value: "2"} # your shards
+            - {name: ROLLCALL_FAILOVER, value: fast}
+            # The witness needs a bot under `member-agent exec --processes`. Others stop without a majority (docs/hosts.md).
+            - {name: ROLLCALL_WITHOUT_MAJORITY, value: witness}
             # IPv4, and IPv6 if there is any. The node finds the pod's address itself.
             - {name: ROLLCALL_GOSSIP, value: "[::]:9189"}
             - {name: ROLLCALL_HTTP, value: "[::]:9190"}

@@ -117,6 +117,10 @@ job "bot" {
 
         # Only for a new mesh. Remove it if your bot chooses its shards itself.
         ROLLCALL_MAX_SHARDS = "2" # your shards
+
+        # The witness needs a bot under `member-agent exec --processes`. Others stop without a majority (docs/hosts.md).
+        ROLLCALL_WITHOUT_MAJORITY = "witness"
+        ROLLCALL_FAILOVER         = "fast"
       }
 
       # 10001 is the user of the image.

@@ -15,7 +15,7 @@ struct InitCommand: AsyncParsableCommand {
     @Flag(
         help: """
             Join the mesh of another host. It asks for the code that `init` printed there. A host that has joined takes the \
-            code's shards, failover and webhooks.
+            code's shards, --failover, --without-majority and webhooks.
             """)
     var join = false
 
@@ -107,8 +107,7 @@ struct InitCommand: AsyncParsableCommand {
     /// Sets the host up with the mesh of `member-agent start`.
     private func takeOver(_ started: StartedState) throws(Failure) {
         var choices = choices
-        choices.region = choices.region ?? started.settings?.region
-        choices.maxShards = choices.maxShards ?? started.settings?.shards
+        if let settings = started.settings { choices.inherit(settings) }
         try started.move(to: setup) { key throws(Failure) in
             try choices.write(setup, joining: nil, groupKey: key)
         }
@@ -218,7 +217,7 @@ struct InitCommand: AsyncParsableCommand {
         if changed.contains(.maxShards), hadShards {
             print("A pool that has a size keeps it. To change that, run `sudo member-agent resize`.")
         }
-        if !Set(changed).isDisjoint(with: [.maxShards, .failover, .discordWebhookFile]) {
+        if !Set(changed).isDisjoint(with: [.maxShards, .failover, .withoutMajority, .discordWebhookFile]) {
             print(
                 "The other hosts need the same. On one after the other, run `sudo member-agent init --join` with the code below."
             )

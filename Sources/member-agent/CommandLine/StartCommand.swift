@@ -10,7 +10,8 @@ struct StartCommand: AsyncParsableCommand {
         usage: "DISCORD_TOKEN=... member-agent start [<options>] -- <program> [<arguments> ...]",
         discussion: """
             It starts a node on loopback, asks Discord for the number of shards, and runs the program as \
-            `exec --processes auto` does. The node reads the ROLLCALL_ variables of `run`.
+            `exec --processes auto` does. The node reads the ROLLCALL_ variables of `run`. With a new state directory, its \
+            defaults are ROLLCALL_FAILOVER=fast and ROLLCALL_WITHOUT_MAJORITY=witness.
 
             To add hosts later, stop it and run `sudo member-agent init`, which keeps the numbers.
             """)
@@ -50,7 +51,7 @@ struct StartCommand: AsyncParsableCommand {
         if let region { own["ROLLCALL_REGION"] = region }
         own["ROLLCALL_LOG_LEVEL"] = own["ROLLCALL_LOG_LEVEL"] ?? "warning"
         let settings = try RunFlags().settings(environment: own)
-        let state = StartedState(directory: settings.stateDirectory)
+        var state = StartedState(directory: settings.stateDirectory)
         let isSetUp =
             own["ROLLCALL_STATE_DIR"] == nil
             && FileAccess.exists(HostService(unit: "rollcall").stateDirectory)
@@ -68,10 +69,11 @@ struct StartCommand: AsyncParsableCommand {
         let region =
             own["ROLLCALL_REGION"] == nil ? state.settings?.region ?? settings.region : settings.region
         own["ROLLCALL_REGION"] = region
+        own.merge(state.chooseModes(for: settings)) { $1 }
         // With a name, the host need not wait for its former leases after a power cut. No other host can have that name here.
         plan.instance = plan.instance ?? plan.argusIdentity ?? RunSettings.Host.current(environment: own).name
         // A released adapter asks the node itself.
         plan.sidecar.http = "\(plan.client.nodes[0].endpoint)"
-        try await ProgramOptions.run(plan) { [own] in LocalNode(own, state: state, region: region) }
+        try await ProgramOptions.run(plan) { [own, state] in LocalNode(own, state: state, region: region) }
     }
 }

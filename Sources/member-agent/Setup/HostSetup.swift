@@ -254,6 +254,7 @@ struct HostSetup {
         var code = JoinCode(
             join: SettingsReader.parts(hosts), groupKey: groupKey, token: token, maxShards: shards,
             profile: settings[.profile], failover: settings[.failover])
+        code.withoutMajority = settings[.withoutMajority]
         code.workerToken = try secret(.workerTokenFile, in: settings)
         code.readToken = try secret(.readTokenFile, in: settings)
         code.discordWebhook = try secret(.discordWebhookFile, in: settings)

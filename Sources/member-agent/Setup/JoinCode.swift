@@ -18,6 +18,8 @@ struct JoinCode: Codable, Equatable {
     var maxShards: Int?
     var profile: String?
     var failover: String?
+    /// Release 0.5.0 neither writes nor reads it.
+    var withoutMajority: String?
     /// Of the mesh; nil if no node ran yet when the code was made.
     var lineage: String?
     /// An `Invitation`; nil if the node that made the code was no voter.
@@ -49,6 +51,7 @@ struct JoinCode: Codable, Equatable {
     var shared: [Setting: String?] {
         [
             .maxShards: maxShards.map { String($0) }, .profile: profile, .failover: failover,
+            .withoutMajority: withoutMajority,
             .discordWebhookFile: discordWebhook, .webhookContent: webhookContent, .webhookURLFile: webhookURL,
         ]
     }

@@ -31,9 +31,17 @@ struct SetupChoices: ParsableArguments {
         help: .init(
             """
             standard or fast: whether a spare replaces a dead host in about 75 or 15 seconds. Other hosts get it with the \
-            code. [default: it asks if there are shards, else standard]
+            code. [default: it asks if there are shards, else fast]
             """, valueName: "mode"))
     var failover: String?
+
+    @Option(
+        help: .init(
+            """
+            stop, witness or run: whether a host without a majority stops the bot, runs it until Discord shows a takeover, or \
+            runs it regardless. Other hosts get it with the code. [default: it asks if there are shards, else witness]
+            """, valueName: "mode"))
+    var withoutMajority: String?
 
     @Flag(
         help:
@@ -46,7 +54,15 @@ struct SetupChoices: ParsableArguments {
 
     var isEmpty: Bool {
         region == nil && mainRegion == nil && address == nil && maxShards == nil && failover == nil
-            && !webhook
+            && withoutMajority == nil && !webhook
+    }
+
+    /// Takes the settings of the last `member-agent start` where no flag is given.
+    mutating func inherit(_ started: StartedState.Settings) {
+        region = region ?? started.region
+        maxShards = maxShards ?? started.shards
+        failover = failover ?? started.failover
+        withoutMajority = withoutMajority ?? started.withoutMajority
     }
 
     /// Writes the files of a host that belongs to no mesh.
@@ -80,14 +96,30 @@ struct SetupChoices: ParsableArguments {
                     "The number of shards must be a number or none, not '\(text)'. Nothing was written.")
             }
         }
-        var mode = failover ?? code.failover
-        if mode == nil, given == nil, code.maxShards != nil {
-            mode = answer(
-                "Failover when a host dies: standard (75 s) or fast (15 s, for bots with rollcall-discord)",
-                usual: "standard")
+        code.failover = failover ?? code.failover
+        code.withoutMajority = withoutMajority ?? code.withoutMajority
+        if given == nil {
+            // A mesh that has run keeps its behaviour.
+            let isNew = try !setup.hasState()
+            let hasShards = code.maxShards != nil
+            func mode(_ question: String, usual: String) -> String {
+                hasShards ? answer(question, usual: usual) : usual
+            }
+            code.failover =
+                failover
+                ?? mode(
+                    "Failover when a host dies: standard (75 s) or fast (15 s, for bots with an adapter or rollcall-discord)",
+                    usual: isNew ? "fast" : "standard")
+            code.withoutMajority =
+                withoutMajority
+                ?? mode(
+                    "Without a majority: stop (never answers twice), witness (runs until Discord shows a takeover) or run",
+                    usual: isNew ? "witness" : "stop")
         }
+        code.failover = try code.failover.map(Self.failoverMode)
+        code.withoutMajority = try code.withoutMajority.map(Self.modeWithoutMajority)
         // Without the default, older releases can read the configuration.
-        code.failover = try mode.map(Self.mode).flatMap { $0 == "standard" ? nil : $0 }
+        if code.failover == "standard", former[.failover] == nil { code.failover = nil }
         if webhook {
             code.discordWebhook = Self.readWebhook()
         } else if given == nil {
@@ -113,7 +145,8 @@ struct SetupChoices: ParsableArguments {
         try check(region: region, maxShards: maxShards, webhook: hook)
         let given: [Setting: String?] = [
             .region: region, .mainRegion: mainRegion, .maxShards: maxShards.map { String($0) },
-            .failover: try failover.map(Self.mode),
+            .failover: try failover.map(Self.failoverMode),
+            .withoutMajority: try withoutMajority.map(Self.modeWithoutMajority),
             .discordWebhookFile: hook,
         ]
         var values = given.filter { $0.value != nil }
@@ -144,9 +177,17 @@ struct SetupChoices: ParsableArguments {
         (settings[.advertise] ?? settings[.gossip]).flatMap { Endpoint($0)?.port } ?? 9189
     }
 
-    private static func mode(_ text: String) throws(Failure) -> String {
+    private static func failoverMode(_ text: String) throws(Failure) -> String {
         guard let mode = ShardSettings.FailoverMode(rawValue: text.lowercased()) else {
             throw .usage("--failover must be standard or fast, not '\(text)'. Nothing was written.")
+        }
+        return mode.rawValue
+    }
+
+    private static func modeWithoutMajority(_ text: String) throws(Failure) -> String {
+        guard let mode = ShardSettings.WithoutMajority(rawValue: text.lowercased()) else {
+            throw .usage(
+                "--without-majority must be stop, witness or run, not '\(text)'. Nothing was written.")
         }
         return mode.rawValue
     }

@@ -1,5 +1,8 @@
 import FoundationEssentials
+import GossipCore
 import GossipRuntime
+import Membership
+import Sharding
 import SystemPackage
 
 #if canImport(Glibc)
@@ -15,9 +18,16 @@ struct StartedState: Sendable {
     struct Settings: Codable {
         var region: String
         var shards: Int
+        /// Both are nil if release 0.5.0 ran last.
+        var failover: String?
+        var withoutMajority: String?
     }
 
     let directory: String
+    private var failover: ShardSettings.FailoverMode?
+    private var withoutMajority: ShardSettings.WithoutMajority?
+
+    init(directory: String) { self.directory = directory }
 
     /// All that the node remembers, but for its group key. The database comes last: it shows that a directory has a state.
     private static let files = [
@@ -27,6 +37,8 @@ struct StartedState: Sendable {
     private var settingsPath: String { directory + "/started.json" }
     /// Has the path to which the state was moved.
     private var movedPath: String { directory + "/moved-to" }
+    /// Exists if the mesh began with the witness and fast failover as its defaults.
+    private var failOpenPath: String { directory + "/fail-open" }
 
     /// nil unless `start` has run here.
     var settings: Settings? {
@@ -37,8 +49,34 @@ struct StartedState: Sendable {
 
     var wasMoved: Bool { FileAccess.exists(movedPath) }
 
+    /// Chooses the witness and fast failover where the user has set nothing, unless the mesh began without them.
+    /// - Returns: further variables for the node.
+    mutating func chooseModes(for node: RunSettings) -> [String: String] {
+        // The mark precedes the state, because a first start with a wrong token leaves a state too. If the directory cannot
+        // be written, the node says so.
+        if settings == nil, !FileAccess.exists(directory + "/state.sqlite") {
+            try? FileAccess.makeDirectory(directory)
+            try? FileAccess.writeSecret([], to: failOpenPath)
+        }
+        (failover, withoutMajority) = (node.shards.failover, node.shards.withoutMajority)
+        guard FileAccess.exists(failOpenPath) else { return [:] }
+        var variables: [String: String] = [:]
+        if node.given[.failover] == nil, node.modules.roster.shardTerms.promise > ShortLease.promise {
+            failover = .fast
+            variables["ROLLCALL_FAILOVER"] = failover?.rawValue
+        }
+        if node.given[.withoutMajority] == nil {
+            withoutMajority = .witness
+            variables["ROLLCALL_WITHOUT_MAJORITY"] = withoutMajority?.rawValue
+        }
+        return variables
+    }
+
     func record(region: String, shards: Int) {
-        guard let data = try? JSONEncoder().encode(Settings(region: region, shards: shards)) else { return }
+        let settings = Settings(
+            region: region, shards: shards, failover: failover?.rawValue,
+            withoutMajority: withoutMajority?.rawValue)
+        guard let data = try? JSONEncoder().encode(settings) else { return }
         try? FileAccess.writeSecret(Array(data), to: settingsPath)
     }
 
