@@ -2069,8 +2069,10 @@ components:
       items: {type: string, description: A key of `Metrics`.}
     WithoutMajority:
       type: string
-      enum: [stop, run]
-      description: "What bots do while there is no majority: `stop`, or `run` on at the risk that two run one shard."
+      enum: [stop, witness, run]
+      description: >-
+        What bots do while there is no majority: `stop`; with `witness`, run on until Discord shows that another host has taken
+        over; or `run` on at the risk that two run one shard.
     PendingReason:
       enum: [deciding, no founder, quarrel, no majority, voters full, damaged roll]
       description: >-
@@ -2602,7 +2604,7 @@ components:
               prometheus, quarrel, pool
               size, resize, max shards, identifies, refused requests, weak secret, group key, other group key, disk, clock, clone,
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync, hidden node,
-              unreported,
+              unreported, witness,
               shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares,
               link, calls]
           subject:
