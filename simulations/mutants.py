@@ -1,4 +1,4 @@
-"""The rules of voting, shards, regions, the judge and actions, each with a mutant. `scripts/mutants` runs them."""
+"""The rules of voting, shards, regions, hosts, the judge and actions, each with a mutant. `scripts/mutants` runs them."""
 
 from typing import NamedTuple
 
@@ -23,6 +23,7 @@ NODE = "Sources/GossipCore/Node/"
 MEMBERSHIP = "Sources/Membership/"
 JUDGEMENT = "Sources/Operations/Judgement/"
 ACTIONS = "Sources/Operations/Actions/"
+RUNNER = "Sources/ShardRunner/"
 
 MUTANTS = [
     # docs/protocol.md, Suspicion and Refutation

@@ -21,7 +21,7 @@ package struct HostFacts: Hashable, Sendable {
     package var isOnlyVoter = false
     /// nil without `--without-majority witness`.
     package var witness: WitnessProof?
-    /// The HTTP addresses of some other nodes.
+    /// The HTTP addresses of some other voters. A host sends them its secret, which a mere member must not get.
     package var peers: [String] = []
     package static let peersMax = 4
     /// A hash of the node's id and address. It outlasts a reboot, and differs in a copy of the host.
@@ -66,7 +66,9 @@ package struct HostFacts: Hashable, Sendable {
         if picture.settings.shardTerms.asksWitness, grantsClusters {
             witness = WitnessProof(ofPool: blocks.map(\.witness))
         }
-        let others = zip(living, drained).filter { $0.id != own.id && $1 != true }.map(\.0)
+        let others = zip(living, drained).filter {
+            $0.id != own.id && $1 != true && voting.voters.contains($0.id)
+        }.map(\.0)
         for member in others.filter({ $0.region == own.region }) + others.filter({ $0.region != own.region })
         where peers.count < Self.peersMax {
             if let text = address(member) { peers.append(text) }

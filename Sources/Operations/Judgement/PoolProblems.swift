@@ -67,8 +67,14 @@ enum PoolProblems {
             pool.resize.map { pool.health.stall == nil ? 0 : min($0.formerShards, size.shards) }
             ?? size.shards
         let watch = evidence.watches[pool.application]
+        // So does a cluster that is down.
+        let down = Set(
+            evidence.blocks.filter { !$0.isUp && !$0.isRetired && $0.block?.application == pool.application }
+                .flatMap { $0.block?.shards ?? [] }
+        )
+        .filter { $0 < pool.resize?.formerShards ?? 0 }
         let missing = (0..<size.shards).filter {
-            !held.contains($0) && ($0 < expected || watch?.hasFailed($0) == true)
+            !held.contains($0) && ($0 < expected || down.contains($0) || watch?.hasFailed($0) == true)
         }
         let free = missing.count
         let failed = pool.holders.filter { evidence.isRestarting($0, in: pool) }

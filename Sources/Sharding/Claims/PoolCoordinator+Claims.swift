@@ -22,12 +22,12 @@ extension PoolCoordinator {
             claim.abilities.contains(.shortLease) && conditions.mayExtendRegisters
             && cluster.shards.allSatisfy(leases.allowsShortLease)
         for (index, shard) in cluster.shards.enumerated() {
-            if released.contains(shard) { clocks.onRelease(of: shard) }
+
             let session = request.member(index).granted(shard, cluster.generation, in: term)
             grant(session, to: connect, isShort: isShort, at: now)
             // Its program starts at once, and has no excuse before it has asked for a turn.
             leases.update(shard) { $0.turnAt = now }
-            if let since = clocks.failure(before: session, at: now) {
+            if let since = clocks.onGrant(of: session, at: now) {
                 leases.update(shard) { $0.health.retry(since: since) }
             }
         }

@@ -6,6 +6,7 @@ struct ShardClocks: Sendable {
     private var clocks: [Int: (since: Instant, generation: UInt8)] = [:]
     /// The shards that a live resize has brought. It stops no process, so their guilds go dark only by a fault.
     private var owed: Set<Int> = []
+    private var released: Set<Int> = []
     /// Whether any cluster has had an adapter.
     private(set) var hasAdapter = false
 
@@ -21,11 +22,8 @@ struct ShardClocks: Sendable {
         if darkSince(session) == nil { clocks[session.shard] = (now, session.generation) }
     }
 
-    /// An operator's restart begins anew, as a first start does.
-    mutating func onRelease(of shard: Int) {
-        clocks[shard] = nil
-        owed.remove(shard)
-    }
+    /// An operator's restart of a connected shard begins anew, as a first start does.
+    mutating func onRelease(of shard: Int) { released.insert(shard) }
 
     mutating func onResize(_ record: PoolRecord) {
         clocks = clocks.filter { $0.value.generation != record.generation }
@@ -33,8 +31,12 @@ struct ShardClocks: Sendable {
     }
 
     /// - Returns: since when the guilds of a new lease have been dark; nil if no fault has caused that.
-    func failure(before session: SessionID, at now: Instant) -> Instant? {
-        darkSince(session) ?? (owed.contains(session.shard) ? now : nil)
+    mutating func onGrant(of session: SessionID, at now: Instant) -> Instant? {
+        guard released.remove(session.shard) == nil else {
+            clocks[session.shard] = nil
+            return nil
+        }
+        return darkSince(session) ?? (owed.contains(session.shard) ? now : nil)
     }
 
     /// - Returns: nil if no process has had the shard before this session.

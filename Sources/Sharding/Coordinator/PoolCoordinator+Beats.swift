@@ -131,6 +131,10 @@ extension PoolCoordinator {
         pacer.end(session, at: now)
         handovers.leave(handover, on: session.shard, of: resize.counts.count(of: lease.session), at: now)
         onSurrender(of: session.shard)
+        // The other shards of its cluster end now, before their own word comes.
+        for other in leases.cluster(of: session) where other != session.shard && lease.phase == .held {
+            leases.update(other) { $0.hasBeaten = true }
+        }
         // A bot that has sent a beat has shown that the session before it is gone.
         let mayHaveFormer = lease.phase == .over && !lease.hasBeaten
         leases.end(session.shard, deadline: mayHaveFormer ? max(now, lease.formerDeadline) : now)
@@ -155,6 +159,7 @@ extension PoolCoordinator {
             for shard in leases.shards(ofProcessOn: shard) {
                 supervisor.backoff.onRelease(of: shard)
                 released.insert(shard)
+                if leases[shard]?.health.isDark == false { clocks.onRelease(of: shard) }
             }
             lastRelease = ShardRelease(since: since, reason: reason)
             changed.insert(ShardRow.poolKey)

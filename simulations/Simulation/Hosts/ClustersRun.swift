@@ -98,12 +98,12 @@ struct ClustersRun {
         switch world.random.below(8) {
         case 0..<4:
             strike(fault)
-            awaitRepairs(holdsDeadlines: true)
+            awaitRepairs(holdsDeadlines: grantsClusters)
         case 4:
             strike(.brokenCluster)
             pass(seconds: 45)
             strike([.crash, .execKilled][world.random.below(2)])
-            awaitRepairs(holdsDeadlines: true)
+            awaitRepairs(holdsDeadlines: grantsClusters)
         case 5: operate(meeting: nil)
         default: operate(meeting: fault)
         }

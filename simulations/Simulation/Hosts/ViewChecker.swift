@@ -83,7 +83,8 @@ struct ViewChecker {
     {
         let (judgement, isResizing) = (assessment.judgement, assessment.picture.pools.first?.resize != nil)
         if judgement.problems.contains(where: {
-            [.sharedIdentity, .clusterDown, .unreported].contains($0.kind)
+            [.sharedIdentity, .clusterDown].contains($0.kind)
+                || $0.kind == .unreported && $0.severity != .down
         }) {
             return "raises a false alarm"
         }
