@@ -1,5 +1,6 @@
 // Runs a discord.js bot under `member-agent exec`: call `attach(client)` before `client.login()`.
 
+const { watchAnswers } = require("./answers.js");
 const { Events } = require("./events.js");
 const { CallError, Line } = require("./line.js");
 const { Peers } = require("./peers.js");
@@ -66,6 +67,7 @@ function attach(client, options = {}) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);
       new Events(client, program);
+      watchAnswers(client, () => program.send({ type: "doubled" }));
     }
     try {
       return await login(token);

@@ -65,4 +65,4 @@ def interaction_object(guild: int, number: int) -> dict[str, Any]:
             "version": 1, "guild_id": channel["guild_id"], "channel_id": channel["id"], "channel": channel,
             "member": member_object(1) | {"permissions": "0"}, "data": {"id": "3", "name": "ping", "type": 1},
             "app_permissions": "0", "locale": "en-US", "entitlements": [], "authorizing_integration_owners": {},
-            "attachment_size_limit": 10 << 20}
+            "attachment_size_limit": 10 << 20, "context": 0}

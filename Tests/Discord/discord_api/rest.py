@@ -17,7 +17,6 @@ from .limits import Window
 from .objects import APPLICATION, USER, channel_object, guild_object, member_object, message_object, thread_object
 from .state import State
 
-ACKNOWLEDGE_SECONDS = 3
 FOLLOW_UP_SECONDS = 15 * 60
 
 
@@ -107,7 +106,7 @@ class Rest:
 
     async def create_message(self, request: web.Request) -> web.Response:
         guild, content = int(request.match_info["id"]) >> 22, (await request.json()).get("content")
-        self.state.log("reply", guild=guild, content=content)
+        self.state.log("reply", guild=guild, content=content, remote=request.remote)
         message = message_object(guild, 0) | {"author": USER, "content": content}
         if components := (await request.json()).get("components"):
             message = self.state.message_with_button = message | {"components": components}
@@ -119,7 +118,7 @@ class Rest:
         if interaction is not None and interaction.is_acknowledged:
             self.state.log("acknowledged_again", id=interaction.number)
             return error(400, 40060, "Acknowledged before")
-        if interaction is None or time.monotonic() - interaction.sent_at > ACKNOWLEDGE_SECONDS:
+        if interaction is None or time.monotonic() - interaction.sent_at > self.settings.acknowledge_ms / 1000:
             return error(404, 10062, "Unknown interaction")
         interaction.is_acknowledged = True
         self.state.log("acknowledged", id=interaction.number)

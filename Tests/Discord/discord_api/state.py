@@ -56,6 +56,8 @@ class Settings:
     approved_intents: int = PRIVILEGED_INTENTS
     resume_ms: int = 180_000
     """A session without a connection expires after this time. Assumed: the documentation gives no exact figure."""
+    acknowledge_ms: int = 3000
+    """An interaction must get its first answer in this time."""
     global_limit: int = 50
     """REST requests a second."""
     route_limit: int = 5

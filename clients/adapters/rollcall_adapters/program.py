@@ -14,6 +14,7 @@ import time
 from collections.abc import Callable, Iterable
 from typing import Any
 
+from .answers import watch_answers
 from .figures import Figures
 from .gate import Gate
 from .loading import Loading
@@ -84,6 +85,7 @@ class Program:
             self._loop = asyncio.get_running_loop()
             # A thread, because a bot may close its event loop and start another one.
             threading.Thread(target=self._listen, args=(lines,), name="rollcall-channel", daemon=True).start()
+            watch_answers(lambda: self.send("doubled"))
         if self._watched is not (loop := asyncio.get_running_loop()):
             self._loop = self._watched = loop
             self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
