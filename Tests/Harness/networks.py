@@ -45,6 +45,7 @@ class CutMesh(Mesh):
     """A mesh on a bridge, from which nodes can be removed."""
 
     tag = ""
+    plane = AgentPlane
 
     def build(self, count: int, of_host: Callable[[int], dict[str, Any]] = lambda i: {}) -> CutMesh:
         """Starts this many nodes, all of them voters. `of_host(i)` adds settings for a node."""
@@ -70,7 +71,7 @@ class CutMesh(Mesh):
         i = self.wired
         self.wired += 1
         self._wire(i)
-        node = AgentPlane(f"node-{i}", self.directory / f"node-{i}", self.settings | of_host(i),
+        node = self.plane(f"node-{i}", self.directory / f"node-{i}", self.settings | of_host(i),
                           key_file=self.key_file, join=[node.gossip for node in self.nodes[:1]])
         node.prefix = ["ip", "netns", "exec", self.space(i)]
         node.gossip_host, node.host = f"10.213.{self.net}.{i + 1}", f"10.214.{self.net}.{4 * i + 2}"
