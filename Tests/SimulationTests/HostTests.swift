@@ -173,6 +173,20 @@ struct HostTests {
         #expect(world.hosted.isCalm)
     }
 
+    @Test("A host that runs on meets no other", arguments: GapScene.allCases.indices)
+    func gaps(seed: Int) { #expect(ProductStory.gaps.perform(seed: UInt64(seed)).violation == nil) }
+
+    @Test("A crash loop beside a stopped node spends at most half of the day's identifies")
+    func ownBudget() {
+        var world = ProductWorld(nodes: 1, shards: 16, each: 16)
+        world.start(0..<1)
+        world.killNode(0)
+        world.hosted.code = GatedProgram.Code(life: 3_000, exitCode: 0)
+        world.crash("simulated-shards-0-15")
+        world.run(seconds: 2_400)
+        #expect((400...516).contains(world.checker.identifies.count) && world.checker.violation == nil)
+    }
+
     @Test("A program that never reports is pointed out, and raises no alarm")
     func silentProgram() {
         var world = ProductWorld(nodes: 1, shards: 1)

@@ -23,6 +23,8 @@ enum ProductStory: String, CaseIterable {
     case clusters
     /// Outages of nodes, hosts and their network, compared with fixed shards.
     case outages
+    /// Rare moments in which a host that runs on could meet another.
+    case gaps
     /// The grant to a healthy spare comes too late, while a broken one waits.
     case lateSpare
     /// Brief moments in which a judge could err.
@@ -41,6 +43,7 @@ enum ProductStory: String, CaseIterable {
             case .standbys: StandbysRun.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .outages: OutagesRun.run(seed: seed, sink: sink)
+            case .gaps: GapScene.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
             }

@@ -1,0 +1,117 @@
+import GossipCore
+import Membership
+import Operations
+import ShardRunner
+import Sharding
+
+/// Moments that random faults seldom meet (docs/fail-open.md). The world itself checks that no event has two handlers.
+enum GapScene: CaseIterable {
+    /// The only voter gives its vote away and ends, while its `exec` hears nothing of that.
+    case voteMoves
+    /// The only voter is back while its `exec` is paused, and another host waits for the shard.
+    case diskReturns
+    /// A copy of a running host boots.
+    case clone
+    /// A host is cut off while a standby for its cluster has identified elsewhere.
+    case standby
+    /// The count has stuck, and only error 40060 shows the takeover.
+    case secondSign
+    /// After an outage of Discord, one library takes long to resume.
+    case resume
+
+    static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
+        let scene = allCases[Int(seed) % allCases.count]
+        let hosts = scene == .voteMoves || scene == .diskReturns ? 2 : 3
+        var world = ProductWorld(
+            seed: seed, hosts: hosts, shards: scene == .resume ? 3 : 1,
+            asksWitness: scene == .standby || scene == .secondSign)
+        world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 1) }
+        world.sink = sink
+        world.note("\(scene)")
+        world.run(seconds: 20)
+        let home = world.voters.first ?? 0
+        let away = (home + 1) % hosts
+        if scene == .clone {
+            (world.hosted.execs[away].settings.name, world.hosted.execs[away].settings.boot) = (
+                "host-\(home)", 7
+            )
+        }
+        world.startExec(home)
+        world.run(seconds: scene == .resume ? 1 : 10)
+        guard let first = world.hosted.programs.first?.at else {
+            world.checker.fail("INV-16: no program has started", world.now)
+            return world.outcome(seed: seed)
+        }
+        for host in 0..<hosts { world.startExec(host) }
+        world.run(seconds: 30)
+        if let fault = scene.play(&world, first) { world.checker.fail("INV-21: \(fault)", world.now) }
+        return world.outcome(seed: seed)
+    }
+
+    private func play(_ world: inout ProductWorld, _ first: HostedBot.Address) -> String? {
+        let home = first.host
+        switch self {
+        case .voteMoves:
+            world.hosted.execs[home].pausedUntil = world.milliseconds + 30_000
+            world.run(seconds: 4)
+            world.mesh.input(.drain, to: home)
+            world.run(seconds: 20)
+            guard world.voters == [1 - home] else { return "the vote has not moved" }
+            world.killNode(home)
+            world.run(seconds: 200)
+        case .diskReturns:
+            world.fillDisk(home)
+            world.run(seconds: 100)
+            world.hosted.execs[home].pausedUntil = world.milliseconds + 35_000
+            world.run(seconds: 5)
+            world.freeDisk(home)
+            world.run(seconds: 60)
+        case .clone: break
+        case .standby, .secondSign: return cutOff(&world, first)
+        case .resume:
+            for (address, _) in world.hosted.programs {
+                world.say(.state(shard: nil, .disconnected(closeCode: nil)), address)
+            }
+            world.run(seconds: 40)
+            for (address, _) in world.hosted.programs where address != first {
+                world.say(.state(shard: nil, .connected), address)
+            }
+            world.run(seconds: 100)
+            guard world.hosted[first] != nil else { return "a shard was moved that could still resume" }
+            world.run(seconds: 30)
+            return world.hosted[first] == nil ? nil : "a shard that never resumes is not moved"
+        }
+        return world.hosted[first] == nil ? "a healthy program was stopped" : nil
+    }
+
+    private func cutOff(_ world: inout ProductWorld, _ first: HostedBot.Address) -> String? {
+        if self == .standby {
+            world.hosted.code.loadSpan = 20_000
+            world.resize(to: 2, .live)
+            world.run(seconds: 20)
+            guard world.hosted.programs.contains(where: { $0.program.isStandby && $0.at.host != first.host })
+            else { return "no standby has started" }
+            // No further program identifies soon, which would warn the holder.
+            for host in world.hosts.indices {
+                world.hosted.execs[host].code = GatedProgram.Code(startSpan: 50_000)
+            }
+        } else {
+            world.hosted.discord.count.stuckAt = world.milliseconds
+        }
+        world.hosted.discord.allow(doubled: OutagesRun.doubledMax)
+        world.partition(sides: world.hosts.indices.map { $0 == first.host ? 1 : 0 })
+        if self == .secondSign {
+            world.run(seconds: 120) { $0.hosted.discord.doubled[0] >= 5 }
+            guard world.hosted.discord.doubled[0] >= 5 else { return "the host has not run on" }
+            world.say(.doubled, first)
+        }
+        world.run(seconds: 240)
+        return world.hosted[first] == nil && world.hosted.isCalm ? nil : "the cluster has not moved"
+    }
+}
+
+extension ProductWorld {
+    fileprivate mutating func say(_ message: ChannelMessage, _ address: HostedBot.Address) {
+        hand(.program(address.id, .messages([message])), to: address.host)
+    }
+}
