@@ -48,7 +48,7 @@ struct RunnerOutbox: Sendable {
             case nil: refusal.text
             case let status?: "The node answered with status \(status): \(refusal.text)"
             }
-        if exchange(&trouble, with: text) != text { log(.warning, text) }
+        if !text.isEmpty, exchange(&trouble, with: text) != text { log(.warning, text) }
     }
 
     mutating func endTrouble() {

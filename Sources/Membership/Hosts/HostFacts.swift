@@ -16,6 +16,8 @@ package struct HostFacts: Hashable, Sendable {
     package var isDrained = false
     /// Whether a cluster of the pool has ever reported a connection. Then a silent program has not started yet.
     package var hasProof = false
+    /// Whether the last program of a cluster has had an adapter, which asks for each turn itself.
+    package var hasAdapter = false
     package var hasMajority = true
     /// Whether no other node can give out shards.
     package var isOnlyVoter = false
@@ -57,6 +59,7 @@ package struct HostFacts: Hashable, Sendable {
         let blocks = picture.fleets.flatMap { $0.clusters.compactMap { $0.isRetired ? nil : $0.block } }
             .filter { $0.application == id }
         hasProof = blocks.contains(where: \.wasProven)
+        hasAdapter = blocks.contains { $0.wasProven && $0.witness != .noGate }
         grantsClusters = picture.status.voting.voters.allSatisfy {
             picture.nodeNotices.level(of: $0) ?? .current >= Feature.clusters.level
         }

@@ -69,10 +69,7 @@ enum PoolProblems {
         let watch = evidence.watches[pool.application]
         // So does a cluster that is down.
         let down = Set(
-            evidence.blocks.filter { !$0.isUp && !$0.isRetired && $0.block?.application == pool.application }
-                .flatMap { $0.block?.shards ?? [] }
-        )
-        .filter { $0 < pool.resize?.formerShards ?? 0 }
+            evidence.darkBlocks(of: pool).flatMap(\.shards).filter { $0 < pool.resize?.formerShards ?? 0 })
         let missing = (0..<size.shards).filter {
             !held.contains($0) && ($0 < expected || down.contains($0) || watch?.hasFailed($0) == true)
         }
@@ -245,6 +242,12 @@ enum PoolProblems {
 extension Evidence {
     /// The shard of a bot that is not heard is free after this time.
     var takeoverSeconds: Int { Int((settings.shardTerms.promise + settings.shardTerms.grace).seconds) }
+
+    func darkBlocks(of pool: ShardPool) -> [ShardBlock] {
+        blocks.filter { !$0.isUp && !$0.isRetired }.compactMap(\.block).filter {
+            $0.application == pool.application
+        }
+    }
 
     /// Whether a process is starting on a shard whose cluster has failed.
     func isRestarting(_ holder: ShardPool.Holder, in pool: ShardPool) -> Bool {

@@ -40,6 +40,8 @@ struct PoolWatch: Sendable {
         log.begin(at: now, isInView: true, evidence.findings.testimonies)
         let isNewTerm = term.map { now - $0.since < Self.retrySpan } ?? false
         let reported = Set(evidence.blocks.isEmpty ? [] : problems.flatMap(\.shards))
+        // A program that says nothing ends no outage of a cluster that has reported before.
+        let unproven = Set(evidence.darkBlocks(of: pool).filter(\.wasProven).flatMap(\.shards))
         var held: Set<Int> = []
         var isWhole = pool.wasUsed
         for holder in pool.holders where holder.state != .grace {
@@ -51,7 +53,10 @@ struct PoolWatch: Sendable {
             {
                 log.note(key(holder.shard))
             }
-            guard !holder.isRunning || evidence.isLost(holder) else { continue }
+            guard
+                !holder.isRunning || evidence.isLost(holder)
+                    || holder.shardState == .held && unproven.contains(holder.shard)
+            else { continue }
             watchRetries(of: holder, evidence)
             if holder.isRetry || log.current(failureKey(holder.shard)) != nil {
                 log.note(failureKey(holder.shard))

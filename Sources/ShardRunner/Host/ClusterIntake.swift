@@ -35,7 +35,7 @@ struct ClusterIntake: Sendable {
         if !grantsClusters, !claim.avoided.allSatisfy(exchange(&avoided, with: claim.avoided).contains) {
             pausedUntil = now + Self.gatherSpan * 2
         }
-        guard now >= pausedUntil else { return }
+        guard now >= pausedUntil, grantsClusters || !claim.abilities.contains(.returning) else { return }
         let count = grantsClusters ? 1 : max(claim.room * claim.size - singles.count, 0)
         while slots.count < count { slots.append(.due(now + Self.gatherSpan)) }
         for place in 0..<count {
@@ -55,7 +55,7 @@ struct ClusterIntake: Sendable {
         defer { slots[place] = .due(now.nextMultiple(of: pause)) }
         let since = refusedSince.take() ?? now
         switch answer {
-        case .claimed(let grants, _):
+        case .claimed(let grants):
             outbox.endTrouble()
             hurry()
             return grants

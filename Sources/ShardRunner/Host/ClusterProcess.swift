@@ -55,7 +55,7 @@ struct ClusterProcess: Sendable {
         let (held, run) = (program.runner.held, program.runner.run)
         if run?.hasSwitched == true { return nil }
         if held.contains(where: \.grant.isStandby) { return .standby }
-        if held.contains(where: { $0.isLost || $0.openUntil <= now }) { return told == nil ? nil : .lost }
+        if held.contains(where: { $0.isLost || $0.grant.end <= now }) { return told == nil ? nil : .lost }
         guard let run else { return .down }
         if held.allSatisfy({ $0.health == .connected }) { return .up }
         return held.allSatisfy { $0.health == nil } && now - run.startedAt >= Self.trustSpan

@@ -99,6 +99,7 @@ struct HostClusters: Sendable {
             processes[place].program.fleet = fleet
         }
         intake.grantsClusters = facts.grantsClusters
+        hasAdapter = hasAdapter || facts.hasAdapter
         share.take(facts)
         guard !exchange(&hasToldName, with: true) else { return }
         (outbox.pending.message.startedAs, outbox.wantsFacts) = (settings.name, true)
@@ -107,7 +108,7 @@ struct HostClusters: Sendable {
     private mutating func take(_ reply: NodeReply, at now: Instant, _ outbox: inout HostOutbox) {
         let id = reply.call.id
         share.take(reply.answer, at: now)
-        if case .claimed(_, expectsAdapter: true) = reply.answer { hasAdapter = true }
+
         if case .disconnect(let session) = reply.call.request {
             if case .refused(let refusal) = reply.answer, refusal.isOfNode {
                 unreturned.append((session, now.nextMultiple(of: .seconds(1))))
@@ -190,7 +191,7 @@ struct HostClusters: Sendable {
                 (holding, load) = (holding + 1, load + processes[place].shards.count)
             }
         }
-        guard phase == .running, room > 0, share.mayAsk(running: holding, at: now),
+        guard phase == .running, room > 0,
             fallbacks.mayClaim(running: running)
         else { return nil }
         var claim = ClusterClaim(host: host, size: settings.runner.shardsMax, room: room)
@@ -198,6 +199,7 @@ struct HostClusters: Sendable {
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],
+            share.mayAsk(running: holding, at: now) ? [] : .returning,
         ]
         return claim
     }

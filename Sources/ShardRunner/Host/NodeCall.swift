@@ -103,7 +103,9 @@ package struct NodeExchange: Sendable {
     }
 
     package func event(for refusal: ShardRefusal) -> Host.Event {
-        .replies(calls.map { NodeReply(to: $0, .refused(refusal)) }, nil)
+        // Whatever answers at a learned address, it ends no lease, and the user has nothing to repair there.
+        let refusal = peer == nil ? refusal : ShardRefusal(status: nil, text: "")
+        return .replies(calls.map { NodeReply(to: $0, .refused(refusal)) }, nil)
     }
 }
 
@@ -136,8 +138,7 @@ extension NodeAnswer {
             let grants = cluster.sessions.map {
                 grant($0, of: cluster.shards, promise, isShort: cluster.isShort, isStandby: cluster.isStandby)
             }
-            self = .claimed(
-                grants, expectsAdapter: cluster.expectsAdapter)
+            self = .claimed(grants)
         case .renewed(let promise, let order, let share):
             let mustLeave = if case .leave = order { true } else { false }
             self = .renewed(

@@ -58,8 +58,6 @@ package struct ClusterGrant: Hashable, Sendable {
     package var promiseMilliseconds: UInt64
     package var isShort = false
     package var isStandby = false
-    /// Whether a program of the pool has had an adapter, which asks for each turn itself.
-    package var expectsAdapter = false
 }
 
 /// `host 8 | size, room, load varint | abilities 1 | avoided: count, then each, varint`
@@ -84,14 +82,14 @@ extension ClusterClaim {
     }
 }
 
-/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby, 4 adapter)`
+/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby)`
 extension ClusterGrant {
     func write(to writer: inout PayloadWriter) {
         writer.list(sessions) { $0.session($1) }
         writer.varint(UInt64(shards))
         writer.varint(promiseMilliseconds)
         writer.byte(
-            (isShort ? 1 : 0) | (isStandby ? 2 : 0) | (expectsAdapter ? 4 : 0))
+            (isShort ? 1 : 0) | (isStandby ? 2 : 0))
     }
 
     init?(from reader: inout PayloadReader) {
@@ -102,6 +100,6 @@ extension ClusterGrant {
         else { return nil }
         self.init(
             sessions: sessions, shards: Int(shards), promiseMilliseconds: promise, isShort: flags & 1 != 0,
-            isStandby: flags & 2 != 0, expectsAdapter: flags & 4 != 0)
+            isStandby: flags & 2 != 0)
     }
 }

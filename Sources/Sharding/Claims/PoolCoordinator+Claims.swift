@@ -13,9 +13,12 @@ extension PoolCoordinator {
         if claim.abilities.contains(.shortLease), conditions.isLevelSettling { return nil }
         if leases.hasEnded(request) { return .later(1_000) }
         if pacer.permits == 0 { return waitForPermits() }
-        supervisor.failover.onSpare(connect.spare, at: now)
+        let isReturning = claim.abilities.contains(.returning)
+        if isReturning, resize.isUnderWay { return .noShards }
+        if !isReturning { supervisor.failover.onSpare(connect.spare, at: now) }
         guard !resize.isUnderWay || resize.isInPass else { return nil }
         guard let cluster = choose(for: claim, connect, at: now) else {
+            if isReturning { return .noShards }
             return offerStandbys(to: request, claim, connect, at: now) ?? (resize.isGrowing ? nil : .noShards)
         }
         let isShort =
@@ -32,7 +35,7 @@ extension PoolCoordinator {
             }
         }
         resize.onGrant(ofShards: claim.size)
-        supervisor.failover.onClaimServed(connect.spare, at: now)
+        if !isReturning { supervisor.failover.onClaimServed(connect.spare, at: now) }
         return nil
     }
 
@@ -40,6 +43,9 @@ extension PoolCoordinator {
         -> ClusterChoice.Cluster?
     {
         let (clusters, due) = ClusterChoice(claim: claim, leases: leases, resize: resize, now: now).vacant()
+        if claim.abilities.contains(.returning) {
+            return clusters.first { !$0.shards.contains(where: leases.isFree) }
+        }
         let wanted = clusters.lazy.filter { [leases, failover = supervisor.failover] cluster in
             claim.accepts(cluster.shards)
                 && !(cluster.shards.allSatisfy(leases.isFree)
@@ -74,8 +80,7 @@ extension PoolCoordinator {
         return .claimed(
             ClusterGrant(
                 sessions: granted.map(\.session), shards: resize.counts.count(of: first.session),
-                promiseMilliseconds: promiseMilliseconds(of: first), isShort: first.isShort,
-                expectsAdapter: clocks.hasAdapter))
+                promiseMilliseconds: promiseMilliseconds(of: first), isShort: first.isShort))
     }
 
     private mutating func offerStandbys(

@@ -7,12 +7,10 @@ struct ShardClocks: Sendable {
     /// The shards that a live resize has brought. It stops no process, so their guilds go dark only by a fault.
     private var owed: Set<Int> = []
     private var released: Set<Int> = []
-    /// Whether any cluster has had an adapter.
-    private(set) var hasAdapter = false
 
     /// If the program does not report, its beats are all the proof there is.
     mutating func onBeat(_ report: SessionReport, of session: SessionID, at now: Instant) {
-        hasAdapter = hasAdapter || report.hasGate
+
         if report.gateway ?? .connected == .connected { clocks[session.shard] = nil }
         start(session, at: now)
     }

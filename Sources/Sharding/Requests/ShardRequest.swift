@@ -44,6 +44,8 @@ package struct BotAbilities: OptionSet, Hashable, Sendable {
     package static let succeed = BotAbilities(rawValue: 32)
     /// `Rollcall-Room: elastic`: its host offers more places when the pool grows.
     package static let multiply = BotAbilities(rawValue: 64)
+    /// A host has its share, and wants only the clusters of its former run.
+    package static let returning = BotAbilities(rawValue: 128)
 }
 
 /// The turn to identify that a process needs.

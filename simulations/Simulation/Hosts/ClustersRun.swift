@@ -230,6 +230,7 @@ extension ClustersRun {
             strikeIfDue(&$0); return false
         }
         if case .resize(_, _, .stepwise) = goal { stopsPrograms = true }
+        if case .resize = goal, fault != nil, size.map(shards.isMultiple) != true { stopsPrograms = true }
         if begin(goal, at: host) {
             pass(seconds: 3_000) {
                 strikeIfDue(&$0); return $0.world.operations[host].rollout?.state != .running

@@ -37,7 +37,7 @@ enum GapScene: CaseIterable {
             )
         }
         world.startExec(home)
-        world.run(seconds: scene == .resume ? 1 : 10)
+        world.run(seconds: scene == .resume ? 4 : 10)
         guard let first = world.hosted.programs.first?.at else {
             world.checker.fail("INV-16: no program has started", world.now)
             return world.outcome(seed: seed)
@@ -55,6 +55,7 @@ enum GapScene: CaseIterable {
             world.hosted.execs[home].pausedUntil = world.milliseconds + 30_000
             world.run(seconds: 4)
             world.mesh.input(.drain, to: home)
+            world.mesh.request(at: home) { .prepareStop($0, isForGood: false) }
             world.run(seconds: 20)
             guard world.voters == [1 - home] else { return "the vote has not moved" }
             world.killNode(home)

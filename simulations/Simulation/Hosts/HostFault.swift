@@ -100,6 +100,8 @@ struct HostFault {
             case .hostDies, .partition: !world.hosts[address.host].reachesMajority
             }
         }
+        // The only `exec` also has the clusters that are in back-off.
+        if kind == .execKilled, !hasEscape { return Array(0..<SimulatedDiscord.guilds) }
         return touched.flatMap { SimulatedDiscord.guilds(of: $1.numbers, count: $1.count) }
     }
 
