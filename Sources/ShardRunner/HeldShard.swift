@@ -82,7 +82,13 @@ struct HeldShard: Sendable {
     /// When the end of the lease begins to harm the program: it has to hold its events, or is told to end.
     var harmedAt: Instant { grant.hold > .zero ? grant.end : grant.end + (.zero - patience) }
 
-    mutating func beatNow() { if case .resting = phase { phase = .beatIsDue } }
+    /// The answer to an earlier beat is not waited for.
+    mutating func beatNow() {
+        switch phase {
+        case .resting, .beating: phase = .beatIsDue
+        default: break
+        }
+    }
 
     private var news: News {
         News(health: health, isStandby: grant.isStandby, isReady: hasGate && loadingGuilds == 0)

@@ -93,6 +93,8 @@ package struct Runner: Sendable {
 
     var hasEnded: Bool { if case .ended = phase { true } else { false } }
 
+    var isLosingOffline: Bool { outcome == nil && shards.held.contains { $0.isLost && $0.isOffline } }
+
     var isUndecided: Bool { if case .undecided = phase { true } else { false } }
 
     /// Starts the ended program again on the same leases, or else gives them back.

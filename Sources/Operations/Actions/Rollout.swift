@@ -50,6 +50,8 @@ package struct Rollout: Sendable {
     private var moves = ShardMoves()
     private var phase = Phase.inLine
     private var phaseSince: Instant
+    /// Until then, the `exec` of this host may still beat at another node.
+    private var hostIsBackAt = Instant.zero
     private var askedAt = Instant.zero
     /// The pool as a restart or a resize found it.
     private var former: ShardPool?
@@ -128,6 +130,9 @@ package struct Rollout: Sendable {
         let isBlind = pools.contains { goal == .drain ? $0.source == .stale : $0.isUnsettled }
         if !isMoot, !picture.status.hasMajority || isBlind {
             lack = Lack(awaited: "the coordinator")
+            if !picture.status.hasMajority { hostIsBackAt = now + .seconds(6) }
+        } else if goal == .evacuate, now < hostIsBackAt {
+            lack = Lack(awaited: "this host's processes to report")
         } else if goal == .evacuate, pools.contains(where: { $0.resize != nil }) {
             lack = Lack(awaited: "the end of a resize")
         } else if goal.movesShards, let former,

@@ -53,12 +53,10 @@ struct PoolWatch: Sendable {
             {
                 log.note(key(holder.shard))
             }
-            guard
-                !holder.isRunning || evidence.isLost(holder)
-                    || holder.shardState == .held && unproven.contains(holder.shard)
-            else { continue }
+            let isUnproven = holder.shardState == .held && unproven.contains(holder.shard)
+            guard !holder.isRunning || evidence.isLost(holder) || isUnproven else { continue }
             watchRetries(of: holder, evidence)
-            if holder.isRetry || log.current(failureKey(holder.shard)) != nil {
+            if holder.isRetry || isUnproven || log.current(failureKey(holder.shard)) != nil {
                 log.note(failureKey(holder.shard))
             }
             let isSilent = holder.wasHeard && (holder.shardState == .silent || evidence.isLost(holder))

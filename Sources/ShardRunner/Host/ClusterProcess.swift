@@ -42,7 +42,8 @@ struct ClusterProcess: Sendable {
         told = (state, told?.state == state ? told?.since ?? now : now, hasFigures)
         due.state = now.nextMultiple(of: HeldShard.beatPeriod)
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
-        cluster.witness = isUp && program.runner.held.first?.hasGate != true ? .noGate : proof
+        cluster.witness =
+            (state == .up || isMute) && program.runner.held.first?.hasGate != true ? .noGate : proof
         if isChange || now >= due.figures {
             cluster.figures = ProgramMetrics.heartbeat(as: identity, program.metrics, program.runner, at: now)
             due.figures = isChange ? due.state : now.nextMultiple(of: period)

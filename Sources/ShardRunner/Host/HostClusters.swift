@@ -194,8 +194,12 @@ struct HostClusters: Sendable {
         guard phase == .running, room > 0,
             fallbacks.mayClaim(running: running)
         else { return nil }
+        // A claim that is under way when such a program ends would bring its cluster straight back.
+        let failing = processes.indices.compactMap {
+            processes[$0].program.runner.isLosingOffline ? processes[$0].shards.first : nil
+        }
         var claim = ClusterClaim(host: host, size: settings.runner.shardsMax, room: room)
-        (claim.load, claim.avoided) = (load, restarts.avoided(at: now))
+        (claim.load, claim.avoided) = (load, restarts.avoided(at: now) + failing)
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],

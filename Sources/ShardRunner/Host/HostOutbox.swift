@@ -28,6 +28,12 @@ struct HostOutbox: Sendable {
     }
 
     mutating func take() -> [Host.Effect] {
+        // Its own node would notice the silence later, and overwrite the word of the cluster's next host.
+        if peer != nil, pending.message.clusters.contains(where: { $0.state == .lost }) {
+            var own = NodeExchange()
+            own.message.clusters = pending.message.clusters.filter { $0.state == .lost }
+            effects.append(.exchange(own))
+        }
         if exchange(&wantsFacts, with: false) || !pending.calls.isEmpty || !pending.message.clusters.isEmpty {
             pending.peer = peer
             effects.append(.exchange(exchange(&pending, with: NodeExchange())))

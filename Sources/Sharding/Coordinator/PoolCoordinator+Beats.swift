@@ -34,7 +34,9 @@ extension PoolCoordinator {
             lease.node = node
             lease.heardAt = now
             lease.hasBeaten = true
-            lease.health.onBeat(report.gateway, at: now)
+            // A standby answers nobody before it has heard of its promotion.
+            let isIdle = report.standby != nil && lease.health.failedSince != nil
+            lease.health.onBeat(isIdle ? .starting : report.gateway, at: now)
             let known = lease.report.switching
             lease.report = report
             (lease.report.rest, lease.report.standby, lease.report.isKept) = (nil, nil, false)

@@ -35,6 +35,7 @@ package struct PoolRecord: Hashable, Sendable {
     var phase = ResizePhase.steady
     /// The number of shards before the resize that is under way; nil without one.
     package var formerShards: Int? { phase.formerShards }
+    package var isResizingStepwise: Bool { formerShards != nil && !phase.isLive }
     /// Flips at each resize. Sessions carry it.
     package var generation: UInt8 = 0
     /// Discord's last answer. `identifiesLeft` does not include those that the coordinator took to give them

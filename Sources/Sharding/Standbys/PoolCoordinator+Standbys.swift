@@ -108,8 +108,9 @@ extension PoolCoordinator {
             // The holder has died without a switch.
             if begin == 0, report.cluster != 0 {
                 lease.health.retry(since: clocks.darkSince(lease.session) ?? now)
+            } else {
+                lease.health.onBeat(report.gateway, at: now)
             }
-            lease.health.onBeat(report.gateway, at: now)
             lease.promise(terms, at: now)
             leases.grant(lease)
             standbys.onPromotion(of: shard)

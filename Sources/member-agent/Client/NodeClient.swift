@@ -102,6 +102,7 @@ struct NodeClient: Sendable {
     }
 
     private func advice(_ error: any Error) -> String {
+        if error as? HTTPClientError == .deadlineExceeded { return "It hangs, or is overloaded." }
         if security == .none { return "If it has HTTPS, write https:// before its address." }
         let text = "\(error)"
         // The library has no type for all of these.

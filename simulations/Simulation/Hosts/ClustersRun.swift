@@ -11,6 +11,8 @@ struct ClustersRun {
     private var size: Int?
     private let grantsClusters: Bool
     private var faults: [HostFault] = []
+    /// The guilds of each.
+    private var victims: [Set<Int>] = []
     /// The guilds that a fault of this round has touched, and when a healthy program must have started for them.
     private var deadlines: [Int: Double] = [:]
     /// Whether an action of this round stops programs without standbys.
@@ -89,7 +91,7 @@ struct ClustersRun {
     private mutating func playRound() {
         // A minute of being up ends a row of failures.
         if !deadlines.isEmpty { pass(seconds: 45) }
-        (faults, deadlines, stopsPrograms) = ([], [:], false)
+        (faults, victims, deadlines, stopsPrograms) = ([], [], [:], false)
         let (first, kinds) = (world.hosted.discord.events.count, HostFault.Kind.allCases)
         let fault = kinds[world.random.below(kinds.count)]
         world.hosted.discord.allow(
@@ -115,13 +117,15 @@ struct ClustersRun {
         let programs = world.hosted.programs
         guard let fault = HostFault(kind, in: &world) else { return }
         faults.append(fault)
+        victims.append([])
         noteVictims(among: programs)
     }
 
     private mutating func noteVictims(among programs: [(at: HostedBot.Address, program: GatedProgram)]) {
-        for fault in faults where !fault.isRepaired {
-            let deadline = fault.deadline(hasShortLeases: world.hosted.hasShortLeases)
-            for guild in fault.victims(among: programs, world) {
+        for (index, fault) in faults.enumerated() where !fault.isRepaired {
+            victims[index].formUnion(fault.victims(among: programs, world))
+            let deadline = fault.deadline(in: world)
+            for guild in victims[index] {
                 deadlines[guild] = max(deadlines[guild] ?? 0, deadline)
             }
         }
@@ -136,6 +140,8 @@ struct ClustersRun {
         world.run(seconds: ProductWorld.step)
         noteVictims(among: world.hosted.programs)
         for index in faults.indices { faults[index].repairIfDue(&world) }
+        // After a fault, a live resize may have to go stepwise.
+        if !faults.isEmpty, world.record?.isResizingStepwise == true { stopsPrograms = true }
         let mustAlarm = stopsPrograms || !grantsClusters ? [] : Set(deadlines.keys)
         if let lie = view.observe(
             world, mustAlarm: mustAlarm,
@@ -264,7 +270,12 @@ extension ClustersRun {
     }
 
     private mutating func check(_ rollout: Rollout, at host: Int, began: UInt64) {
-        let (kind, serving) = (rollout.goal.kind, world.hosted.programs.filter { !$0.program.served.isEmpty })
+        let (kind, serving) = (
+            rollout.goal.kind,
+            world.hosted.programs.filter {
+                !$1.served.isEmpty && $1.isOpen(at: world.mesh.monotonic(at: $0.host))
+            }
+        )
         world.note("\(kind) \(rollout.state)", "\(rollout.steps) \(rollout.message)")
         guard rollout.state == .done else {
             if faults.isEmpty || rollout.state == .running {

@@ -79,6 +79,11 @@ extension ProductWorld {
             checker.fail("INV-19: an event of guild \(event.guild) from \(event.at) ms has two handlers", now)
         }
         if !messages.isEmpty { hand(.program(address.id, .messages(messages)), to: address.host) }
+        for case .state(let shard?, .connected) in messages where !program.isStandby {
+            for guild in SimulatedDiscord.guilds(of: [shard], count: program.count) {
+                hosted.connectedAt[guild] = now
+            }
+        }
         for case .switched in messages {
             note("switches", program.identity)
             reach(.switched, address)

@@ -65,6 +65,8 @@ struct HostedBot {
     var isLoopbackOnly = false
     /// How many programs have been started on each shard.
     var starts: [Int: Int] = [:]
+    /// When a holder has last connected for each guild, if only for a moment. In seconds.
+    var connectedAt = [Double](repeating: 0, count: SimulatedDiscord.guilds)
     /// What is on the disks now.
     var code = GatedProgram.Code()
     /// Replaces it for so many further starts of the program with this shard.

@@ -23,7 +23,9 @@ struct ViewChecker {
         for guild in reachable { reachedAt[guild] = world.now }
         // A program that has just connected is up, although its first answer is still on its way.
         let darkness = reachedAt.indices.map {
-            min(world.now - reachedAt[$0], world.hosted.discord.darkness(of: $0, at: world.milliseconds))
+            min(
+                world.now - max(reachedAt[$0], world.hosted.connectedAt[$0]),
+                world.hosted.discord.darkness(of: $0, at: world.milliseconds))
         }
         let former = exchange(&upSince, with: [:])
         for (address, program) in world.hosted.programs where program.served == program.numbers {
