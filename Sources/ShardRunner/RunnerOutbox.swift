@@ -35,7 +35,7 @@ struct RunnerOutbox: Sendable {
     mutating func note(_ refusal: ShardRefusal) {
         if isOfCluster, refusal.status == 401 || refusal.status == 404 {
             guard exchange(&trouble, with: Self.lost) != Self.lost else { return }
-            return log(.notice, "The pool has taken the cluster back, for a resize or a move.")
+            return log(.notice, "The pool has taken the cluster back: it has moved, or is part of a resize.")
         }
         let text =
             switch refusal.status {

@@ -61,7 +61,7 @@ extension HostedCluster {
 }
 
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
-/// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter) | witness 1, 255 for none | peers | machine, listener 8 |
+/// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter, 64 connected) | witness 1, 255 for none | peers | machine, listener 8 |
 /// buckets, identifies varint`
 extension HostReply {
     package var encoded: [UInt8] {
@@ -77,7 +77,7 @@ extension HostReply {
         }
         let flags = [
             facts.grantsClusters, facts.isDrained, facts.hasProof, facts.hasMajority, facts.isOnlyVoter,
-            facts.hasAdapter,
+            facts.hasAdapter, facts.isConnected,
         ]
         writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
         writer.byte(facts.witness?.rawValue ?? .max)
@@ -104,6 +104,7 @@ extension HostReply {
             fleet: fleet, nodes: Int(nodes), heartbeatSeconds: Int(heartbeat),
             shards: shards == 0 ? nil : Int(shards))
         (facts.hasProof, facts.hasAdapter) = (flags & 4 != 0, flags & 32 != 0)
+        facts.isConnected = flags & 64 != 0
         (facts.hasMajority, facts.isOnlyVoter) = (flags & 8 != 0, flags & 16 != 0)
         (facts.witness, facts.peers) = (WitnessProof(rawValue: witness), peers)
         (facts.machine, facts.listener) = (machine, listener)

@@ -18,6 +18,8 @@ package struct HostFacts: Hashable, Sendable {
     package var hasProof = false
     /// Whether the last program of a cluster has had an adapter, which asks for each turn itself.
     package var hasAdapter = false
+    /// Whether all clusters of the pool report a connection now.
+    package var isConnected = false
     package var hasMajority = true
     /// Whether no other node can give out shards.
     package var isOnlyVoter = false
@@ -59,6 +61,13 @@ package struct HostFacts: Hashable, Sendable {
         let blocks = picture.fleets.flatMap { $0.clusters.compactMap { $0.isRetired ? nil : $0.block } }
             .filter { $0.application == id }
         hasProof = blocks.contains(where: \.wasProven)
+        isConnected =
+            hasProof
+            && picture.fleets.allSatisfy {
+                $0.clusters.allSatisfy {
+                    $0.isRetired || $0.block?.application != id || $0.isUp && $0.block?.wasProven == true
+                }
+            }
         hasAdapter = blocks.contains { $0.wasProven && $0.witness != .noGate }
         grantsClusters = picture.status.voting.voters.allSatisfy {
             picture.nodeNotices.level(of: $0) ?? .current >= Feature.clusters.level

@@ -184,7 +184,7 @@ enum VoterProblems {
             } else if terms.runsWithoutMajority {
                 " Bots run on, but no new one gets a shard, and new clusters get no number."
             } else if evidence.clustersRunOn {
-                " Its clusters run on until Discord counts an identify of another host. A process that ends there is not replaced."
+                " Its clusters answer unless another host has identified since; the log of \(command: "member-agent exec") says which."
             } else {
                 """
                  Its bots stop within \(Int(terms.promise.seconds)) s, and no bot gets a shard there. New clusters get no number.

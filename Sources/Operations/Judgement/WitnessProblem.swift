@@ -32,7 +32,7 @@ enum WitnessProblem {
                 "Set DISCORD_TOKEN in the environment of \(command: "member-agent exec"), and restart it.")
         }
         let test: Phrase =
-            "Each start of a process tests that, at most every ten minutes: \(command: "member-agent restart --all")"
+            "A host tests that when a process starts, at most every ten minutes. If this note stays: \(command: "member-agent restart --all")"
         return switch WitnessProof(ofPool: proofs) {
         case .prompt: nil
         case .late: problem("Discord has counted an identify too late to be a witness.", test)

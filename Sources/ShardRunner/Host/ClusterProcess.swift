@@ -39,6 +39,14 @@ struct ClusterProcess: Sendable {
         let hasFigures = program.metrics?.figures != nil
         let isChange = told?.state != state || state == .up && told?.hasFigures != hasFigures
         guard isChange || holdsCluster && now >= min(due.state, due.figures) else { return }
+        if state == .lost, program.runner.held.allSatisfy({ !$0.isLost && $0.witnessedUntil == .zero }) {
+            program.carryOut(
+                [
+                    .log(
+                        .warning, "The lease has run out. The program answers nothing until a node renews it."
+                    )
+                ], at: now, &outbox)
+        }
         told = (state, told?.state == state ? told?.since ?? now : now, hasFigures)
         due.state = now.nextMultiple(of: HeldShard.beatPeriod)
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)

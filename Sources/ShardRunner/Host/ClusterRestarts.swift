@@ -33,6 +33,11 @@ struct ClusterRestarts: Sendable {
 
     subscript(identity: String) -> Record? { records[identity] }
 
+    /// The adapter is still there, so a program that was silent has hung.
+    mutating func onPoolConnected() {
+        for (identity, record) in records where record.isMute { records[identity]?.isMute = false }
+    }
+
     /// A shard of each cluster that this host does not want now.
     func avoided(at now: Instant) -> [Int] {
         records.values.filter { now < $0.notBefore }.map(\.shard).sorted()

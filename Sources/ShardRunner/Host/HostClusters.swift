@@ -101,6 +101,7 @@ struct HostClusters: Sendable {
         intake.grantsClusters = facts.grantsClusters
         hasAdapter = hasAdapter || facts.hasAdapter
         share.take(facts)
+        if facts.isConnected { restarts.onPoolConnected() }
         guard !exchange(&hasToldName, with: true) else { return }
         (outbox.pending.message.startedAs, outbox.wantsFacts) = (settings.name, true)
     }

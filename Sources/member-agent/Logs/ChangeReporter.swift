@@ -53,8 +53,9 @@ struct ChangeReporter {
         case .clusterUp(let identity, let home):
             log.log(level: home == own ? .info : .debug, "cluster up", metadata: ["identity": "\(identity)"])
         case .clusterDown(let identity, let reason, let home):
+            // A cluster of `exec` is down at each start, and `exec` logs the failures.
             log.log(
-                level: home == own ? .warning : .debug, "cluster down",
+                level: home != own ? .debug : reason == .disconnected ? .info : .warning, "cluster down",
                 metadata: ["identity": "\(identity)", "reason": "\(reason.label)"])
         case .votersChanged(let voting):
             report(voting)

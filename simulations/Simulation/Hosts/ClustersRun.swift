@@ -145,7 +145,8 @@ struct ClustersRun {
         let mustAlarm = stopsPrograms || !grantsClusters ? [] : Set(deadlines.keys)
         if let lie = view.observe(
             world, mustAlarm: mustAlarm,
-            hasFault: faults.contains { !$0.isRepaired } || stopsPrograms && world.record?.formerShards != nil
+            hasFault: faults.contains { world.now <= $0.endsAt + ProductWorld.step }
+                || stopsPrograms && world.record?.formerShards != nil
         ) {
             fail(lie)
         }
@@ -274,6 +275,7 @@ extension ClustersRun {
             rollout.goal.kind,
             world.hosted.programs.filter {
                 !$1.served.isEmpty && $1.isOpen(at: world.mesh.monotonic(at: $0.host))
+                    && world.hosts[$0.host].reachesMajority
             }
         )
         world.note("\(kind) \(rollout.state)", "\(rollout.steps) \(rollout.message)")
