@@ -3,7 +3,8 @@
     benchmarks/run exec [--seconds N] [--other AGENT]
 
 Method
-- One node, and programs that say on their channel what an idle adapter says: `alive` and `figures`, at its periods.
+- One node at the default timings, and programs that say on their channel what an idle adapter says: `alive` and
+  `figures`, at its periods.
 - The time is that of all threads of `exec`, from when all shards are connected. The guards are counted apart.
 - With --other, that executable's `exec` runs afterwards at an equal node, and the ratio is printed.
 """
@@ -48,7 +49,7 @@ def processor_seconds(processes: list[int]) -> float:
 
 def measure(agent: Path, size: int, is_fast: bool, seconds: float) -> list[float]:
     """Percent of a core, for `exec` and for all its guards."""
-    settings = {"max_shards": SHARDS, "max_concurrency": SHARDS, "shard_secret": shards.SECRET}
+    settings = {"max_shards": SHARDS, "max_concurrency": SHARDS, "shard_secret": shards.SECRET, "heartbeat_interval": 15}
     with TemporaryDirectory() as directory:
         mesh = Mesh(Path(directory), settings | ({"failover": "fast"} if is_fast else {}))
         node = mesh.grow(1).nodes[0]

@@ -112,8 +112,9 @@ struct ProgramRun: Sendable {
         for index in shards where !all.held[index].isLost {
             let number = all.held[index].grant.shard
             let state = health.state(of: number)
+            guard state != all.held[index].health else { continue }
             switch (exchange(&all.held[index].health, with: state), state) {
-            case (state, _), (_, nil), (_, .starting), (.hung, .hung): break
+            case (_, nil), (_, .starting), (.hung, .hung): break
             case (_, .connected): outbox.log(.info, "Shard \(number) is connected")
             case (_, .disconnected(CloseCode.banned)):
                 outbox.log(.warning, "Shard \(number) cannot answer: Discord's REST API has banned this host")

@@ -47,7 +47,9 @@ struct ProgramShards: Sendable {
         held = grants.map { HeldShard($0, place: 0, isShort: settings.wantsShortLease, isSurplus: false) }
     }
 
-    subscript(indexes: [Int]) -> [HeldShard] { indexes.map { held[$0] } }
+    subscript(indexes: [Int]) -> [HeldShard] {
+        indexes.elementsEqual(held.indices) ? held : indexes.map { held[$0] }
+    }
 
     /// Whether one of the shards is still another program's.
     var standsBy: Bool { held.contains { $0.grant.isStandby && !$0.isLost } }

@@ -44,6 +44,11 @@ package enum ChannelMessage: Hashable, Sendable {
         guard let text = JSONText.compacted(Array(line), bytesMax: ChannelReader.lineBytesMax),
             text.first == UInt8(ascii: "{")
         else { return nil }
+        // Most lines of an idle program are this one.
+        if text.elementsEqual(#"{"type":"alive"}"#.utf8) {
+            self = .alive
+            return
+        }
         let (data, decoder) = (Data(text), JSONDecoder())
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         guard let fields = try? decoder.decode(Fields.self, from: data) else { return nil }
