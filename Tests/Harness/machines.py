@@ -119,6 +119,7 @@ class Machine:
         eventually(f"{self.name} has no processes", lambda: not self._signal_processes(signal.SIGKILL))
         for process in filter(None, (self.node.process, self.bot.process)):
             process.wait(30)
+        self.node.session.close()
 
     def power_on(self) -> None:
         self._boot_id.write_text(f"{uuid.uuid4()}\n")

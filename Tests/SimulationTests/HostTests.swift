@@ -173,7 +173,7 @@ struct HostTests {
         #expect(world.hosted.isCalm)
     }
 
-    @Test("A host that runs on meets no other", arguments: GapScene.allCases.indices)
+    @Test("Hosts get through rare moments without harm", arguments: GapScene.allCases.indices)
     func gaps(seed: Int) { #expect(ProductStory.gaps.perform(seed: UInt64(seed)).violation == nil) }
 
     @Test("A crash loop beside a stopped node spends at most half of the day's identifies")

@@ -244,7 +244,7 @@ package struct Rollout: Sendable {
         if goal == .evacuate { total = done + targets.count } else { done = max(total - targets.count, 0) }
         let wanted: Int? = if case .restart(_, let shard) = goal { shard } else { nil }
         guard let (pool, holder) = targets.first(where: { $1.shard == wanted }) ?? targets.first else {
-            if wanted == nil, awaitsDarkShards(in: pools) { return }
+            if wanted == nil, awaitsDarkShards(in: pools, check) { return }
             guard goal == .evacuate else { return end(.done, "Restarted \(shardCount)") }
             return enter(.voting(isAsked: false, mayStop: nil), at: now)
         }
@@ -290,10 +290,10 @@ package struct Rollout: Sendable {
     }
 
     /// An action that has moved shards succeeds only when all shards run, whatever has stopped them.
-    private mutating func awaitsDarkShards(in pools: [ShardPool]) -> Bool {
+    private mutating func awaitsDarkShards(in pools: [ShardPool], _ check: StepCheck) -> Bool {
         guard hasMoved || done > 0, !options.isForced else { return false }
         for pool in pools where usesStandbys[pool.name] != nil || goal != .evacuate {
-            guard let dark = pool.firstDarkShard else { continue }
+            guard let dark = pool.firstDarkShard ?? check.firstUnprovenShard(of: pool) else { continue }
             lack = Lack(awaited: "\(pool.name(of: [dark])) to connect")
             return true
         }
@@ -306,7 +306,7 @@ package struct Rollout: Sendable {
         guard let (process, node) = planned.first else {
             // The places of a host that has just started are not all offered at once.
             guard now - phaseSince >= Self.settlingSpan else { return lack = Lack(awaited: "the spares") }
-            if awaitsDarkShards(in: [pool]) { return }
+            if awaitsDarkShards(in: [pool], check) { return }
             return end(.done, hasMoved ? "Moved \(shardCount)" : Self.balanced)
         }
         if !options.isForced, let missing = check.release(of: process[0], in: pool, emptied: nil) {

@@ -100,6 +100,15 @@ package struct StepCheck {
             """
     }
 
+    /// A shard whose program says nothing, although its cluster has reported connections before.
+    func firstUnprovenShard(of pool: ShardPool) -> Int? {
+        let down = Set(
+            picture.fleets.flatMap(\.clusters).filter { !$0.isUp && $0.block?.wasProven == true }.map(
+                \.identity))
+        return pool.holders.first { $0.shardState == .held && down.contains($0.cluster?.identity ?? "") }?
+            .shard
+    }
+
     /// A resize may pause for more bots, but not while a process has shards of both numbers.
     private func bots(for shards: Int, in pool: ShardPool) -> String? {
         let missing = pool.missingBots(for: shards)

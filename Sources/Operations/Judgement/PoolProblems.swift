@@ -70,8 +70,12 @@ enum PoolProblems {
         // So does a cluster that is down.
         let down = Set(
             evidence.darkBlocks(of: pool).flatMap(\.shards).filter { $0 < pool.resize?.formerShards ?? 0 })
+        let former = pool.resize?.formerShards ?? size.shards
+        let unmoved = Set(pool.sessions.filter { $0.count == former }.map(\.shard))
         let missing = (0..<size.shards).filter {
-            !held.contains($0) && ($0 < expected || down.contains($0) || watch?.hasFailed($0) == true)
+            !held.contains($0)
+                && ($0 < expected || down.contains($0)
+                    || watch?.hasFailed($0) == true && !unmoved.contains($0 % former))
         }
         let free = missing.count
         let failed = pool.holders.filter { evidence.isRestarting($0, in: pool) }

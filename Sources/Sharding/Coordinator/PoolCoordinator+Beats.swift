@@ -161,7 +161,11 @@ extension PoolCoordinator {
             for shard in leases.shards(ofProcessOn: shard) {
                 supervisor.backoff.onRelease(of: shard)
                 released.insert(shard)
-                if leases[shard]?.health.isDark == false { clocks.onRelease(of: shard) }
+                if let lease = leases[shard], !lease.health.isDark,
+                    now - (lease.heardAt ?? .zero) < .seconds(6)
+                {
+                    clocks.onRelease(of: shard)
+                }
             }
             lastRelease = ShardRelease(since: since, reason: reason)
             changed.insert(ShardRow.poolKey)

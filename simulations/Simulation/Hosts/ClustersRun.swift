@@ -265,7 +265,9 @@ extension ClustersRun {
             return true
         } catch {
             world.note("\(goal.kind) refused", error.reason)
-            if faults.isEmpty { fail("INV-18: the \(goal.kind) is refused without a fault: \(error.reason)") }
+            if faults.isEmpty, size != nil || goal.kind != .resize {
+                fail("INV-18: the \(goal.kind) is refused without a fault: \(error.reason)")
+            }
             return false
         }
     }

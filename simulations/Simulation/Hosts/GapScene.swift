@@ -18,15 +18,19 @@ enum GapScene: CaseIterable {
     case secondSign
     /// After an outage of Discord, one library takes long to resume.
     case resume
+    /// A program crashes while another cluster is in back-off at every host.
+    case neighbour
+    /// A new coordinator hears a host with room before it hears a standby.
+    case unheardStandby
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
         let hosts = scene == .voteMoves || scene == .diskReturns ? 2 : 3
         var world = ProductWorld(
-            seed: seed, hosts: hosts, shards: scene == .resume ? 3 : 1,
+            seed: seed, hosts: hosts, shards: scene == .resume || scene == .neighbour ? 3 : 1,
             asksWitness: scene == .standby || scene == .secondSign)
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 1) }
-        world.sink = sink
+        (world.sink, world.hosted.hasShortLeases) = (sink, scene == .unheardStandby)
         world.note("\(scene)")
         world.run(seconds: 20)
         let home = world.voters.first ?? 0
@@ -68,6 +72,30 @@ enum GapScene: CaseIterable {
             world.freeDisk(home)
             world.run(seconds: 60)
         case .clone: break
+        case .neighbour:
+            world.hosted.flaw = (0, GatedProgram.Code(life: 200), .max)
+            world.run(seconds: 60)
+            world.endProgram(first)
+            world.run(seconds: 40)
+            for (address, program) in world.hosted.programs where program.numbers == [1] {
+                world.endProgram(address)
+            }
+            world.run(seconds: 2)
+            return world.hosted.programs.contains { $0.program.numbers == [1] }
+                ? nil : "a cluster waits for another's back-off"
+        case .unheardStandby:
+            world.hosted.code.loadSpan = 60_000
+            world.resize(to: 2, .live)
+            world.run(seconds: 20)
+            guard let standby = world.hosted.programs.first(where: { $0.at.host != home })?.at,
+                let coordinator = world.coordinator
+            else {
+                return "no standby has started"
+            }
+            world.hosted.execs[standby.host].pausedUntil = world.milliseconds + 4_500
+            world.mesh.input(.drain, to: coordinator)
+            world.run(seconds: 10)
+            return world.hosted[standby] == nil ? "a healthy standby was replaced" : nil
         case .standby, .secondSign: return cutOff(&world, first)
         case .resume:
             for (address, _) in world.hosted.programs {

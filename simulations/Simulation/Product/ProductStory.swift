@@ -23,7 +23,7 @@ enum ProductStory: String, CaseIterable {
     case clusters
     /// Outages of nodes, hosts and their network, compared with fixed shards.
     case outages
-    /// Rare moments in which a host that runs on could meet another.
+    /// Moments of a host that random faults seldom meet.
     case gaps
     /// The grant to a healthy spare comes too late, while a broken one waits.
     case lateSpare
