@@ -32,6 +32,10 @@ package struct Host: Sendable {
     package mutating func handle(_ event: Event, at now: Instant) -> [Effect] {
         if case .tick = event { tickedAt = now }
         clusters?.handle(event, at: now, &outbox)
+        // The beats of a program that speaks just before a tick would leave without the others.
+        if case .program(_, .messages) = event, !outbox.pending.calls.isEmpty, now >= nextTick {
+            clusters?.handle(.tick, at: now, &outbox)
+        }
         single?.handle(event, at: now, &outbox)
         return outbox.take()
     }
