@@ -822,7 +822,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         RUNNER + "Host/HostClusters.swift",
         "guard phase == .running, room > 0,",
         "guard phase == .running, restarts.avoided(at: now).isEmpty, room > 0,",
-        "--shards --story gaps --seed 6",
+        "--shards --story gaps --seed 46",
         "INV-21",
     ),
     Mutant(
