@@ -63,26 +63,29 @@ def test_a_restart_and_a_doubling_cost_no_message(new_bots, library):
 @long
 def test_without_room_the_commands_say_so_and_stop_the_bots(new_bots):
     bots = new_bots("discord.py", 1, 2, 2, processes="1")
-    reason = "stop before the next one starts, because too few places are free for standbys"
+    reason = "stop before the next one starts, because the hosts have no room for standbys"
     assert f"would {reason}" in bots.command("restart", "--all", "--dry-run")
     assert f"will {reason}" in bots.command("restart", "--all")
     assert "because standbys are turned off" in bots.command("restart", "--all", "--no-standby")
-    assert "No move to a free place" in bots.command("rebalance")
+    assert "No move to a host with room" in bots.command("rebalance")
     assert bots.noted("started") == ["active"] * 3
 
 
 @long
 @pytest.mark.parametrize("library", MAIN)
 def test_events_are_held_while_a_short_lease_lapses(new_bots, library):
-    bots = new_bots(library, 1, 2, 2, processes="1", failover="fast")
+    # Beside the only voter, no lease would lapse.
+    bots = new_bots(library, 3, 2, 2, processes="1", failover="fast")
     bots.talk(10)
     for _ in range(2):
-        bots.mesh.nodes[0].process.send_signal(signal.SIGSTOP)
+        for node in bots.mesh.nodes:
+            node.process.send_signal(signal.SIGSTOP)
         time.sleep(11)
         lapsed = time.monotonic()
         time.sleep(9)
         assert not [event for event in bots.fake.events(lapsed) if event["event"] == "reply"]
-        bots.mesh.nodes[0].process.send_signal(signal.SIGCONT)
+        for node in bots.mesh.nodes:
+            node.process.send_signal(signal.SIGCONT)
         eventually("it answers again", lambda since=lapsed: any(
             event["event"] == "reply" for event in bots.fake.events(since)), within=20)
     check_exact(bots)
