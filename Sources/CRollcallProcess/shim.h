@@ -6,6 +6,7 @@
 
 #ifdef __linux__
 #include <signal.h>
+#include <sys/epoll.h>
 #include <sys/prctl.h>
 #endif
 

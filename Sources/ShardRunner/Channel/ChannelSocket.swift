@@ -61,8 +61,12 @@ package final class ChannelSocket {
     /// - Parameter isLast: whether the program has ended. Then the rate has no limit.
     /// - Returns: the messages of the owner, whether its connection has ended after them, and new connections for calls, which
     ///   the caller closes.
-    package func poll(isLast: Bool) -> (messages: [ChannelMessage], hasEnded: Bool, forCalls: [Int32]) {
-        while connections.count < Self.connectionsMax, case let new = accept(listener, nil, nil), new >= 0 {
+    package func poll(ready: [Int32]?, isLast: Bool) -> (
+        messages: [ChannelMessage], hasEnded: Bool, forCalls: [Int32]
+    ) {
+        while ready?.contains(listener) != false, connections.count < Self.connectionsMax,
+            case let new = accept(listener, nil, nil), new >= 0
+        {
             GuardSocket.keepToItself(new)
             GuardSocket.waitNoMore(new)
             connections.append(Connection(descriptor: new))

@@ -3,8 +3,8 @@ package import GossipCore
 /// All decisions of `member-agent exec` and `start`, without input or output: events in, effects out (docs/clusters.md).
 /// `Supervisor` drives it with real processes, and the simulator with simulated ones.
 package struct Host: Sendable {
-    /// While all clusters are up. Beats and claims are due at multiples of it.
-    private static let calmPeriod = Instant.Span.milliseconds(200)
+    /// While all clusters are up. Beats are due at multiples of it.
+    private static let calmPeriod = Instant.Span.milliseconds(500)
 
     // Exactly one of these two is set. An enum would copy the value at each event.
     private var clusters: HostClusters?

@@ -51,27 +51,33 @@ final class RunningProgram {
 
     /// What has happened since the last call. An exit comes last, after all that the program said.
     /// - Parameter ready: the descriptors with input.
-    func poll(_ exits: [ChildProcesses.Exit], ready: Set<Int32>, at now: Instant) -> [Runner.Input] {
+    func poll(_ exits: [ChildProcesses.Exit], ready: [Int32], at now: Instant) -> [Runner.Input] {
         isEnding = isEnding || program.hasStarted && ready.contains(program.socket)
         let code = program.poll(exits)
         for exit in exits { check?.onChildExit(exit.process, code: exit.code) }
         // Calls come to the node at which the program's shards beat.
         if !relays.isEmpty { relays.removeAll { [chosen = node.chosenAddress] in $0.node != chosen } }
         var inputs: [Runner.Input] = []
-        if code != nil || patience != nil || descriptors.contains(where: ready.contains) {
-            inputs = listen(isLast: code != nil)
+        if code != nil || patience != nil || !ready.isEmpty {
+            inputs = listen(to: code == nil && patience == nil ? ready : nil, isLast: code != nil)
         }
         if let result = check?.poll(at: now) { inputs.append(.checked(result)) }
         if let code { inputs.append(.exited(code)) }
         return inputs
     }
 
-    private func listen(isLast: Bool) -> [Runner.Input] {
-        var inputs = (socket?.receive() ?? []).map { Runner.Input.notification($0) }
+    /// - Parameter ready: nil if any descriptor may have input.
+    private func listen(to ready: [Int32]?, isLast: Bool) -> [Runner.Input] {
+        var inputs: [Runner.Input] = []
+        if let socket, ready?.contains(socket.descriptor) != false {
+            inputs = socket.receive().map { .notification($0) }
+        }
         // A program that floods its socket is heard once a tick.
         let hasNotified = !inputs.isEmpty
         for _ in 0..<(isLast ? Self.lastReads : 1) {
-            guard let (messages, hasEnded, forCalls) = channel?.poll(isLast: isLast) else { break }
+            guard let (messages, hasEnded, forCalls) = channel?.poll(ready: ready, isLast: isLast) else {
+                break
+            }
             relays = (relays + forCalls.map { (node.chosenAddress, node.relay($0)) }).suffix(Self.relaysMax)
             if !messages.isEmpty { inputs.append(.messages(messages)) }
             if hasEnded { inputs.append(.channelEnded) }

@@ -17,6 +17,8 @@ package final class Supervisor {
     private var lifelines: [Host.ProcessID: Lifelines] = [:]
     /// By `Host.Launch.index`.
     private var names: [ProcessName]
+    /// `RunningProgram.patience`, where there is a hurry.
+    private var patience: [Host.ProcessID: Instant.Span] = [:]
     private var exitCode: Int32?
     private var measuredAt = Instant.zero
     private var releasedAt = Clocks.monotonic()
@@ -68,19 +70,25 @@ package final class Supervisor {
     private func attend(_ node: (any OwnNode)?) {
         service.feedWatchdog(at: Clocks.monotonic())
         if node?.poll(children.reap(), among: children) == false { exitCode = exitCode ?? 1 }
-        for case .end in inbox.wait(for: [], atMost: Runner.tickPeriod).events { exitCode = exitCode ?? 0 }
+        for case .end in inbox.wait(atMost: Runner.tickPeriod).events { exitCode = exitCode ?? 0 }
     }
 
     private func step(beside node: (any OwnNode)?) {
-        let (due, patience) = (
-            host.nextTick, programs.values.lazy.compactMap(\.patience).min() ?? .seconds(1)
-        )
+        let due = host.nextTick
         let (events, ready) = inbox.wait(
-            for: programs.values.flatMap(\.descriptors), atMost: min(due - Clocks.monotonic(), patience))
-        let (now, exits) = (Clocks.monotonic(), children.reap())
-        _ = node?.poll(exits, among: children)
-        for (id, program) in programs {
-            for input in program.poll(exits, ready: ready, at: now) { handle(.program(id, input)) }
+            atMost: min(due - Clocks.monotonic(), patience.values.min() ?? .seconds(1)))
+        let now = Clocks.monotonic()
+        let isThorough = now >= due || !patience.isEmpty
+        let exits = isThorough ? children.reap() : []
+        if isThorough { _ = node?.poll(exits, among: children) }
+        for id in isThorough ? Array(programs.keys) : Array(ready.keys) {
+            guard let program = programs[id] else { continue }
+            let (watched, inputs) = (
+                program.descriptors, program.poll(exits, ready: ready[id] ?? [], at: now)
+            )
+            inbox.watch(program.descriptors, insteadOf: watched, for: id)
+            patience[id] = program.patience
+            for input in inputs { handle(.program(id, input)) }
         }
         for event in events { handle(event) }
         guard now >= due else { return }
@@ -98,7 +106,7 @@ package final class Supervisor {
     }
 
     private func handle(_ event: Host.Event) {
-        if case .program(let id, .exited) = event { programs[id] = nil }
+        if case .program(let id, .exited) = event { (programs[id], patience[id]) = (nil, nil) }
         for next in host.handle(event, at: Clocks.monotonic()).compactMap(carryOut) { handle(next) }
     }
 
@@ -149,7 +157,7 @@ package final class Supervisor {
                 log.warning(
                     "Cannot create NOTIFY_SOCKET for the program. Set TMPDIR to a writable directory.")
             }
-            programs[id] = program
+            (programs[id], patience[id]) = (program, .zero)
             return .started(canNotify: program.canNotify)
         } catch {
             log.error("\(error)")
