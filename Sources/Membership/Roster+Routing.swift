@@ -92,7 +92,7 @@ extension Roster {
         case .heartbeat(let id, let heartbeat):
             clusters.heartbeat(id, heartbeat, at: moment, into: &effects)
         case .host(let application, let message):
-            clusters.take(message, of: application, at: moment, into: &effects)
+            clusters.take(message, of: application, in: node.own.incarnation, at: moment, into: &effects)
         case .shard(let id, let request, let fresh):
             switch request {
             case .connect, .claim, .beat: findings.isAskedForShards = true

@@ -151,3 +151,22 @@ def test_the_first_identify_uses_the_turn_of_exec_and_the_second_waits(new_mesh,
         return node.native("/v1/shards")["applications"][0]["identify"]["left"]
     eventually("two identifies are counted", lambda: left() == 998)
     throughout("and no third", lambda: left() == 998, seconds=2)
+
+
+def test_a_cluster_is_given_back_if_its_exec_hangs_up_before_the_grant(new_mesh):
+    node = new_mesh(**POOL).add()
+    # A `HostMessage` with one claim: for one shard, at a host with room for one process.
+    claim = bytes([10, *[0] * 16, *[7] * 8, 1, 1, 0, 0, 0])
+    body = bytes([1, 1, len(claim)]) + claim + bytes(4)
+    head = f"POST /beat HTTP/1.1\r\nAuthorization: {shards.SECRET}\r\nContent-Type: application/vnd.rollcall.host\r\n"
+
+    def is_granted():
+        host, port = node.url.removeprefix("http://").split(":")
+        with socket.create_connection((host, int(port)), timeout=10) as connection:
+            # The request and the end of the input arrive in one segment.
+            connection.sendall(f"{head}Content-Length: {len(body)}\r\n\r\n".encode() + body, socket.MSG_MORE)
+            connection.shutdown(socket.SHUT_WR)
+            return b" @rollcall" in connection.makefile("rb").read()
+
+    eventually("the answer offers a lifeline", is_granted, within=30)
+    take(node)

@@ -97,6 +97,11 @@ struct Clusters: Sendable {
         if record.entry.block != nil, case .down(.nodeDead, let since) = state {
             return .down(.disconnected, since: since)
         }
+        if let block = record.entry.block,
+            let lapse = homes.lapse(of: record.home, vouchedIn: block.incarnation)
+        {
+            return lapse
+        }
         // Down would mean retired, but a spare runs on while its node restarts.
         if record.entry.isIdle, state.downReason != nil, homes.isBrieflyAway(record.home) { return .unknown }
         return state

@@ -11,6 +11,8 @@ struct Homes: Sendable {
         var unheard = ClusterState.unknown
         /// Whether its last absence was shorter than the time to live, or is so far.
         var isBrieflyAway = false
+        /// When this run was last called dead.
+        var death: (incarnation: Incarnation, at: WallTime?)?
     }
 
     /// Every member that this node holds.
@@ -33,8 +35,16 @@ struct Homes: Sendable {
                 home.unheard = former.unheard
             }
         }
+        if former?.run == member.bootTag { home.death = former?.death }
+        if member.state == .dead { home.death = (member.incarnation, wall) }
         homes[member.id] = home
         return true
+    }
+
+    /// A node that was cut off has to vouch for its clusters anew: the news that it is back can overtake that of their end.
+    /// - Returns: nil if it has done so, or was never called dead.
+    func lapse(of id: NodeID, vouchedIn incarnation: Incarnation) -> ClusterState? {
+        homes[id]?.death.flatMap { $0.incarnation >= incarnation ? .down(.disconnected, since: $0.at) : nil }
     }
 
     /// A node has been gone for the time to live.

@@ -8,9 +8,12 @@ extension Clusters {
     static let hostSilence = Instant.Span.seconds(11)
 
     mutating func take(
-        _ message: HostMessage, of application: ApplicationID, at moment: Moment, into effects: inout Effects
+        _ message: HostMessage, of application: ApplicationID, in incarnation: Incarnation, at moment: Moment,
+        into effects: inout Effects
     ) {
-        for cluster in message.clusters { take(cluster, of: application, at: moment, into: &effects) }
+        for cluster in message.clusters {
+            take(cluster, of: application, in: incarnation, at: moment, into: &effects)
+        }
         guard !message.startedAs.isEmpty else { return }
         let prefix = Array((message.startedAs + "-p").utf8)
         for index in all where self[index].entry.usesPool && (isHome(index) || state(index).downReason != nil)
@@ -25,7 +28,8 @@ extension Clusters {
     }
 
     private mutating func take(
-        _ cluster: HostedCluster, of application: ApplicationID, at moment: Moment,
+        _ cluster: HostedCluster, of application: ApplicationID, in incarnation: Incarnation,
+        at moment: Moment,
         into effects: inout Effects
     ) {
         guard let identity = ClusterIdentity(cluster.identity), let fleet = FleetName(cluster.fleet) else {
@@ -51,7 +55,8 @@ extension Clusters {
         }
         (entry.fleet, entry.isDown, entry.isIdle, entry.run) = (fleet, isDown, cluster.state == .standby, run)
         entry.block = ShardBlock(
-            application: application, shards: cluster.shards, wasProven: wasProven, witness: cluster.witness)
+            application: application, shards: cluster.shards, wasProven: wasProven, witness: cluster.witness,
+            incarnation: incarnation)
         if cluster.state != .up, former?.block?.witness == .noGate { entry.block?.witness = .noGate }
         let isChange = entry != former || !isHere
         if isChange || moment.wall.age(of: entry.lastSeen) > Self.dayMilliseconds {
@@ -83,7 +88,7 @@ extension Clusters {
     /// Retires the clusters whose shards no longer exist, or belong to other clusters. The coordinator of their pool does this.
     func retireReplaced(in pools: PoolBoard, at wall: WallTime, into effects: inout Effects) {
         for index in all
-        where self[index].entry.block != nil && !self[index].entry.isIdle && state(index).downReason != nil {
+        where self[index].entry.block != nil && !self[index].entry.isIdle {
             guard let block = self[index].entry.block, pools.isReplaced(block, named: self[index].identity)
             else { continue }
             retire(index, at: wall, into: &effects)

@@ -77,6 +77,14 @@ package struct HostReply: Sendable {
     /// One for each request.
     package var items: [Item]
 
+    /// Gives back the grants of a host that has hung up before their answer, and so has started nothing on them.
+    package static func undoing(_ answers: [ShardAnswer?], of application: ApplicationID) -> [ShardRequest] {
+        answers.flatMap { answer -> [ShardRequest] in
+            guard case .claimed(let grant) = answer else { return [] }
+            return grant.sessions.map { .disconnect(application, $0) }
+        }
+    }
+
     /// - Parameter offer: gives the lifeline of a session, as in the header `Rollcall-Lifeline`.
     package init(
         to message: HostMessage, _ facts: HostFacts, _ answers: [ShardAnswer?], offer: (SessionID) -> String?

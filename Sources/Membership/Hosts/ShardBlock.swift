@@ -10,6 +10,8 @@ package struct ShardBlock: Hashable, Sendable {
     package var wasProven = false
     /// Of its host.
     package var witness = WitnessProof.untested
+    /// Of its node, when `exec` last reported it.
+    var incarnation = Incarnation(0)
 
     /// `shard-3`, `shards-4-7`, or `music-shards-4-7` in a further application. Scattered shards give `shards-1_4-5`.
     /// - Parameters:
@@ -31,13 +33,14 @@ package struct ShardBlock: Hashable, Sendable {
     }
 }
 
-/// `application 8 | shards: count, then each, varint | proven 1 | witness 1`
+/// `application 8 | shards: count, then each, varint | proven 1 | witness 1 | incarnation 8`
 extension ShardBlock {
     func write(to writer: inout PayloadWriter) {
         writer.word64(application.number)
         writer.shards(shards)
         writer.byte(wasProven ? 1 : 0)
         writer.byte(witness.rawValue)
+        writer.word64(incarnation.number)
     }
 
     init?(from reader: inout PayloadReader) {
@@ -48,5 +51,6 @@ extension ShardBlock {
         }
         self.init(application: ApplicationID(number: number), shards: shards, wasProven: wasProven)
         witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
+        incarnation = Incarnation(reader.word64() ?? 0)
     }
 }

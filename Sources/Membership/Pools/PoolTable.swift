@@ -123,7 +123,7 @@ struct PoolTable: Sendable {
             (holder.shardState, holder.count, holder.connectedAt) = (
                 state, holding.count, holding.connectedAt
             )
-            holder.isRetry = holding.isRetry
+            (holder.isRetry, holder.isFormer) = (holding.isRetry, holding.isFormer)
             if holding.darkSince.milliseconds > 0 { holder.darkSince = holding.darkSince }
             until = min(until ?? next, end ?? next, next)
             pool.holders.append(holder)

@@ -89,6 +89,8 @@ package struct ShardPool: Sendable {
         package var darkSince: WallTime?
         /// Whether its cluster has failed, and this is a further attempt to start it.
         package var isRetry = false
+        /// Whether it has the number of shards that a resize is about to replace.
+        package var isFormer = false
         /// The number of shards that its session has, and when its bot last connected. Only the coordinator knows them.
         package var count = 0
         package var connectedAt: WallTime?

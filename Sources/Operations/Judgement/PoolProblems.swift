@@ -67,15 +67,11 @@ enum PoolProblems {
             pool.resize.map { pool.health.stall == nil ? 0 : min($0.formerShards, size.shards) }
             ?? size.shards
         let watch = evidence.watches[pool.application]
-        // So does a cluster that is down.
         let down = Set(
             evidence.darkBlocks(of: pool).flatMap(\.shards).filter { $0 < pool.resize?.formerShards ?? 0 })
-        let former = pool.resize?.formerShards ?? size.shards
-        let unmoved = Set(pool.sessions.filter { $0.count == former }.map(\.shard))
+        // So does a cluster that has failed.
         let missing = (0..<size.shards).filter {
-            !held.contains($0)
-                && ($0 < expected || down.contains($0)
-                    || watch?.hasFailed($0) == true && !unmoved.contains($0 % former))
+            !held.contains($0) && ($0 < expected || watch?.hasFailed($0) == true || down.contains($0))
         }
         let free = missing.count
         let failed = pool.holders.filter { evidence.isRestarting($0, in: pool) }

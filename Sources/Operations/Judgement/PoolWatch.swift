@@ -76,15 +76,20 @@ struct PoolWatch: Sendable {
                 key(holder.shard), age: .seconds(evidence.age(of: holder.lastBeat)), node: homes[holder.shard]
             )
         }
+        let unmoved = Set(pool.sessions.filter(\.isFormer).map(\.shard))
         for shard in 0..<(pool.wasUsed ? pool.size?.shards ?? 0 : 0) where !held.contains(shard) {
             log.note(key(shard), node: homes[shard])
+            isWhole = false
+            // Its guilds still belong to a shard of the former count.
+            if let former = pool.resize?.formerShards, former > 0, unmoved.contains(shard % former) {
+                continue
+            }
             // Once a shard of a cluster is a problem, no grant ends that.
             if log.current(failureKey(shard)) != nil
                 || reported.contains(shard) && outage(of: shard)?.age(at: now) ?? .zero >= Self.patience
             {
                 log.note(failureKey(shard))
             }
-            isWhole = false
         }
         watchSpares(of: pool, isWhole: isWhole, at: now)
     }

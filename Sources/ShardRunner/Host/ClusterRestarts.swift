@@ -3,7 +3,7 @@ import GossipCore
 /// What a host remembers of each cluster between two starts. A back-off concerns one cluster, and never the host.
 struct ClusterRestarts: Sendable {
     struct Record: Sendable {
-        var shard: Int
+        var shards: [Int]
         /// Of its last process. The next one gets the same, and so the same port.
         var index: Int
         var starts: Int
@@ -38,9 +38,9 @@ struct ClusterRestarts: Sendable {
         for (identity, record) in records where record.isMute { records[identity]?.isMute = false }
     }
 
-    /// A shard of each cluster that this host does not want now.
+    /// The shards of the clusters that this host does not want now.
     func avoided(at now: Instant) -> [Int] {
-        records.values.filter { now < $0.notBefore }.map(\.shard).sorted()
+        records.values.filter { now < $0.notBefore }.flatMap(\.shards).sorted()
     }
 
     /// - Parameter mayGiveUp: false while other clusters run the same program well, so that one does not end them all.
@@ -49,7 +49,7 @@ struct ClusterRestarts: Sendable {
     ) -> Verdict {
         let (program, former) = (process.program, records[process.identity])
         var record = Record(
-            shard: process.shards[0], index: program.index, starts: program.starts, notBefore: now)
+            shards: process.shards, index: program.index, starts: program.starts, notBefore: now)
         record.wasSilent =
             program.starts > former?.starts ?? 0 ? !program.hasSaidHello : former?.wasSilent == true
         if let former, !process.hasRunWell, now - former.notBefore < Self.memory {

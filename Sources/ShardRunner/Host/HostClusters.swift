@@ -19,6 +19,8 @@ struct HostClusters: Sendable {
     private var fallbacks: Fallbacks
     private var phase = Phase.running
     private var processes: [ClusterProcess] = []
+    /// Those that are not `isSteady`.
+    private var restless: Set<Host.ProcessID> = []
     private var lastID = own
     private var share: HostShare
     private var intake = ClusterIntake()
@@ -44,7 +46,7 @@ struct HostClusters: Sendable {
         restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
     }
 
-    var isCalm: Bool { processes.indices.allSatisfy { processes[$0].isSteady } }
+    var isCalm: Bool { restless.isEmpty }
 
     mutating func handle(_ event: Host.Event, at now: Instant, _ outbox: inout HostOutbox) {
         guard phase != .ended else { return }
@@ -141,6 +143,7 @@ struct HostClusters: Sendable {
         }
         fallbacks.witness.advance(processes, at: now, &outbox)
         for place in processes.indices.reversed() where processes[place].program.runner.hasEnded {
+            restless.remove(processes[place].program.id)
             fallbacks.forget(processes.remove(at: place).program.id)
         }
         outbox.greets = facts == nil && settings.learnsNodes
@@ -196,8 +199,8 @@ struct HostClusters: Sendable {
             fallbacks.mayClaim(running: running)
         else { return nil }
         // A claim that is under way when such a program ends would bring its cluster straight back.
-        let failing = processes.indices.compactMap {
-            processes[$0].program.runner.isLosingOffline ? processes[$0].shards.first : nil
+        let failing = processes.indices.flatMap {
+            processes[$0].program.runner.isLosingOffline ? processes[$0].shards : []
         }
         var claim = ClusterClaim(host: host, size: settings.runner.shardsMax, room: room)
         (claim.load, claim.avoided) = (load, restarts.avoided(at: now) + failing)
@@ -249,6 +252,11 @@ struct HostClusters: Sendable {
         processes[place].report(
             figuresEvery: facts?.figurePeriod ?? HeldShard.beatPeriod, fallbacks.witness.proof, at: now,
             &outbox)
+        if processes[place].isSteady {
+            restless.remove(processes[place].program.id)
+        } else {
+            restless.insert(processes[place].program.id)
+        }
         if tookRoom, !processes[place].takesRoom, phase == .running { onEnd(of: place, at: now, &outbox) }
     }
 

@@ -13,7 +13,7 @@ package struct ClusterClaim: Hashable, Sendable {
     package var room: Int
     /// How many shards it runs.
     package var load = 0
-    /// A shard of each cluster that is in back-off at this host.
+    /// The shards that are in back-off at this host. A host with another `size` may split their clusters.
     package var avoided: [Int] = []
     package var abilities: BotAbilities = []
 

@@ -34,6 +34,7 @@ extension PoolCoordinator {
         }
         var holding = ShardHolding(lease, at: moment)
         holding.count = resize.counts.count(of: lease.session)
+        holding.isFormer = holding.count != resize.counts.current
         // A bot that crashes right after READY would look connected until it is silent, again and again.
         if lease.health.hasJustConnected, supervisor.backoff.hasRestarted(key) {
             holding.report.gateway = .starting

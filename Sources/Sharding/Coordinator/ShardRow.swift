@@ -54,6 +54,8 @@ package struct ShardHolding: Hashable, Sendable {
     package var darkSince = WallTime(milliseconds: 0)
     /// Whether `darkSince` began under an earlier lease.
     package var isRetry = false
+    /// Whether it has the number of shards that a resize is about to replace.
+    package var isFormer = false
     /// As in `ShardPool.Holder`. They are not sent.
     package var count = 0
     package var connectedAt: WallTime?
@@ -87,7 +89,7 @@ package struct ShardHolding: Hashable, Sendable {
 /// 1 pool   size and Discord's answer, each: 1 if there, then it | term varint
 ///          resize likewise: former, moved, missing, unable varint
 ///          idle since likewise: varint ms | clock varint ms | health
-/// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry) | node 16 | cluster 8 | heard, end, free: varint ms | report
+/// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry, 8 former) | node 16 | cluster 8 | heard, end, free: varint ms | report
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
 ///          if known: process 4 | readiness
 /// 3 free   shard varint
@@ -115,7 +117,9 @@ extension ShardRow {
         case .held(let holding):
             writer.byte(2)
             writer.session(holding.session)
-            writer.byte((holding.isOver ? 1 : 0) | (holding.node == nil ? 0 : 2) | (holding.isRetry ? 4 : 0))
+            writer.byte(
+                (holding.isOver ? 1 : 0) | (holding.node == nil ? 0 : 2) | (holding.isRetry ? 4 : 0)
+                    | (holding.isFormer ? 8 : 0))
             if let node = holding.node { writer.node(node) }
             writer.word64(holding.cluster)
             for time in [holding.heardAt, holding.endsAt, holding.freeAt] { writer.varint(time.milliseconds) }
@@ -203,7 +207,7 @@ extension ShardHolding {
         else { return nil }
         self.session = session
         isOver = flags & 1 != 0
-        isRetry = flags & 4 != 0
+        (isRetry, isFormer) = (flags & 4 != 0, flags & 8 != 0)
         self.cluster = cluster
         (self.heardAt, self.endsAt) = (WallTime(milliseconds: heardAt), WallTime(milliseconds: endsAt))
         self.freeAt = WallTime(milliseconds: freeAt)

@@ -194,7 +194,10 @@ final class ExchangeHandler: ChannelInboundHandler {
                 let reply =
                     (try? result.get())
                     ?? .failure(.internalServerError, "internal error", path: call.target.path)
+                let wasOpen = context.channel.isActive
                 self.send(reply, to: call.head, of: call.route, context)
+                // NIO holds the end of the input back until the answer is written.
+                if !wasOpen || self.isHalfClosed { reply.onUnread?() }
             }
         case .stream(let order, let headers):
             stream(order, headers, call, context)

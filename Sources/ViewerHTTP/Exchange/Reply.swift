@@ -9,6 +9,8 @@ struct Reply: Sendable {
     var body: ByteBuffer?
     /// The secret that was wrong or missing, if that is why the request is refused.
     var refusedSecret: Refusals.Secret?
+    /// Is called if the client has hung up before it was sent.
+    var onUnread: (@Sendable () -> Void)?
 
     /// 204 without headers, to be short: it is the answer to every heartbeat.
     static let noContent = Reply(status: .noContent, headers: [], body: nil)

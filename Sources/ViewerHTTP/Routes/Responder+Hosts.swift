@@ -32,7 +32,12 @@ extension Responder {
             reply.facts.listener = listener
             return Reply(
                 status: .ok, headers: [("Content-Type", HostMessage.contentType)],
-                body: ByteBuffer(bytes: reply.encoded))
+                body: ByteBuffer(bytes: reply.encoded),
+                onUnread: { [answers] in
+                    for request in HostReply.undoing(answers, of: call.bots) {
+                        Task { await service.shard(request) }
+                    }
+                })
         }
     }
 }

@@ -21,8 +21,6 @@ struct HostFault {
     private(set) var isRepaired = false
     /// Whether other hosts can take its clusters before the repair.
     private var hasEscape: Bool
-    /// The requests that its `exec` had open.
-    private let questions: [RequestID]
 
     /// Strikes a random program, or its host.
     init?(_ kind: Kind, in world: inout ProductWorld) {
@@ -39,7 +37,6 @@ struct HostFault {
                 10 + world.random.below(100)
             }
         endsAt = beganAt + Double(seconds)
-        questions = world.hosted.execs[address.host].requests.flatMap(\.questions).compactMap(\.self)
         hasEscape = world.hosts.count > 1
         if kind == .silentUplink { hasEscape = world.hosted.programs.contains { $0.at.host != address.host } }
         world.note("\(kind)", "at host \(host), \(program.identity), for \(seconds) s")
@@ -111,9 +108,6 @@ struct HostFault {
 
     /// When a healthy program has been started for its victims, at the latest. Turns to identify come on top.
     func deadline(in world: ProductWorld) -> Double {
-        let hasLateGrant = questions.contains {
-            if case .claimed = world.mesh.shardAnswers[$0] { true } else { false }
-        }
         let (lease, backOff) = (world.hosted.hasShortLeases ? 25.0 : 85.0, 65.0)
         return switch kind {
         case .execPaused, .nodeRestart: beganAt
@@ -123,7 +117,6 @@ struct HostFault {
         case .brokenCluster: endsAt + backOff
         case .brokenHost: hasEscape ? beganAt + 25 : endsAt + backOff
         case .silentUplink: hasEscape ? beganAt + 50 : endsAt + 10
-        case .execKilled where hasLateGrant: max(beganAt + lease, hasEscape ? 0 : endsAt + 8)
         case .execKilled, .execStopped: (hasEscape ? beganAt : endsAt) + 8
         case .hostDies, .partition: (hasEscape ? beganAt : endsAt + 15) + lease
         }

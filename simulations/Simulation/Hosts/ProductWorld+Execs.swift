@@ -23,6 +23,7 @@ extension ProductWorld {
 
     /// The guards end the programs, and the kernel closes the lifelines.
     mutating func killExec(_ host: Int) {
+        hosted.execs[host].abandoned += hosted.execs[host].requests
         (hosted.execs[host].host, hosted.execs[host].requests, hosted.execs[host].waiting) = (nil, [], [])
         for (id, _) in hosted.execs[host].programs { endProgram((host, id)) }
         for id in hosted.execs[host].lifelines.keys.sorted() { cutLifelines((host, id)) }
@@ -31,7 +32,7 @@ extension ProductWorld {
     mutating func cutPower(of host: Int) {
         killNode(host)
         killExec(host)
-        hosted.execs[host].isPoweredOff = true
+        (hosted.execs[host].isPoweredOff, hosted.execs[host].abandoned) = (true, [])
         hosted.execs[host].settings.boot? += 1
     }
 

@@ -22,6 +22,14 @@ extension ProductWorld {
     }
 
     mutating func answerRequests(of host: Int) {
+        for request in exchange(&hosted.execs[host].abandoned, with: [])
+        where mesh.hosts[request.node].isUp && request.boot == mesh.hosts[request.node].boots {
+            let answers = request.questions.compactMap(\.self).map { mesh.shardAnswers[$0] }
+            if answers.contains(where: { $0 == nil }) { hosted.execs[host].abandoned.append(request) }
+            for undoing in HostReply.undoing(answers, of: Self.application) {
+                mesh.send(undoing, to: request.node)
+            }
+        }
         for request in exchange(&hosted.execs[host].requests, with: []) where hosted.execs[host].host != nil {
             if let event = answer(request, at: host) {
                 hand(event, to: host)

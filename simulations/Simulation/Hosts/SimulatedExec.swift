@@ -27,6 +27,8 @@ struct SimulatedExec {
     var host: ShardRunner.Host?
     var programs: [(id: Int, program: GatedProgram)] = []
     var requests: [Request] = []
+    /// Those whose connections were closed by the end of `exec`.
+    var abandoned: [Request] = []
     /// By process: the sessions, and the run of the node that watches each.
     var lifelines: [Int: [SessionID: Int32]] = [:]
     /// Until then `exec` stands still, and its events wait.

@@ -13,7 +13,7 @@ struct ViewChecker {
     /// Since when each cluster has had a program that answers all its guilds, at a host that reaches the majority.
     private var upSince: [String: Double] = [:]
     private var troubledAt = 0.0
-    private var cutAt = -Double.infinity
+
     /// When each guild last had a program that would have answered.
     private var reachedAt = [Double](repeating: 0, count: SimulatedDiscord.guilds)
 
@@ -38,12 +38,6 @@ struct ViewChecker {
             else { continue }
             upSince[program.identity] = former[program.identity] ?? world.now
         }
-        let programs = world.hosted.programs.map(\.program)
-        for program in programs
-        where program.switchedAt != nil && programs.count(where: { $0.identity == program.identity }) == 1 {
-            guilds[program.identity] = nil
-        }
-        if world.hosts.contains(where: { $0.partitionedSince != nil }) { cutAt = world.now }
         if hasFault || reachable.count < SimulatedDiscord.guilds { troubledAt = world.now }
         for host in world.hosts.indices where world.now - world.hosts[host].lackedMajorityAt > Self.tolerance
         {
@@ -75,8 +69,7 @@ struct ViewChecker {
             {
                 return "gives \(row.identity) another number"
             }
-            // News that a node is back can come before its rows.
-            if row.down != .disconnected, world.now == cutAt || world.now - cutAt > 3,
+            if row.down != .disconnected,
                 guilds[row.identity]?.contains(where: { darkness[$0] > Self.tolerance }) == true
             {
                 return "does not show that \(row.identity) is down"
