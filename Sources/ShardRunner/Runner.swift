@@ -11,6 +11,8 @@ package struct Runner: Sendable {
         var hasHealthCheck: Bool
         /// Whether a program that ends with 0 is started again too.
         package var restartsAlways = false
+        /// How long a program has to end at a planned stop.
+        package var stopTimeout = Instant.Span.seconds(30)
 
         package init(shardsMax: Int, wantsShortLease: Bool, watchdog: Instant.Span, hasHealthCheck: Bool) {
             self.shardsMax = shardsMax

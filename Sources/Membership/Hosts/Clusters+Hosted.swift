@@ -56,7 +56,7 @@ extension Clusters {
         (entry.fleet, entry.isDown, entry.isIdle, entry.run) = (fleet, isDown, cluster.state == .standby, run)
         entry.block = ShardBlock(
             application: application, shards: cluster.shards, wasProven: wasProven, witness: cluster.witness,
-            incarnation: incarnation)
+            incarnation: incarnation, bot: isDown ? former?.block?.bot ?? 0 : cluster.bot)
         if cluster.state != .up, former?.block?.witness == .noGate { entry.block?.witness = .noGate }
         let isChange = entry != former || !isHere
         if isChange || moment.wall.age(of: entry.lastSeen) > Self.dayMilliseconds {

@@ -12,7 +12,8 @@ private enum Bounds {
     static let textBytes = 256
 }
 
-/// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures, witness 1 | looks 1 | started as | greeting 1`
+/// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures, witness 1, version, bot 8 | looks 1 |
+/// started as | greeting 1 | failures: serial 8, identity, cause, exit code, standby 1, version, age varint, output`
 extension HostMessage {
     /// No JSON and no form begins with it.
     fileprivate static let format: UInt8 = 1
@@ -27,10 +28,20 @@ extension HostMessage {
             writer.byte(cluster.state.rawValue)
             writer.bytes(cluster.figures)
             writer.byte(cluster.witness.rawValue)
+            writer.text(cluster.version, max: HostedCluster.versionBytesMax)
+            writer.word64(cluster.bot)
         }
         writer.byte(looks ? 1 : 0)
         writer.text(startedAs, max: Bounds.textBytes)
         writer.byte(isGreeting ? 1 : 0)
+        writer.list(failures) { writer, failure in
+            writer.word64(failure.serial)
+            writer.text(failure.identity, max: Bounds.textBytes)
+            writer.fixed([failure.cause.rawValue, failure.exitCode, failure.wasStandby ? 1 : 0])
+            writer.text(failure.version, max: HostedCluster.versionBytesMax)
+            writer.varint(failure.ageMilliseconds)
+            writer.bytes(Array(failure.output.utf8.suffix(ProgramFailure.outputBytesMax)))
+        }
         return writer.bytes
     }
 
@@ -45,6 +56,23 @@ extension HostMessage {
         self.init()
         (self.requests, self.clusters, self.looks, startedAs) = (requests, clusters, looks, name)
         isGreeting = reader.flag() == true
+        failures = reader.list(max: Bounds.clusters) { ProgramFailure(from: &$0) } ?? []
+    }
+}
+
+extension ProgramFailure {
+    fileprivate init?(from reader: inout PayloadReader) {
+        guard let serial = reader.word64(), let identity = reader.text(max: Bounds.textBytes),
+            let cause = reader.byte().flatMap(Cause.init),
+            let code = reader.byte(), let wasStandby = reader.flag(),
+            let version = reader.text(max: HostedCluster.versionBytesMax),
+            let age = reader.varint(),
+            let output = reader.bytes(max: Self.outputBytesMax).flatMap({
+                String(validating: $0, as: UTF8.self)
+            })
+        else { return nil }
+        self.init(serial: serial, identity: identity, cause: cause, exitCode: code)
+        (self.wasStandby, self.version, ageMilliseconds, self.output) = (wasStandby, version, age, output)
     }
 }
 
@@ -57,12 +85,13 @@ extension HostedCluster {
         else { return nil }
         self.init(identity: identity, fleet: fleet, shards: shards, state: state, figures: figures)
         witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
+        (version, bot) = (reader.text(max: Self.versionBytesMax) ?? "", reader.word64() ?? 0)
     }
 }
 
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
 /// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter, 64 connected) | witness 1, 255 for none | peers | machine, listener 8 |
-/// buckets, identifies varint`
+/// buckets, identifies varint | bot 8`
 extension HostReply {
     package var encoded: [UInt8] {
         var writer = PayloadWriter()
@@ -84,6 +113,7 @@ extension HostReply {
         writer.list(facts.peers) { $0.text($1, max: Bounds.textBytes) }
         for hash in [facts.machine, facts.listener] { writer.word64(hash) }
         for number in [facts.buckets, facts.identifiesLeft] { writer.varint(UInt64(number)) }
+        writer.word64(facts.bot)
         return writer.bytes
     }
 
@@ -104,7 +134,7 @@ extension HostReply {
             fleet: fleet, nodes: Int(nodes), heartbeatSeconds: Int(heartbeat),
             shards: shards == 0 ? nil : Int(shards))
         (facts.hasProof, facts.hasAdapter) = (flags & 4 != 0, flags & 32 != 0)
-        facts.isConnected = flags & 64 != 0
+        (facts.isConnected, facts.bot) = (flags & 64 != 0, reader.word64() ?? 0)
         (facts.hasMajority, facts.isOnlyVoter) = (flags & 8 != 0, flags & 16 != 0)
         (facts.witness, facts.peers) = (WitnessProof(rawValue: witness), peers)
         (facts.machine, facts.listener) = (machine, listener)

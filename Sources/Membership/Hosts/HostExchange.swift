@@ -14,6 +14,7 @@ package struct HostMessage: Hashable, Sendable {
     package var startedAs = ""
     /// Whether its claim only asks for the facts, from which the host takes its name.
     package var isGreeting = false
+    package var failures: [ProgramFailure] = []
 
     package init() {}
 
@@ -61,6 +62,11 @@ package struct HostedCluster: Hashable, Sendable {
     /// The body of an Argus heartbeat; empty if the former figures stand.
     package var figures: [UInt8]
     package var witness = WitnessProof.untested
+    /// The label or the commit of its program; empty if that is unknown, or none runs.
+    package var version = ""
+    package static let versionBytesMax = 64
+    /// The id of the bot that its program logs in as; zero if that is unknown.
+    package var bot: UInt64 = 0
 
     package init(identity: String, fleet: String, shards: [Int], state: State, figures: [UInt8] = []) {
         (self.identity, self.fleet, self.shards, self.state, self.figures) = (

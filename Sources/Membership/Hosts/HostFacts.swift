@@ -34,6 +34,8 @@ package struct HostFacts: Hashable, Sendable {
     package var listener: UInt64 = 0
     package var buckets = 1
     package var identifiesLeft = 0
+    /// The id of the bot whose clusters the pool has; zero if that is unknown.
+    package var bot: UInt64 = 0
 
     /// nil if only the member's own host can reach it.
     package static func publicAddress(of member: MemberRecord) -> String? {
@@ -61,6 +63,7 @@ package struct HostFacts: Hashable, Sendable {
         let blocks = picture.fleets.flatMap { $0.clusters.compactMap { $0.isRetired ? nil : $0.block } }
             .filter { $0.application == id }
         hasProof = blocks.contains(where: \.wasProven)
+        bot = blocks.filter { $0.bot != 0 }.min { $0.shards.lexicographicallyPrecedes($1.shards) }?.bot ?? 0
         isConnected =
             hasProof
             && picture.fleets.allSatisfy {

@@ -12,6 +12,8 @@ package struct ShardBlock: Hashable, Sendable {
     package var witness = WitnessProof.untested
     /// Of its node, when `exec` last reported it.
     var incarnation = Incarnation(0)
+    /// The id of the bot that has last connected them; zero if that is unknown.
+    package var bot: UInt64 = 0
 
     /// `shard-3`, `shards-4-7`, or `music-shards-4-7` in a further application. Scattered shards give `shards-1_4-5`.
     /// - Parameters:
@@ -33,7 +35,7 @@ package struct ShardBlock: Hashable, Sendable {
     }
 }
 
-/// `application 8 | shards: count, then each, varint | proven 1 | witness 1 | incarnation 8`
+/// `application 8 | shards: count, then each, varint | proven 1 | witness 1 | incarnation 8 | bot 8`
 extension ShardBlock {
     func write(to writer: inout PayloadWriter) {
         writer.word64(application.number)
@@ -41,6 +43,7 @@ extension ShardBlock {
         writer.byte(wasProven ? 1 : 0)
         writer.byte(witness.rawValue)
         writer.word64(incarnation.number)
+        writer.word64(bot)
     }
 
     init?(from reader: inout PayloadReader) {
@@ -52,5 +55,6 @@ extension ShardBlock {
         self.init(application: ApplicationID(number: number), shards: shards, wasProven: wasProven)
         witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
         incarnation = Incarnation(reader.word64() ?? 0)
+        bot = reader.word64() ?? 0
     }
 }

@@ -22,6 +22,8 @@ extension Host {
         /// What a copy of this host would not share, such as the addresses of its network cards.
         package var hardware = ""
         package var hasToken = false
+        /// The id in the bot's token at the start of `exec`; zero without one.
+        package var bot: UInt64 = 0
 
         package init(_ runner: Runner.Settings, limit: HostShare.Limit?, name: String) {
             (self.runner, self.limit, self.name) = (runner, limit, name)

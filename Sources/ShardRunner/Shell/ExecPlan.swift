@@ -1,8 +1,9 @@
+package import GossipRuntime
 package import Membership
 
 /// What `exec` runs, as its flags and its environment say.
 package protocol ExecPlan: Sendable {
-    var command: [String] { get }
+
     /// That of `exec` itself.
     var environment: [String: String] { get }
     var check: HealthCheck.Target? { get }
@@ -11,11 +12,30 @@ package protocol ExecPlan: Sendable {
     /// Takes the name of the next process.
     func name(after former: ProcessName?) -> ProcessName
     func settings(firstName: ProcessName) -> Host.Settings
-    func environment(of launch: Host.Launch, named name: ProcessName) -> [String: String]
+    /// Is called for each start.
+    func program(for launch: Host.Launch, named name: ProcessName) throws(Failure) -> ProgramSpec
     /// Asks Discord how many identifies are left.
     func count() async -> CountReading
     /// Is called once a minute.
     func releaseMemory()
+}
+
+/// What one start runs.
+package struct ProgramSpec: Sendable {
+    package var command: [String]
+    package var environment: [String: String]
+    /// nil for that of `exec`.
+    package var directory: String?
+    /// `HostedCluster.version`.
+    package var version = ""
+    /// The id in the bot's token; zero without one.
+    package var bot: UInt64 = 0
+    /// They are masked in the lines that an operator can fetch.
+    package var secrets: [String] = []
+
+    package init(command: [String], environment: [String: String]) {
+        (self.command, self.environment) = (command, environment)
+    }
 }
 
 /// The way to the nodes. Each request ends with a result, if only by a timeout.

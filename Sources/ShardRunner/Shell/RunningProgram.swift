@@ -29,7 +29,8 @@ final class RunningProgram {
         _ launch: Host.Launch, named name: ProcessName, _ plan: any ExecPlan, watchdog: Instant.Span,
         lifelines: Lifelines, among children: ChildProcesses
     ) throws(Failure) {
-        var environment = plan.environment(of: launch, named: name)
+        let spec = try plan.program(for: launch, named: name)
+        var environment = spec.environment
         var directory: SocketDirectory?
         // A container with a read-only root still has `/dev/shm`.
         for parent in [environment["TMPDIR"] ?? "", "/tmp", "/dev/shm"]
@@ -45,7 +46,7 @@ final class RunningProgram {
         environment["WATCHDOG_PID"] = nil
         check = plan.check.map { HealthCheck($0, timeout: watchdog, environment: environment) }
         program = try GuardedProgram(
-            plan.command, environment, patience: launch.patience, until: launch.until, lifelines: lifelines,
+            spec.command, environment, patience: launch.patience, until: launch.until, lifelines: lifelines,
             name: launch.cluster, among: children)
     }
 

@@ -1,4 +1,5 @@
 import GossipCore
+import GossipRuntime
 import ShardRunner
 
 /// What `exec` runs, and how.
@@ -49,6 +50,10 @@ struct ProgramPlan: ExecPlan {
     func count() async -> CountReading { await counter?.read() ?? .tokenRefused }
 
     func releaseMemory() { UnusedCode.release() }
+
+    func program(for launch: Host.Launch, named name: ProcessName) throws(Failure) -> ProgramSpec {
+        ProgramSpec(command: command, environment: environment(of: launch, named: name))
+    }
 
     func environment(of launch: Host.Launch, named name: ProcessName) -> [String: String] {
         let grants = launch.grants
