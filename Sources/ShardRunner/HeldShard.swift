@@ -37,6 +37,8 @@ struct HeldShard: Sendable {
     /// Whether the program has to end: the shard is gone, or no beat was accepted for too long. This is final, because
     /// the guard may have told the program already.
     private(set) var isLost = false
+    /// Whether its program is to be stopped. Beats keep the lease until it has ended.
+    private(set) var isDismissed = false
     /// Whether a program was started on it.
     var hasProgram = false
     /// The state that the beats carry; nil unless a program that reports runs on the shard.
@@ -106,8 +108,9 @@ struct HeldShard: Sendable {
         if end - now <= patience + .milliseconds(500) { isLost = true }
     }
 
-    /// The program has asked to be started again.
     mutating func giveUp() { isLost = true }
+
+    mutating func dismiss() { (isDismissed, isLost) = (true, isLost || !hasProgram) }
 
     /// The program handles no events from this time on. That is final.
     mutating func switchOver(from time: UInt64, at now: Instant) {
@@ -189,9 +192,9 @@ struct HeldShard: Sendable {
             default: break
             }
             outbox.endTrouble()
-            if isAskedToLeave {
+            if isAskedToLeave, !isDismissed {
                 outbox.log(.notice, "An operator has asked for shard \(grant.shard) back.")
-                isLost = true
+                dismiss()
             }
             return true
         case .refused(let refusal):
@@ -215,6 +218,8 @@ extension [HeldShard] {
 
     /// Whether the program has to end. It knows only one list of shards, so one lost shard is enough.
     var isLost: Bool { contains { $0.isLost } }
+
+    var isDismissed: Bool { contains { $0.isDismissed } }
 
     /// Such as `shards 0, 1 of 4`.
     var names: String {

@@ -65,8 +65,9 @@ struct ProgramGate: Sendable {
     }
 
     /// Tells the program what has changed, apart from the switch.
-    mutating func advance(_ held: [HeldShard], _ outbox: inout RunnerOutbox) {
-        guard hasGate == true, let end = held.map(\.openUntil).min() else { return }
+    mutating func advance(_ held: [HeldShard], until limit: Instant?, _ outbox: inout RunnerOutbox) {
+        guard hasGate == true, let end = held.lazy.map({ min($0.openUntil, limit ?? $0.openUntil) }).min()
+        else { return }
         if exchange(&leaseEnd, with: end) != end { outbox.actions.append(.tell(.lease(until: end))) }
         for shard in held where !shard.grant.isStandby && waiting.remove(shard.grant.shard) != nil {
             outbox.actions.append(.tell(.begin(shard: shard.grant.shard, from: shard.beginsAt)))

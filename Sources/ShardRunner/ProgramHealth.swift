@@ -94,9 +94,7 @@ package struct ProgramHealth {
             case .state(shard, .disconnected(let code)), .state(nil, .disconnected(let code)):
                 source.disconnect(code: code)
             case .state(shard, let state), .state(nil, let state): source.state = state
-            case .state, .alive, .identify, .figures, .rest, .restart, .calls, .loading, .switched, .doubled,
-                .unknown:
-                break
+            default: break
             }
             if message == .alive || source.aliveAt != nil { source.aliveAt = uptime }
             notified[shard] = source

@@ -22,8 +22,9 @@ struct ProgramRun: Sendable {
     private var isLeader: Bool?
     private let patience: Instant.Span
     private var end: Instant
-    /// Whether `end` is final.
-    private var isEnding = false
+    private var stop: ProgramStop?
+    /// Whether it has got SIGTERM.
+    var isEnding: Bool { stop != nil }
 
     /// Starts the program.
     /// - Parameter permit: its turn, if that has not come yet.
@@ -57,9 +58,9 @@ struct ProgramRun: Sendable {
         case .hello: (isLeader, restShare) = (false, nil)
         case .identify(let shard) where all[shards].contains { $0.grant.shard == shard }: turns.want(shard)
         case .rest(let demand, _): restDemand = demand
-        case .restart where !all[shards].isLost:
+        case .restart where !all[shards].isLost && !all[shards].isDismissed:
             outbox.log(.notice, "The program has asked to be started again.")
-            for index in shards { all.held[index].giveUp() }
+            for index in shards { all.held[index].dismiss() }
         default: break
         }
     }
@@ -70,7 +71,8 @@ struct ProgramRun: Sendable {
 
     /// - Parameter mustEnd: whether somebody wants `exec` to end.
     mutating func advance(
-        _ all: inout ProgramShards, mustEnd: Bool, at now: Instant, _ outbox: inout RunnerOutbox
+        _ all: inout ProgramShards, mustEnd: Bool, _ settings: Runner.Settings, at now: Instant,
+        _ outbox: inout RunnerOutbox
     ) {
         if !isStopped, let trouble = gate.trouble(hasNotified: health?.hasNotified == true, at: now) {
             outbox.log(.error, trouble)
@@ -78,17 +80,18 @@ struct ProgramRun: Sendable {
         }
         isStopped = isStopped || hasSwitched
         if !isStopped { stopIfDue(all, at: now, &outbox) }
-        guard !isEnding else { return }
-        isEnding = isStopped || mustEnd
+        let mustStop = !isEnding && (isStopped || mustEnd) && now >= gate.lastMoment ?? now
+        if mustStop { stop = ProgramStop(all[shards], timeout: settings.stopTimeout, at: now) }
+        let new = stop?.end(all[shards], needsLease: gate.lastMoment == nil, at: now) ?? all[shards].end
         let mustSwitch = !isEnding && gate.beginSwitch(shards, of: &all, at: now)
         // An adapter leads for as long as its gate is open, so it has to resign first.
         if shards.contains(where: { all.held[$0].witnessedUntil > .zero }) { lead(all[shards], &outbox) }
-        if !isEnding { gate.advance(all[shards], &outbox) }
+        gate.advance(all[shards], until: stop?.gateEnd, &outbox)
         lead(all[shards], &outbox)
         if mustSwitch { outbox.actions.append(.tell(.switchOver)) }
-        if !isEnding { turns.poll(all[shards], at: now, &outbox) }
-        let new = isEnding ? min(all[shards].end, (gate.lastMoment ?? now) + patience) : all[shards].end
+        if !isEnding, !hasSwitched { turns.poll(all[shards], at: now, &outbox) }
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
+        if mustStop { outbox.actions.append(.terminate) }
     }
 
     /// The program on shard 0 leads until it is stopped or told to switch. No other program has a shard 0 before this one has
@@ -129,10 +132,10 @@ struct ProgramRun: Sendable {
     }
 
     private mutating func stopIfDue(_ all: ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox) {
-        if all[shards].isLost {
+        if all[shards].isLost || all[shards].isDismissed {
             isStopped = true
             // If the node has said why, that is in the log already.
-            if outbox.isOfCluster, all[shards].end - now > patience * 2 {
+            if !all[shards].isLost || outbox.isOfCluster && all[shards].end - now > patience * 2 {
                 return outbox.log(.info, "Stopping the program")
             }
             return outbox.log(

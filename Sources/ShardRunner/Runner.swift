@@ -1,4 +1,5 @@
 package import GossipCore
+import Membership
 
 /// Runs a program on its shards, for a `Host`. A cluster's runner is given its shards, and ends with the program. Without
 /// `--processes`, the one runner gets shards itself, again and again, until the program ends in good order or a signal comes.
@@ -11,6 +12,8 @@ package struct Runner: Sendable {
         var hasHealthCheck: Bool
         /// Whether a program that ends with 0 is started again too.
         package var restartsAlways = false
+        /// Whether SIGHUP means that the terminal of `exec` was closed.
+        var hasTerminal = false
         /// How long a program has to end at a planned stop.
         package var stopTimeout = Instant.Span.seconds(30)
 
@@ -43,11 +46,10 @@ package struct Runner: Sendable {
     }
 
     package static let tickPeriod = Instant.Span.milliseconds(50)
-    /// `exec` gives up after this many failures in a row, each within a minute of the start.
-    static let failuresMax = 10
     static let minute = Instant.Span.seconds(60)
-    /// The exit code if there is no such program.
-    static let notFound: Int32 = 127
+
+    /// The exit code after SIGHUP.
+    private static let hungUp: Int32 = 129
     /// The pause after a shard was lost while it was not connected, so that a spare gets it.
     static let spareHeadStart = Instant.Span.seconds(5)
 
@@ -69,6 +71,12 @@ package struct Runner: Sendable {
     /// Of the last round; nil during the first.
     private(set) var outcome: Outcome?
     private var failures = 0
+    /// Why the last program has ended; nil if that was planned.
+    private(set) var failure: (cause: ProgramFailure.Cause, code: Int32, wasStandby: Bool)?
+    /// Whether its program has got SIGTERM, and still runs.
+    private(set) var isStopping = false
+    /// Whether a program has been connected, or has lasted without reporting.
+    private(set) var hasRun = false
     /// If the previous run notified, a run that hangs before its first notification is detected too.
     private var didNotify = false
     private var mustEnd = false
@@ -104,6 +112,10 @@ package struct Runner: Sendable {
         guard case .undecided(let outcome) = phase else { return }
         guard let time else { return phase = giveBack(outcome) }
         (phase, self.outcome, notBefore) = (.gathering, nil, time)
+    }
+
+    mutating func dismiss() {
+        for index in shards.held.indices { shards.held[index].dismiss() }
     }
 
     mutating func beatNow() { for index in shards.held.indices { shards.held[index].beatNow() } }
@@ -218,7 +230,13 @@ package struct Runner: Sendable {
             case .waiting: phase = .awaitingTurn(permit)
             }
         case .running(var run):
-            run.advance(&shards, mustEnd: mustEnd, at: now, &outbox)
+            run.advance(&shards, mustEnd: mustEnd, settings, at: now, &outbox)
+            isStopping = run.isEnding
+            hasRun =
+                hasRun
+                || shards.held.contains {
+                    $0.health == .connected || $0.health == nil && now - run.startedAt > Self.minute
+                }
             phase = .running(run)
         case .givingBack(let outcome) where shards.areGivenBack:
             outbox.actions.append(.cutLifelines)
@@ -237,6 +255,15 @@ package struct Runner: Sendable {
         outbox.actions.append(.status("Waiting for a shard"))
         didNotify = run.health?.hasNotified ?? didNotify
         let held = shards[run.shards]
+        let broken = held.first { $0.isLost && $0.isOffline && !$0.isDismissed }
+        let isOwnEnd = !run.isStopped && !run.isEnding
+        (failure, isStopping) = (nil, false)
+        if isOwnEnd || broken != nil && !run.hasSwitched {
+            failure = (
+                isOwnEnd ? .exit : broken?.isHung == true ? .hang : .offline, code,
+                held.allSatisfy(\.grant.isStandby)
+            )
+        }
         // No shard was harmed. Whoever has asked for the standby reports its failure.
         if run.hasSwitched || held.allSatisfy(\.grant.isStandby) {
             if !run.isStopped, !mustEnd {
@@ -247,7 +274,7 @@ package struct Runner: Sendable {
         hasCrashed =
             held.isLost ? held.contains { $0.isLost && $0.isHung } : !run.isStopped && isFailure(code)
         if held.contains(where: { $0.isLost && $0.isOffline }) { return giveBack(.lostOffline) }
-        if held.isLost { return giveBack(.lost) }
+        if held.isLost || held.isDismissed { return giveBack(.lost) }
         guard run.isStopped, let permit = run.next, !mustEnd else {
             let outcome = Outcome.exited(code, after: now - run.startedAt)
             guard isKept else { return giveBack(outcome) }
@@ -263,8 +290,14 @@ package struct Runner: Sendable {
     }
 
     /// A program that a signal for `exec` has ended, as when its terminal is closed, has not failed.
-    func isFailure(_ code: Int32) -> Bool {
+    private func isFailure(_ code: Int32) -> Bool {
         code != 0 && !mustEnd && !signalsPassedOn.contains(code - 128)
+    }
+
+    /// Whether a program that has ended with this code is wanted again.
+    func restarts(after code: Int32) -> Bool {
+        let isHungUp = settings.hasTerminal && code == Self.hungUp
+        return isFailure(code) || settings.restartsAlways && !mustEnd && !isHungUp
     }
 
     private mutating func giveBack(_ outcome: Outcome) -> Phase {
@@ -280,20 +313,15 @@ package struct Runner: Sendable {
         case .lostOffline: return .pausing(until: now + Self.spareHeadStart, hasFailed: true)
         case .exited(let code, let span):
             exitCode = code
-            let isWanted = code == 0 && settings.restartsAlways && !mustEnd
-            guard isWanted || isFailure(code) && code != Self.notFound else { return exit() }
+            guard restarts(after: code) else { return exit() }
             failures = span > Self.minute ? 1 : failures + 1
-            guard failures < Self.failuresMax || isWanted else {
-                outbox.logGivingUp(after: failures)
-                return exit()
-            }
-            let seconds = Self.pauseSeconds(after: failures)
+            let policy = RestartPolicy(isAlways: settings.restartsAlways, hasRun: hasRun)
+            if policy.givesUp(after: failures, code: code, &outbox) { return exit() }
+            let seconds = RestartPolicy.pauseSeconds(after: failures)
             outbox.logRestart(after: code, inSeconds: seconds)
             return .pausing(until: now + .seconds(seconds), hasFailed: span <= Self.minute)
         }
     }
-
-    static func pauseSeconds(after failures: Int) -> Int { min(1 << min(failures, 6), 60) }
 
     private mutating func exit() -> Phase {
         outbox.actions.append(.exit(exitCode))

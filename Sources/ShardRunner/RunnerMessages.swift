@@ -120,6 +120,8 @@ extension Runner {
         case start([ShardGrant], patience: Instant.Span, until: Instant)
         /// Move the end of the running program.
         case allow(until: Instant)
+        /// Send it SIGTERM now. Its end can still be moved.
+        case terminate
         case signal(Int32)
         /// Tell the program on its channel.
         case tell(ChannelNews)

@@ -25,13 +25,6 @@ struct RunnerOutbox: Sendable {
             "The program ended with \(code). It starts again\(seconds == 0 ? "" : " in \(seconds) s").")
     }
 
-    mutating func logGivingUp(after failures: Int) {
-        log(
-            .error,
-            "The program failed \(failures) times in a row, each time within a minute of its start. Repair it, then start it again."
-        )
-    }
-
     mutating func note(_ refusal: ShardRefusal) {
         if isOfCluster, refusal.status == 401 || refusal.status == 404 {
             guard exchange(&trouble, with: Self.lost) != Self.lost else { return }

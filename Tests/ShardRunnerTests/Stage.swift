@@ -11,6 +11,7 @@ struct Stage {
         var patience: Instant.Span
         var until: Instant
         var startedAt: Instant
+        var isTerminated = false
     }
 
     static let promise = Instant.Span.seconds(60)
@@ -87,6 +88,7 @@ struct Stage {
                 starts += program.map { [$0] } ?? []
                 hand(.started(canNotify: true))
             case .allow(let until): program?.until = until
+            case .terminate: program?.isTerminated = true
             case .signal(let number): signals.append(number)
             case .tell(.turn(let shard)): turns.append((now, shard))
             case .tell(let line): news.append(line)
@@ -103,7 +105,7 @@ struct Stage {
     private var programExit: Int32? {
         guard let program else { return nil }
         if now >= program.until { return 137 }
-        if obeysSigterm, program.until - now <= program.patience { return 143 }
+        if obeysSigterm, program.isTerminated || program.until - now <= program.patience { return 143 }
         return life.flatMap { now - program.startedAt >= $0.span ? $0.code : nil }
     }
 

@@ -10,6 +10,8 @@ package enum ChannelMessage: Hashable, Sendable {
     case loading(guilds: UInt32)
     /// It handles no events from this time on, in Discord's milliseconds.
     case switched(from: UInt64)
+    /// The id of the bot that it logs in as.
+    case bot(UInt64)
     case identify(shard: Int)
     /// Without a shard it applies to all.
     case state(shard: Int?, ProgramHealth.State)
@@ -25,6 +27,10 @@ package enum ChannelMessage: Hashable, Sendable {
     case calls
     /// A type of a later release.
     case unknown
+
+    private struct Bot: Decodable {
+        var id: String
+    }
 
     private struct Fields: Decodable {
         var type: String
@@ -58,6 +64,11 @@ package enum ChannelMessage: Hashable, Sendable {
         case ("switched", _, _):
             guard let time = fields.from, (1...PayloadReader.numberMax).contains(time) else { return nil }
             self = .switched(from: time)
+        case ("bot", _, _):
+            guard let id = (try? decoder.decode(Bot.self, from: data)).flatMap({ UInt64($0.id) }) else {
+                return nil
+            }
+            self = .bot(id)
         case ("alive", _, _): self = .alive
         case ("doubled", _, _): self = .doubled
         case ("calls", _, _): self = .calls

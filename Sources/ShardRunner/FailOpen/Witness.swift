@@ -15,6 +15,8 @@ struct Witness: Sendable {
 
     /// `HostFacts.witness`.
     var ofPool: WitnessProof?
+    /// Whether the host wants a reading for another purpose.
+    var isAsked = false
     private var trial = WitnessTrial()
     private var hasToken: Bool
     /// Nobody has identified from `since` until just before `askedAt`.
@@ -78,7 +80,7 @@ struct Witness: Sendable {
 
     /// Asks Discord if that is due. Call it last, since it learns of starts and turns from the outbox.
     mutating func advance(_ processes: [ClusterProcess], at now: Instant, _ outbox: inout HostOutbox) {
-        guard ofPool != nil, hasToken else { return }
+        guard ofPool != nil || isAsked, hasToken else { return }
         for effect in outbox.effects {
             if case .start = effect { trial.onStart(at: now) }
             if case .tell(let id, .turn(let shard)) = effect { trial.onTurn((id, shard), at: now) }
@@ -96,8 +98,10 @@ struct Witness: Sendable {
         let isNeeded = isTrusted && overdue.contains { calm?.since ?? now <= $0.grant.end }
         neededSince = isNeeded ? neededSince ?? now : nil
         log(overdue, at: now, &outbox)
-        guard askedAt == nil, now >= notBefore, isNeeded || trial.wantsReading(at: now) else { return }
-        askedAt = now
+        guard askedAt == nil, now >= notBefore, isNeeded || isAsked || trial.wantsReading(at: now) else {
+            return
+        }
+        (askedAt, isAsked) = (now, false)
         outbox.effects.append(.count)
     }
 

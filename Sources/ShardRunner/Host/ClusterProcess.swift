@@ -12,8 +12,14 @@ struct ClusterProcess: Sendable {
     var program: HostedProgram
     /// Whether it has been up for a minute, which ends a row of failures.
     var hasRunWell = false
+    /// Whether its program has logged in as another bot than the pool's.
+    var isOtherBot = false
+    /// What its program has printed before its end.
+    var lastLines = ""
     /// Whether it is up, and nothing is about to change.
-    var isSteady: Bool { isUp && !program.runner.held.contains(where: \.isAskedToSwitch) }
+    var isSteady: Bool {
+        isUp && !program.runner.isStopping && !program.runner.held.contains(where: \.isAskedToSwitch)
+    }
     /// Whether its program runs, or is about to.
     var takesRoom: Bool { program.runner.outcome == nil }
     private var told: (state: HostedCluster.State, since: Instant, hasFigures: Bool)?
@@ -52,6 +58,7 @@ struct ClusterProcess: Sendable {
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
         cluster.witness =
             (state == .up || isMute) && program.runner.held.first?.hasGate != true ? .noGate : proof
+        (cluster.version, cluster.bot) = (program.metrics == nil ? "" : program.version, program.bot)
         if isChange || now >= due.figures {
             cluster.figures = ProgramMetrics.heartbeat(as: identity, program.metrics, program.runner, at: now)
             due.figures = isChange ? due.state : now.nextMultiple(of: period)

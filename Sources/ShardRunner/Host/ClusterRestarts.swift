@@ -6,7 +6,8 @@ struct ClusterRestarts: Sendable {
         var shards: [Int]
         /// Of its last process. The next one gets the same, and so the same port.
         var index: Int
-        var starts: Int
+        /// All of its failures at this host.
+        var crashes: Int
         /// In a row, without a minute of being up.
         var failures = 0
         var notBefore = Instant.zero
@@ -27,9 +28,9 @@ struct ClusterRestarts: Sendable {
     private static let memory = Instant.Span.seconds(600)
 
     private var records: [String: Record] = [:]
-    private let restartsAlways: Bool
+    var policy: RestartPolicy
 
-    init(restartsAlways: Bool) { self.restartsAlways = restartsAlways }
+    init(restartsAlways: Bool) { policy = RestartPolicy(isAlways: restartsAlways, hasRun: false) }
 
     subscript(identity: String) -> Record? { records[identity] }
 
@@ -49,28 +50,26 @@ struct ClusterRestarts: Sendable {
     ) -> Verdict {
         let (program, former) = (process.program, records[process.identity])
         var record = Record(
-            shards: process.shards, index: program.index, starts: program.starts, notBefore: now)
+            shards: process.shards, index: program.index, crashes: program.crashes, notBefore: now)
         record.wasSilent =
-            program.starts > former?.starts ?? 0 ? !program.hasSaidHello : former?.wasSilent == true
+            program.starts > 0 ? !program.hasSaidHello : former?.wasSilent == true
         if let former, !process.hasRunWell, now - former.notBefore < Self.memory {
             record.failures = former.failures
         }
         defer { records[process.identity] = record }
         switch program.runner.outcome {
+        case .lost where process.isOtherBot:
+            if !policy.hasRun { return .giveUp(1) }
+            record.notBefore = now + .seconds(RestartPolicy.pauseSeconds(after: .max))
         case .lost, nil: break
         case .lostOffline: (record.notBefore, record.isMute) = (now + Runner.spareHeadStart, process.isMute)
         case .exited(let code, let span):
-            let isWanted = code == 0 && restartsAlways
-            guard isWanted || program.runner.isFailure(code) else {
-                return code == 0 ? .finished : .giveUp(code)
-            }
+            guard program.runner.restarts(after: code) else { return code == 0 ? .finished : .giveUp(code) }
             record.failures += 1
-            if mayGiveUp, code == Runner.notFound { return .giveUp(code) }
-            if mayGiveUp, !isWanted, span <= Runner.minute, record.failures >= Runner.failuresMax {
-                log.logGivingUp(after: record.failures)
+            if mayGiveUp, span <= Runner.minute, policy.givesUp(after: record.failures, code: code, &log) {
                 return .giveUp(code)
             }
-            let seconds = record.failures == 1 ? 0 : Runner.pauseSeconds(after: record.failures)
+            let seconds = record.failures == 1 ? 0 : RestartPolicy.pauseSeconds(after: record.failures)
             record.notBefore = now + .seconds(seconds)
             log.logRestart(after: code, inSeconds: seconds)
         }

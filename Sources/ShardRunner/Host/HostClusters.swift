@@ -25,6 +25,8 @@ struct HostClusters: Sendable {
     private var share: HostShare
     private var intake = ClusterIntake()
     private var restarts: ClusterRestarts
+    private var silentStarts = SilentStarts()
+    private var failures: FailureReports
     private var facts: HostFacts?
     private var fleet: String?
     private var factsDueAt = Instant.zero
@@ -42,6 +44,7 @@ struct HostClusters: Sendable {
     init(_ settings: Host.Settings, _ limit: HostShare.Limit, run: UInt64) {
         (self.settings, fleet, fallbacks) = (settings, settings.fleet, Fallbacks(settings))
         host = ClusterClaim.host(instance: settings.instance, run: run)
+        failures = FailureReports(run: run)
         share = HostShare(limit, shardsEach: settings.runner.shardsMax)
         restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
     }
@@ -53,6 +56,7 @@ struct HostClusters: Sendable {
         switch event {
         case .counted(let reading):
             fallbacks.witness.take(reading, at: now)
+            silentStarts.take(reading)
             fallthrough
         case .tick: for place in processes.indices { hand(.tick, to: place, at: now, &outbox) }
         case .end: end(code: 0, at: now, &outbox)
@@ -64,6 +68,13 @@ struct HostClusters: Sendable {
             }
             if let place = place(of: id) { hand(input, to: place, at: now, &outbox) }
             if case .messages = input, !fallbacks.keeper.isAlone { return }
+        case .launched(let id, let version, let bot):
+            guard let place = place(of: id) else { return }
+            processes[place].program.version = version
+            return processes[place].program.bot = bot
+        case .lastLines(let id, let text):
+            if let place = place(of: id) { processes[place].lastLines = text }
+            return
         case .usage(let id, let usage):
             if let place = place(of: id) { processes[place].program.metrics?.measure(usage, at: now) }
             return
@@ -74,6 +85,10 @@ struct HostClusters: Sendable {
                 processes[place].program.runner.beatNow()
             }
             if let news { take(news, &outbox) }
+            if phase == .running, lastID == Self.own, let text = objection(toBot: settings.bot) {
+                outbox.effects.append(.log(.error, text))
+                end(code: 1, at: now, &outbox)
+            }
             for reply in replies { take(reply, at: now, &outbox) }
         }
         advance(at: now, &outbox)
@@ -103,6 +118,9 @@ struct HostClusters: Sendable {
         intake.grantsClusters = facts.grantsClusters
         hasAdapter = hasAdapter || facts.hasAdapter
         share.take(facts)
+        silentStarts.take(facts)
+        failures.take(news)
+        restarts.policy.isProven = restarts.policy.isProven || facts.hasProof
         if facts.isConnected { restarts.onPoolConnected() }
         guard !exchange(&hasToldName, with: true) else { return }
         (outbox.pending.message.startedAs, outbox.wantsFacts) = (settings.name, true)
@@ -160,6 +178,7 @@ struct HostClusters: Sendable {
                 NodeCall(
                     id: .init(process: Self.own, request: id), request: request, sender: sender, madeAt: now))
         }
+        failures.send(at: now, &outbox)
         outbox.pending.message.looks = share.doubtsSize
         if now >= factsDueAt, share.doubtsSize || !intake.grantsClusters {
             (outbox.wantsFacts, factsDueAt) = (true, now.nextMultiple(of: .seconds(1)))
@@ -229,7 +248,8 @@ struct HostClusters: Sendable {
         let index = ([record?.index ?? 0] + (0...taken.count)).first { !taken.contains($0) } ?? 0
         lastID += 1
         var program = HostedProgram(
-            lastID, runner, cluster: identity, index: index, starts: record?.starts ?? 0, settings, host: host
+            lastID, runner, cluster: identity, index: index, crashes: record?.crashes ?? 0, settings,
+            host: host
         )
         program.fleet = fleet
         processes.append(ClusterProcess(identity, shards: shards, program))
@@ -241,12 +261,25 @@ struct HostClusters: Sendable {
     ) {
         let tookRoom = processes[place].takesRoom
         if tookRoom, processes[place].program.metrics == nil {
+            let record = restarts[processes[place].identity]
             // An adapter asks for each turn, so its program needs none to start. A new version may lack the adapter.
             processes[place].program.runner.mayStartEarly =
-                hasAdapter && restarts[processes[place].identity]?.wasSilent != true
+                hasAdapter && (record?.wasSilent != true || record?.isMute != true && silentStarts.areAllowed)
         }
         fallbacks.prepare(&processes[place].program, at: now)
         processes[place].program.handle(input, at: now, &outbox)
+        if processes[place].program.runner.hasRun {
+            restarts.policy.hasRun = true
+        } else if tookRoom {
+            checkBot(of: place, at: now, &outbox)
+        }
+        if case .exited(let code) = input {
+            failures.onExit(of: processes[place], code: code, at: now)
+            if processes[place].program.runner.mayStartEarly, !processes[place].program.hasSaidHello {
+                silentStarts.onSilentEnd(shards: processes[place].shards.count)
+                fallbacks.witness.isAsked = true
+            }
+        }
         hasAdapter = hasAdapter || processes[place].program.hasSaidHello
         hasReports = hasReports || processes[place].program.runner.run?.health?.hasNotified == true
         processes[place].report(
@@ -260,9 +293,32 @@ struct HostClusters: Sendable {
         if tookRoom, !processes[place].takesRoom, phase == .running { onEnd(of: place, at: now, &outbox) }
     }
 
+    /// Why this bot may not have the pool's shards; nil if it may.
+    private func objection(toBot bot: UInt64) -> String? {
+        guard let owner = facts?.bot, owner != 0, bot != 0, bot != owner else { return nil }
+        return """
+            The token is that of bot \(bot), but these shards belong to bot \(owner). Check the token, or give this bot an \
+            application of its own on the nodes. To replace the other bot, stop it, and run `member-agent forget-cluster` for its clusters.
+            """
+    }
+
+    private mutating func checkBot(of place: Int, at now: Instant, _ outbox: inout HostOutbox) {
+        guard !processes[place].isOtherBot, let text = objection(toBot: processes[place].program.bot) else {
+            return
+        }
+        processes[place].isOtherBot = true
+        processes[place].program.carryOut([.log(.error, text)], at: now, &outbox)
+        processes[place].program.runner.dismiss()
+        processes[place].program.handle(.tick, at: now, &outbox)
+    }
+
     private mutating func onEnd(of place: Int, at now: Instant, _ outbox: inout HostOutbox) {
         var log = RunnerOutbox()
-        let mayGiveUp = !processes.contains { now - ($0.program.metrics?.startedAt ?? now) > Runner.minute }
+        // Another cluster runs well, or has not failed yet.
+        let mayGiveUp = !processes.contains {
+            now - ($0.program.metrics?.startedAt ?? now) > Runner.minute
+                || $0.program.metrics != nil && $0.program.crashes == 0
+        }
         let verdict = restarts.onEnd(of: processes[place], mayGiveUp: mayGiveUp, at: now, &log)
         if verdict == .finished {
             finished.insert(processes[place].program.index)

@@ -42,6 +42,10 @@ extension Host {
         case signal(Int32)
         case program(ProcessID, Runner.Input)
         case usage(ProcessID, ProcessTable.Usage)
+        /// Precedes `Runner.Input.started`, with the values of its `ProgramSpec`.
+        case launched(ProcessID, version: String, bot: UInt64)
+        /// Precedes `Runner.Input.exited`.
+        case lastLines(ProcessID, String)
         /// Follows each `ask`, `exchange` and `report` exactly once, with a reply for each call.
         case replies([NodeReply], NodeNews?)
         /// Follows each `count` exactly once.
@@ -60,6 +64,8 @@ extension Host {
         case start(ProcessID, Launch)
         /// Move the end of a running program.
         case allow(ProcessID, until: Instant)
+        /// Send it SIGTERM now. Its end can still be moved.
+        case terminate(ProcessID)
         case signal(ProcessID, Int32)
         case tell(ProcessID, ChannelNews)
         case tie(ProcessID, lifelines: [String])

@@ -9,8 +9,12 @@ struct HostedProgram: Sendable {
     var fleet: String?
     /// nil while no program runs.
     var metrics: ProgramMetrics?
-    /// Of its cluster on this host.
-    private(set) var starts: Int
+    private(set) var starts = 0
+    /// The failures of its cluster on this host.
+    private(set) var crashes: Int
+    /// `HostedCluster.version` and `bot`, of its last program.
+    var version = ""
+    var bot: UInt64 = 0
     private(set) var hasSaidHello = false
     /// nil without `--processes`.
     private let cluster: String?
@@ -23,10 +27,10 @@ struct HostedProgram: Sendable {
     var common = SessionReport()
 
     init(
-        _ id: Host.ProcessID, _ runner: Runner, cluster: String?, index: Int = 0, starts: Int = 0,
+        _ id: Host.ProcessID, _ runner: Runner, cluster: String?, index: Int = 0, crashes: Int = 0,
         _ settings: Host.Settings, host: UInt64
     ) {
-        (self.id, self.runner, self.cluster, self.index, self.starts) = (id, runner, cluster, index, starts)
+        (self.id, self.runner, self.cluster, self.index, self.crashes) = (id, runner, cluster, index, crashes)
         (self.host, restLimit, fleet) = (host, settings.restLimit, settings.fleet)
         (sender.cluster, sender.instance) = (
             cluster ?? settings.name, cluster == nil ? settings.instance : nil
@@ -50,10 +54,12 @@ struct HostedProgram: Sendable {
         if case .messages(let messages) = input {
             for message in messages {
                 if case .hello = message { hasSaidHello = true }
+                if case .bot(let id) = message { bot = id }
                 if case .figures(let figures) = message { metrics?.take(figures) }
             }
         }
         carryOut(runner.handle(input, at: now), at: now, &outbox)
+        if case .exited = input, runner.failure?.wasStandby == false { crashes += 1 }
     }
 
     mutating func carryOut(_ actions: [Runner.Action], at now: Instant, _ outbox: inout HostOutbox) {
@@ -61,12 +67,13 @@ struct HostedProgram: Sendable {
             switch action {
             case .ask(let number, let request): outbox.ask(call(number, request, at: now))
             case .start(let grants, let patience, let until):
-                (metrics, starts) = (ProgramMetrics(on: grants, restarts: starts, at: now), starts + 1)
+                (metrics, starts) = (ProgramMetrics(on: grants, restarts: crashes, at: now), starts + 1)
                 let launch = Host.Launch(
                     cluster: cluster, fleet: fleet, index: index, grants: grants, patience: patience,
                     until: until)
                 outbox.effects.append(.start(id, launch))
             case .allow(let end): outbox.effects.append(.allow(id, until: end))
+            case .terminate: outbox.effects.append(.terminate(id))
             case .signal(let number): outbox.effects.append(.signal(id, number))
             case .tell(let news): outbox.effects.append(.tell(id, news))
             case .cutLifelines:
@@ -82,7 +89,7 @@ struct HostedProgram: Sendable {
 
     private func call(_ number: RequestID, _ request: NodeRequest, at now: Instant) -> NodeCall {
         var (sender, report) = (sender, common)
-        sender.hasCrashed = runner.hasCrashed
+        (sender.hasCrashed, report.isStopping) = (runner.hasCrashed, runner.isStopping && cluster != nil)
         if case .beat(let session, let health, _, let gate) = request {
             (report.gateway, report.hasGate, report.loadingGuilds) = (
                 health?.reported, gate.hasGate, gate.loadingGuilds

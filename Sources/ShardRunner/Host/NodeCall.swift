@@ -67,6 +67,8 @@ package struct NodeNews: Sendable {
 
     var facts: HostFacts
     var origin: Origin
+    /// The serials of the failures that it has taken.
+    var failures: [UInt64] = []
 
     package init(_ facts: HostFacts, from origin: Origin = .named) {
         (self.facts, self.origin) = (facts, origin)
@@ -99,7 +101,9 @@ package struct NodeExchange: Sendable {
                 isHostDrained: isLocal && reply.facts.isDrained && call.request.isClaim)
             return NodeReply(to: call, answer, lifelines: item.lifelines)
         }
-        return .replies(replies, NodeNews(reply.facts, from: peer != nil ? .peer : isOwn ? .own : .named))
+        var news = NodeNews(reply.facts, from: peer != nil ? .peer : isOwn ? .own : .named)
+        news.failures = message.failures.map(\.serial)
+        return .replies(replies, news)
     }
 
     package func event(for refusal: ShardRefusal) -> Host.Event {

@@ -23,6 +23,7 @@ package final class GuardedProgram {
     /// Whether the guard was killed. Then it has left its program behind.
     private var isOrphaned = false
     private let children: ChildProcesses
+    let tail = OutputTail()
 
     /// - Parameters:
     ///   - command: the program and its arguments.
@@ -38,7 +39,9 @@ package final class GuardedProgram {
         defer { for descriptor in output { close(descriptor) } }
         do throws(Errno) {
             if let name {
-                for target: Int32 in [1, 2] { output.append(try NamedOutput.pipe(named: name, to: target)) }
+                for target: Int32 in [1, 2] {
+                    output.append(try NamedOutput.pipe(named: name, to: target, tail: tail))
+                }
             }
             let (own, other) = try GuardSocket.makePair()
             defer { GuardSocket.end(other) }
@@ -65,6 +68,8 @@ package final class GuardedProgram {
         end = new
         GuardSocket.send(end.nanoseconds, to: socket)
     }
+
+    func terminate() { GuardSocket.send(ProgramGuard.terminate, to: socket) }
 
     package func send(_ signal: Int32) {
         if let program { _ = kill(program, signal) }

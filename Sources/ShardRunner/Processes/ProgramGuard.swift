@@ -19,12 +19,16 @@ import SystemPackage
 package struct ProgramGuard {
     /// The first argument of the process, which `ps -f` shows. `pkill member-agent` does not end it.
     package static let name = "rollcall-guard"
+    /// Instead of a time: send SIGTERM now.
+    static let terminate: UInt64 = 0
 
     /// Also the number of its process group.
     private let program: pid_t
     /// How long the program has to end after SIGTERM.
     private let patience: Instant.Span
     private var end: Instant
+    /// Whether its time has run short, so that `end` is final.
+    private var isOverdue = false
     private var isToldToEnd = false
     private var exitCode: Int32?
     private var firstKillAt: Instant?
@@ -87,30 +91,36 @@ package struct ProgramGuard {
                 // Processes that the program has started and left behind end with it.
                 let hasLeftovers = process == 0 || kill(-program, 0) == 0
                 guard hasLeftovers else { return exitCode }
-                end = min(end, now + patience)
+                // At a planned stop, a wrapper such as `npm` may end long before the bot.
+                if !isToldToEnd { end = min(end, now + patience) }
             }
             if now >= end {
                 ProcessTree.end(group: program, below: getpid())
                 // Some processes cannot be killed. The wait for them counts from the kill, because the guard may wake late.
                 if let exitCode, let firstKillAt, now - firstKillAt >= .milliseconds(300) { return exitCode }
                 firstKillAt = firstKillAt ?? now
-            } else if !isToldToEnd, end - now <= patience {
-                kill(-program, SIGTERM)
-                isToldToEnd = true
+            } else if end - now <= patience {
+                isOverdue = true
+                tellToEnd()
             }
             listen(at: now)
         }
     }
 
+    private mutating func tellToEnd() {
+        if !exchange(&isToldToEnd, with: true) { kill(-program, SIGTERM) }
+    }
+
     private mutating func listen(at now: Instant) {
-        let next = end - now - (isToldToEnd ? .zero : patience)
+        let next = end - now - (isOverdue ? .zero : patience)
         let milliseconds = min(max(next.nanoseconds / 1_000_000 + 1, 10), 500)
         guard GuardSocket.wait(for: socket ?? -1, milliseconds: Int32(milliseconds)), let socket else {
             return
         }
         if let message = GuardSocket.receive(from: socket) {
+            guard message != Self.terminate else { return tellToEnd() }
             let new = Instant(nanoseconds: message)
-            end = isToldToEnd ? min(end, new) : new
+            end = isOverdue ? min(end, new) : new
         } else {
             // The same bot may be started anew, and get its shard at once.
             self.socket = nil

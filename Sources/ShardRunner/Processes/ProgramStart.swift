@@ -15,6 +15,8 @@ import SystemPackage
 package enum ProgramStart {
     /// The first argument of the process until it is the program.
     package static let name = "rollcall-start"
+    /// Names the working directory. The program does not get this variable.
+    static let directoryVariable = "ROLLCALL_START_IN"
 
     /// Becomes the program.
     /// - Parameter arguments: the process id of the guard, and the command.
@@ -23,6 +25,13 @@ package enum ProgramStart {
         cprocess_die_with_parent()
         // The guard may have been killed before.
         guard let guardian = arguments.first, "\(getppid())" == guardian else { return 1 }
+        if let directory = getenv(directoryVariable).map({ String(cString: $0) }) {
+            guard chdir(directory) == 0 else {
+                throw StartError(text: "Cannot enter \(directory): \(Errno.last).", exitCode: 127)
+            }
+            setenv("PWD", directory, 1)
+            unsetenv(directoryVariable)
+        }
         let command = arguments.dropFirst()
         var copies = command.map { strdup($0) } + [nil]
         execvp(command.first ?? "", &copies)

@@ -30,6 +30,11 @@ package struct ServiceManager {
     /// A spare, which waits for a shard, is as ready as it can be.
     package func tell(_ status: String) { send("READY=1\nSTATUS=\(status)\n") }
 
+    /// Asks for this much time before SIGKILL.
+    func onStop(within span: Instant.Span) {
+        send("STOPPING=1\nEXTEND_TIMEOUT_USEC=\(span.nanoseconds / 1_000)\n")
+    }
+
     /// Call it from the loop that sends the beats. A program that hangs is a matter for `exec`, not for systemd.
     package mutating func feedWatchdog(at now: Instant) {
         guard let period, now - fedAt >= period else { return }

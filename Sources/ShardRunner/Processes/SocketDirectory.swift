@@ -1,3 +1,4 @@
+import FoundationEssentials
 import GossipRuntime
 import SystemPackage
 
@@ -17,6 +18,38 @@ package final class SocketDirectory {
     private let path: String
     private let lock: Int32
     private var sockets: [String] = []
+
+    /// Creates it where the system does not clean up, if there is such a place.
+    static func make(_ environment: [String: String]) -> SocketDirectory? {
+        let runtime = environment["RUNTIME_DIRECTORY"].map { String($0.prefix { $0 != ":" }) }
+        let state = environment["XDG_STATE_HOME"] ?? environment["HOME"].map { $0 + "/.local/state" }
+        for case let base? in ["/run", runtime, state] where base.hasPrefix("/") {
+            let parent = base + "/rollcall-sockets"
+            try? FileManager.default.createDirectory(atPath: base, withIntermediateDirectories: true)
+            if mkdir(parent, 0o711) == 0 { chmod(parent, 0o711) }
+            sweep(parent)
+            if let directory = SocketDirectory(in: parent) { return directory }
+        }
+        // A container with a read-only root still has `/dev/shm`.
+        for parent in [environment["TMPDIR"] ?? "", "/tmp", "/dev/shm"] where parent.hasPrefix("/") {
+            if let directory = SocketDirectory(in: parent) { return directory }
+        }
+        return nil
+    }
+
+    /// Removes what a killed `exec` has left. A directory is opened to others only after it is locked.
+    private static func sweep(_ parent: String) {
+        for name in (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []
+        where name.hasPrefix("rollcall-") {
+            var file = stat()
+            let lock = open("\(parent)/\(name)", O_RDONLY | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW)
+            guard lock >= 0 else { continue }
+            if fstat(lock, &file) == 0, file.st_mode & 0o777 == 0o711, flock(lock, LOCK_EX | LOCK_NB) == 0 {
+                try? FileManager.default.removeItem(atPath: "\(parent)/\(name)")
+            }
+            close(lock)
+        }
+    }
 
     /// Creates it below `parent`.
     /// - Returns: nil if that is not possible, or if the path of a socket would be too long.

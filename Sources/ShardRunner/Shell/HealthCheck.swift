@@ -80,7 +80,10 @@ package final class HealthCheck {
             }
             return .requesting(pending)
         case .command(let command):
-            let arguments = ["sh", "-c", "exec </dev/null >/dev/null; " + command]
+            let arguments = [
+                "sh", "-c",
+                #"exec </dev/null >/dev/null; cd -- "${\#(ProgramStart.directoryVariable):-.}"; "# + command,
+            ]
             guard let process = try? ProcessStart.spawn("/bin/sh", arguments, environment) else {
                 return .finished(.failed(closeCode: nil))
             }

@@ -3,6 +3,7 @@ import GossipRuntime
 
 /// The processes of one run of the program, with its channel, its `NOTIFY_SOCKET` and its health check.
 final class RunningProgram {
+    let spec: ProgramSpec
     let program: GuardedProgram
     let channel: ChannelSocket?
     private let directory: SocketDirectory?
@@ -11,12 +12,15 @@ final class RunningProgram {
     private let node: any NodeLink
     /// Whether the guard has closed its socket, so that its exit is about to be seen.
     private var isEnding = false
+    private var exitedAt: Instant?
     /// The newest ones. A program needs one at a time.
     private var relays: [(node: String, relay: AnyObject)] = []
 
     /// How many ticks' worth of lines are still read after the exit. The last one may have a close code.
     private static let lastReads = 10
     private static let relaysMax = 8
+    /// How long an exit waits for the last lines of output.
+    private static let outputPatience = Instant.Span.milliseconds(200)
 
     var canNotify: Bool { socket != nil }
 
@@ -29,14 +33,9 @@ final class RunningProgram {
         _ launch: Host.Launch, named name: ProcessName, _ plan: any ExecPlan, watchdog: Instant.Span,
         lifelines: Lifelines, among children: ChildProcesses
     ) throws(Failure) {
-        let spec = try plan.program(for: launch, named: name)
+        spec = try plan.program(for: launch, named: name)
         var environment = spec.environment
-        var directory: SocketDirectory?
-        // A container with a read-only root still has `/dev/shm`.
-        for parent in [environment["TMPDIR"] ?? "", "/tmp", "/dev/shm"]
-        where directory == nil && parent.hasPrefix("/") {
-            directory = SocketDirectory(in: parent)
-        }
+        let directory = SocketDirectory.make(plan.environment)
         (self.directory, node) = (directory, plan.node)
         socket = directory.flatMap { try? NotifySocket(in: $0) }
         channel = directory.flatMap { ChannelSocket(in: $0) }
@@ -44,7 +43,9 @@ final class RunningProgram {
         environment[ChannelSocket.variable] = channel?.path
         environment["WATCHDOG_USEC"] = socket == nil ? nil : "\(watchdog.nanoseconds / 1_000)"
         environment["WATCHDOG_PID"] = nil
-        check = plan.check.map { HealthCheck($0, timeout: watchdog, environment: environment) }
+        environment[ProgramStart.directoryVariable] = spec.directory
+        check = plan.check.map { [environment] in HealthCheck($0, timeout: watchdog, environment: environment)
+        }
         program = try GuardedProgram(
             spec.command, environment, patience: launch.patience, until: launch.until, lifelines: lifelines,
             name: launch.cluster, among: children)
@@ -54,7 +55,10 @@ final class RunningProgram {
     /// - Parameter ready: the descriptors with input.
     func poll(_ exits: [ChildProcesses.Exit], ready: [Int32], at now: Instant) -> [Runner.Input] {
         isEnding = isEnding || program.hasStarted && ready.contains(program.socket)
-        let code = program.poll(exits)
+        var code = program.poll(exits)
+        if code != nil, !program.tail.isComplete, now - (exitedAt ?? now) < Self.outputPatience {
+            (code, exitedAt, isEnding, patience) = (nil, exitedAt ?? now, true, .zero)
+        }
         for exit in exits { check?.onChildExit(exit.process, code: exit.code) }
         // Calls come to the node at which the program's shards beat.
         if !relays.isEmpty { relays.removeAll { [chosen = node.chosenAddress] in $0.node != chosen } }

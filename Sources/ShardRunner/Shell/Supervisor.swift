@@ -4,6 +4,12 @@ import GossipRuntime
 import Logging
 import UnixSignals
 
+#if canImport(Glibc)
+    import Glibc
+#elseif canImport(Musl)
+    import Musl
+#endif
+
 /// Drives a `Host` with the real clock, node, signals and processes. It decides nothing.
 package final class Supervisor {
     private let plan: any ExecPlan
@@ -32,8 +38,10 @@ package final class Supervisor {
         async throws -> Int32
     {
         let inbox = try EventInbox()
+        // Under `nohup`, it is ignored already.
+        let isDetached = signal(SIGHUP, SIG_IGN) != nil
         let signals = await UnixSignalsSequence(
-            trapping: .sigterm, .sigint, .sigquit, .sighup, .sigusr1, .sigusr2)
+            trapping: [.sigterm, .sigint, .sigquit, .sigusr1, .sigusr2] + (isDetached ? [] : [.sighup]))
         Task {
             for await signal in signals {
                 inbox.post([.sigterm, .sigint, .sigquit].contains(signal) ? .end : .signal(signal.rawValue))
@@ -48,7 +56,9 @@ package final class Supervisor {
 
     private init(_ plan: any ExecPlan, _ inbox: EventInbox) {
         (self.plan, self.inbox, names) = (plan, inbox, [plan.name(after: nil)])
-        settings = plan.settings(firstName: names[0])
+        var settings = plan.settings(firstName: names[0])
+        settings.runner.hasTerminal = (0...2).contains { isatty($0) == 1 }
+        self.settings = settings
         host = Host(settings, run: .random(in: 0 ... .max))
         service = ServiceManager(plan.environment)
     }
@@ -106,7 +116,11 @@ package final class Supervisor {
     }
 
     private func handle(_ event: Host.Event) {
-        if case .program(let id, .exited) = event { (programs[id], patience[id]) = (nil, nil) }
+        if case .program(let id, .exited) = event, let ended = programs.removeValue(forKey: id) {
+            patience[id] = nil
+            handle(.lastLines(id, ended.program.tail.text(masking: ended.spec.secrets)))
+        }
+        if case .end = event { service.onStop(within: settings.runner.stopTimeout * 2 + .seconds(10)) }
         for next in host.handle(event, at: Clocks.monotonic()).compactMap(carryOut) { handle(next) }
     }
 
@@ -120,6 +134,7 @@ package final class Supervisor {
         case .count: request { [plan] _ in .counted(await plan.count()) }
         case .start(let id, let launch): return .program(id, start(id, launch))
         case .allow(let id, let end): programs[id]?.program.run(until: end)
+        case .terminate(let id): programs[id]?.program.terminate()
         case .signal(let id, let number): programs[id]?.program.send(number)
         case .tell(let id, let news): programs[id]?.channel?.tellOwner(news)
         case .tie(let id, let offers): for offer in offers { lifelines(of: id)?.tie(offer) }
@@ -158,9 +173,11 @@ package final class Supervisor {
                     "Cannot create NOTIFY_SOCKET for the program. Set TMPDIR to a writable directory.")
             }
             (programs[id], patience[id]) = (program, .zero)
+            handle(.launched(id, version: program.spec.version, bot: program.spec.bot))
             return .started(canNotify: program.canNotify)
         } catch {
             log.error("\(error)")
+            handle(.lastLines(id, String("\(error)".prefix(400))))
             return .exited(1)
         }
     }

@@ -245,7 +245,8 @@ struct Failover: Sendable {
 
     /// Without a recent beat the state may be out of date, as while the bot's node restarts.
     private func mayMove(_ lease: Lease, at now: Instant) -> Bool {
-        fatalCodes[lease.session.shard] == nil && lease.heardAt.map { now - $0 < Self.reportLife } == true
+        fatalCodes[lease.session.shard] == nil && !lease.report.isStopping
+            && lease.heardAt.map { now - $0 < Self.reportLife } == true
     }
 
     /// The wait for its first turn does not count against a bot, unless that turn has failed too, and its node has just lost

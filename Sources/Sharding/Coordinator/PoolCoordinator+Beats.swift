@@ -24,7 +24,7 @@ extension PoolCoordinator {
         changed.insert(session.shard)
         // A renewal tells this bot that nobody else had its shard, which is unknown if grants were lost.
         let isUncertain = lease.isShort && now < grantsFrom && !terms.runsWithoutMajority
-        if isUncertain || lease.leave.map({ $0.until <= now }) == true {
+        if isUncertain || lease.leave.map({ $0.until <= now && !report.isStopping }) == true {
             leases.end(session.shard, deadline: lease.deadline)
             return .notFound
         }

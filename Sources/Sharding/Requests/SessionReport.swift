@@ -28,6 +28,8 @@ package struct SessionReport: Hashable, Sendable {
     package var cluster: UInt64 = 0
     /// Whether its host renews the lease itself while the only voter does not. It follows `cluster`.
     package var isKept = false
+    /// Whether `exec` is stopping the program, and gives the shard back within its `--stop-timeout`.
+    package var isStopping = false
 
     package init() {}
 }

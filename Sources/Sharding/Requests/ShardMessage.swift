@@ -225,7 +225,7 @@ extension ShardQuestion {
             }
             if report.hasReadiness { report.writeReadiness(to: &writer) }
             if report.cluster != 0 { writer.word64(report.cluster) }
-            if report.cluster != 0, report.isKept { writer.byte(1) }
+            if report.cluster != 0 { writer.byte((report.isKept ? 1 : 0) | (report.isStopping ? 2 : 0)) }
         case .claim(let request, let claim):
             writer.byte(10)
             writer.session(request)
@@ -307,7 +307,8 @@ extension ShardQuestion {
             }
             report.readReadiness(from: &reader)
             report.cluster = reader.word64() ?? 0
-            report.isKept = report.cluster != 0 && reader.flag() == true
+            let flags = report.cluster == 0 ? 0 : reader.byte() ?? 0
+            (report.isKept, report.isStopping) = (flags & 1 != 0, flags & 2 != 0)
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }

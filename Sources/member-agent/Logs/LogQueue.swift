@@ -1,5 +1,6 @@
 import Dispatch
 import Logging
+import ShardRunner
 import Synchronization
 
 /// Writes log lines on a thread of its own, so that a reader that hangs blocks nobody else. Lines that find the queue
@@ -75,7 +76,10 @@ enum ProcessLog {
 
     /// Call it once in a process.
     static func start(_ settings: LogSettings) {
-        let lines = LogQueue(write: StandardError.write(line:)) { count in
+        let write: @Sendable (String) -> Bool = { line in
+            NamedOutput.betweenLines { StandardError.write(line: line) }
+        }
+        let lines = LogQueue(write: write) { count in
             Logger(label: "member-agent").warning(
                 "dropped log lines, because the reader of the log did not keep up",
                 metadata: ["count": "\(count)"])

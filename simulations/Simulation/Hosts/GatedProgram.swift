@@ -22,6 +22,8 @@ struct GatedProgram {
         /// After this time it ends by itself.
         var life: UInt64?
         var exitCode: Int32 = 1
+        var version = ""
+        var bot: UInt64 = 1
     }
 
     private struct Shard {
@@ -70,6 +72,8 @@ struct GatedProgram {
     }
 
     var numbers: [Int] { shards.map(\.number) }
+
+    mutating func terminate(at now: UInt64) { terminatedAt = terminatedAt ?? now }
 
     /// What its guard does, and its own end.
     /// - Returns: its exit code; nil while it runs.
@@ -143,7 +147,7 @@ struct GatedProgram {
     mutating func step(at now: UInt64, clock: Instant) -> (messages: [ChannelMessage], handled: [Event]) {
         guard !isHung, now - startedAt >= code.startSpan ?? .max else { return ([], []) }
         if !exchange(&hasSaidHello, with: true) {
-            said += [.hello(hasGate: true)] + shards.map { .identify(shard: $0.number) }
+            said += [.hello(hasGate: true), .bot(code.bot)] + shards.map { .identify(shard: $0.number) }
         }
         if now - aliveAt >= 2_000 { (aliveAt, said) = (now, said + [.alive]) }
         if readyAt == nil, shards.allSatisfy({ $0.connectedAt != nil }) {

@@ -112,6 +112,7 @@ extension ProductWorld {
                     ? .silent : hosted.discord.count.read(at: time, clock: clock)
                 hosted.execs[host].waiting.append(.counted(reading))
             case .start(let id, let launch): start(launch, at: (host, id))
+            case .terminate(let id): hosted[(host, id)]?.terminate(at: time)
             case .allow(let id, let until): hosted[(host, id)]?.until = until
             case .tell(let id, let news):
                 if case .turn(let shard) = news {
@@ -152,6 +153,7 @@ extension ProductWorld {
         if hosted.usesArgus, let fleet = launch.fleet {
             program.argus = mesh.addBot(identity: program.identity, fleet: fleet, home: address.host)
         }
+        hand(.launched(address.id, version: code.version, bot: 0), to: address.host)
         hosted.execs[address.host].programs.append((address.id, program))
         facts.count("starts")
         for shard in program.numbers { hosted.starts[shard, default: 0] += 1 }
