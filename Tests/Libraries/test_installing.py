@@ -1,7 +1,8 @@
-"""The Python package works outside the checkout."""
+"""The Python packages work outside the checkout."""
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 import sys
 
@@ -13,6 +14,19 @@ from planes import ROOT
 def pip(*arguments: object) -> None:
     subprocess.run([sys.executable, "-m", "pip", *map(str, arguments), "--quiet", "--no-index",
                     f"--find-links={ENVIRONMENTS / 'wheels'}"], check=True, timeout=300)
+
+
+@pytest.mark.parametrize(("folder", "package"), [("python", "rollcall_discord"), ("adapters", "rollcall_adapters")])
+def test_a_folder_works_when_copied_alone(tmp_path, folder, package):
+    copy = shutil.copytree(ROOT / "clients" / folder, tmp_path / "copy", symlinks=True)
+    assert not [path for path in (copy / package).rglob("*") if path.is_symlink()]
+    subprocess.run([sys.executable, "-E", "-c", f"import {package}"], cwd=copy, check=True, timeout=60)
+
+
+def test_both_packages_have_the_same_together():
+    original, copy = ({path.name: path.read_text() for path in (ROOT / "clients" / package / "together").rglob("*.py")}
+                      for package in ("adapters/rollcall_adapters", "python/rollcall_discord"))
+    assert original and copy == original, "Edit the files in clients/adapters, and run clients/copy-together."
 
 
 @pytest.mark.long

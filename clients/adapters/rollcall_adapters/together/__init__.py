@@ -1,4 +1,7 @@
-"""What the processes of a bot do together. `rollcall_adapters` and `rollcall_discord` both contain this folder."""
+"""What the processes of a bot do together.
+
+Edit this folder in `rollcall_adapters`. `clients/copy-together` copies it to `rollcall_discord`.
+"""
 
 from .line import CallError, Host, Result
 from .peers import Peers, Totals
