@@ -75,6 +75,7 @@ class Events {
     manager.emit = (name, ...args) => {
       if (name !== "dispatch") return emit(name, ...args);
       const { data: packet, shardId } = args[0];
+      if (packet.t === "READY") this.#program.onBotId(packet.d.user.id);
       if (packet.t === "RATE_LIMITED" && this.#askAgain(packet.d)) return true;
       if (this.#load(packet, shardId)) return emit(name, ...args);
       this.#program.gate.receive(shardId, packet, (isOwn) => {

@@ -63,6 +63,7 @@ function attach(client, options = {}) {
   const login = client.login.bind(client);
   client.login = async (token) => {
     program.open();
+    program.onToken(token ?? client.token);
     if (!reporter) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);

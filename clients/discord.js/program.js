@@ -9,6 +9,7 @@ const { Gate } = require("./gate.js");
 class Program extends EventEmitter {
   #env = { ...process.env };
   #socket;
+  #botId;
   /** @type {Map<number, (until: number) => void>} */
   #waiting = new Map();
 
@@ -55,6 +56,19 @@ class Program extends EventEmitter {
     this.send({ type: "hello", gate: true });
     this.send({ type: "alive" });
     setInterval(() => this.send({ type: "alive" }), Number(this.#env.WATCHDOG_USEC ?? 10e6) / 5000).unref();
+  }
+
+  /** @param {unknown} token Its first part is the bot's id in Base64. */
+  onToken(token) {
+    const part = typeof token === "string" && /^\s*(?:Bot\s*)?([a-z0-9]+)=*\./i.exec(token)?.[1];
+    const id = Buffer.from(part || "", "base64").toString();
+    if (!this.#botId && /^\d{1,20}$/.test(id)) this.onBotId(id);
+  }
+
+  /** @param {string} id */
+  onBotId(id) {
+    if (id !== this.#botId) this.send({ type: "bot", id });
+    this.#botId = id;
   }
 
   /**

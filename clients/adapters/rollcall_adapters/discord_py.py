@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import logging
+import signal
 import sys
 from collections.abc import Callable
 from typing import Any
@@ -13,6 +14,7 @@ from .figures import Cache, Figures
 from .gate import is_muted
 from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
+from .stopping import Stopping
 
 COMMAND_EVENTS = {f"{kind}command_{end}" for kind in ("", "application_", "slash_", "user_", "message_")
                   for end in ("completion", "error")}
@@ -31,6 +33,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     if getattr(bot.before_identify_hook, "__func__", None) is base.before_identify_hook:
         bot.before_identify_hook = _skip_pause
     shards = shards_of(program, _watch_close(bot))
+    _close_on_signal(bot, base, program.stopping)
     _watch_sockets(bot._connection, shards)
     _keep_member_requests(bot._connection, shards)
     _watch_events(bot, shards, program.figures)
@@ -42,8 +45,10 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
     async def reporting_login(*arguments: Any, **options: Any) -> Any:
         program.open()
+        program.on_token(arguments[0] if arguments else options.get("token"))
         try:
-            return await login(*arguments, **options)
+            async with program.stopping.outlasting_close():
+                return await login(*arguments, **options)
         except library.LoginFailure:
             program.on_login_refused()
             raise
@@ -89,6 +94,39 @@ def _watch_close(bot: Any) -> Callable[[], bool]:
 
     bot.http.close, bot.connect = noting_close, connect_until_closed
     return lambda: is_closing or bot.is_closed()
+
+
+def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:
+    run, connect = base.run, bot.connect
+
+    async def close() -> None:
+        if not bot.is_closed():
+            await bot.close()
+
+    async def lasting_connect(**options: Any) -> None:
+        await stopping.wait()
+        async with stopping.outlasting_close():
+            await connect(**options)
+
+    def run_without_handler(self: Any, *arguments: Any, **options: Any) -> Any:
+        """The forks' handler would replace the bot's, and cancel all tasks, which `close()` may need."""
+        loop: Any = self.loop
+        if self is not bot or not isinstance(self.loop, asyncio.AbstractEventLoop):
+            return run(self, *arguments, **options)
+        add_handler = loop.add_signal_handler
+
+        def add_other_handler(sig: int, callback: Any, *rest: Any) -> None:
+            if sig != signal.SIGTERM or loop.is_running():  # Until the loop runs, only the library calls this.
+                add_handler(sig, callback, *rest)
+
+        loop.add_signal_handler = add_other_handler
+        try:
+            return run(self, *arguments, **options)
+        finally:
+            loop.add_signal_handler = add_handler
+
+    base.run, bot.connect = run_without_handler, lasting_connect
+    stopping.close_with(close)
 
 
 def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:

@@ -50,6 +50,7 @@ class Gate:
         self._windows = {shard_id: Window(is_standby) for shard_id in shard_ids}
         self._end = math.inf
         self._lease = (math.inf, math.inf)
+        self._is_revoked = False
         self._guild_times: dict[str | None, int] = {}
         self._offset: tuple[float, float] | None = None
         """Discord's time at the zero of the monotonic clock, and when that was measured."""
@@ -58,7 +59,7 @@ class Gate:
 
     def has_lease(self) -> bool:
         """One clock counts a suspend, and the other cannot be set back."""
-        return time.time() < self._lease[0] and time.monotonic() < self._lease[1]
+        return not self._is_revoked and time.time() < self._lease[0] and time.monotonic() < self._lease[1]
 
     def is_open(self, shard_id: int) -> bool:
         return self._windows[shard_id].begin is not None and self._end == math.inf and self.has_lease()
@@ -66,6 +67,10 @@ class Gate:
     def renew(self, until: float, monotonic: float) -> None:
         self._lease = (until, monotonic)
         self._drain()
+
+    def revoke(self) -> None:
+        """Ends the lease for good. Any thread may call this."""
+        self._is_revoked = True
 
     def begin(self, shard_id: int, at: int) -> None:
         """Without a time, nobody knows which of the held events were handled."""

@@ -54,6 +54,8 @@ class Shard:
 
     def receive(self, name: str, data: Any, deliver: Callable[[], object]) -> None:
         """Takes a gateway event before the library does. `deliver` hands it on."""
+        if name == "READY":
+            self._program.on_bot_id(str(data["user"]["id"]))
         if self.loading.take(name, data):
             deliver()
         else:
@@ -119,6 +121,7 @@ class Shard:
             return
         if (op := command["op"]) == IDENTIFY:
             self._identify = payload
+            self._program.on_token(command["d"].get("token"))  # The bot may have been attached after its login.
         if self._identify is None or op == HEARTBEAT:
             await socket.write(payload)
         elif op not in (IDENTIFY, RESUME):

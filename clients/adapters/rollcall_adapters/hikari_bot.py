@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import logging
+import signal
 from importlib import import_module
 from typing import Any
 
@@ -12,6 +13,7 @@ from .figures import Cache
 from .gate import is_muted
 from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
+from .stopping import Stopping
 
 
 def attach(bot: Any, base: Any, program: Program) -> None:
@@ -45,6 +47,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
         if self is not bot:
             return await start(self, **options)
         program.open()
+        program.on_token(bot._token)
         try:
             return await start(self, **options | {"shard_ids": program.shard_ids, "shard_count": program.shard_count})
         except hikari.UnauthorizedError:
@@ -74,6 +77,34 @@ def attach(bot: Any, base: Any, program: Program) -> None:
         return await send_json(self, data, *arguments, **options)
 
     base.start, shard_class._connect, shard_class._send_json = start_given_shards, reporting_connect, gated_send_json
+    _close_on_signal(bot, base, program.stopping)
+
+
+def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:
+    """hikari's handler would replace the bot's, and a second signal would interrupt `close()`."""
+    async def close() -> None:
+        if bot.is_alive:
+            await bot.close()
+
+    stopping.close_with(close)
+    run, handler = base.run, signal.getsignal(signal.SIGTERM)
+
+    def noting_run(self: Any, *arguments: Any, **options: Any) -> Any:
+        nonlocal handler
+        handler = signal.getsignal(signal.SIGTERM)
+        return run(self, *arguments, **options)
+
+    def lasting(method: Any) -> Any:
+        async def lasting_method(self: Any, **options: Any) -> Any:
+            if self is not bot:
+                return await method(self, **options)
+            if getattr(signal.getsignal(signal.SIGTERM), "__module__", None) == "hikari.internal.signals":
+                signal.signal(signal.SIGTERM, handler)
+            async with stopping.outlasting_close():
+                return await method(self, **options)
+        return lasting_method
+
+    base.run, base.start, base.join = noting_run, lasting(base.start), lasting(base.join)
 
 
 def _gate_events(manager: Any, shards: dict[int, Shard]) -> None:

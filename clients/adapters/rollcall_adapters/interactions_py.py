@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Callable
 from importlib import import_module
 from typing import Any
 
@@ -10,6 +11,7 @@ from .figures import Cache, Figures
 from .gate import is_muted
 from .gateway import Shard, shards_of
 from .program import Program, require_unstarted
+from .stopping import Stopping
 
 STOP_SECONDS = 5
 """The time that the library has to end by itself after `stop()`."""
@@ -26,7 +28,9 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
     shards = shards_of(program, lambda: bot.http.closed)
     _watch_sockets(bot, shards)
-    _fail_when_a_shard_ends(bot, shards)
+    failures: asyncio.Queue[Exception | None] = asyncio.Queue()
+    _fail_when_a_shard_ends(bot, shards, failures)
+    _close_on_signal(bot, program.stopping, end_astart=lambda: failures.put_nowait(None))
     _watch_events(bot, interactions.events, shards, program.figures)
     program.figures.watch(
         lambda: Cache(bot.cache.guild_cache, len(bot.cache.user_cache),
@@ -36,6 +40,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
     async def reporting_login(*arguments: Any, **options: Any) -> None:
         program.open()
+        program.on_token((arguments[0] if arguments else options.get("token")) or bot.token)
         try:
             await login(*arguments, **options)
         except interactions.errors.LoginError:
@@ -45,6 +50,22 @@ def attach(bot: Any, base: Any, program: Program) -> None:
         bot.max_start_concurrency = 1
 
     bot.login = reporting_login
+
+
+def _close_on_signal(bot: Any, stopping: Stopping, end_astart: Callable[[], None]) -> None:
+    astart = bot.astart
+
+    async def stop_once() -> None:
+        stop, bot.stop = bot.stop, stopping.wait  # The library calls it again when its shards have ended.
+        await stop()
+        end_astart()
+
+    async def lasting_astart(*arguments: Any, **options: Any) -> None:
+        async with stopping.outlasting_close():
+            await astart(*arguments, **options)
+
+    bot.astart = lasting_astart
+    stopping.close_with(stop_once)
 
 
 def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figures) -> None:
@@ -93,11 +114,10 @@ def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
     gateway.receive, gateway.dispatch_event = gated_receive, reporting_dispatch_event
 
 
-def _fail_when_a_shard_ends(bot: Any, shards: dict[int, Shard]) -> None:
+def _fail_when_a_shard_ends(bot: Any, shards: dict[int, Shard], failures: asyncio.Queue[Exception | None]) -> None:
     """The library gives a shard up after one failed reconnect. It then runs without it, or exits with 0 and ends `exec`."""
     state = import_module("interactions.api.gateway.state").ConnectionState
     start_shard, astart = state.start, bot.astart
-    failures: asyncio.Queue[Exception | None] = asyncio.Queue()
 
     async def watched_start(self: Any) -> Any:
         if self.client is not bot:

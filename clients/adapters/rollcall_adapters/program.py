@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import base64
 import contextlib
 import json
 import logging
 import math
 import os
+import re
 import socket
 import threading
 import time
@@ -18,6 +20,7 @@ from .answers import watch_answers
 from .figures import Figures
 from .gate import Gate
 from .loading import Loading
+from .stopping import Stopping
 from .together import Peers, RestShare
 
 FIGURES_SECONDS = 5
@@ -36,6 +39,15 @@ class UsageError(RuntimeError):
 def require_unstarted(has_started: object) -> None:
     if has_started:
         raise UsageError("Call attach() before the bot starts.")
+
+
+def bot_id_in(token: object) -> str | None:
+    """The first part of a token is the bot's id in Base64."""
+    if isinstance(token, str) and (match := re.match(r"\s*(?:Bot\s+)?([a-z0-9]+)=*\.", token, re.IGNORECASE)):
+        with contextlib.suppress(ValueError):
+            if re.fullmatch(rb"\d{1,20}", digits := base64.b64decode(match[1] + "==")):
+                return digits.decode()
+    return None
 
 
 class Program:
@@ -65,6 +77,9 @@ class Program:
         self._guilds_left, self._loaded_at = 1, math.inf
         self._rest = RestShare()
         self._told_rest: tuple[int, bool] | None = None
+        self._bot_id: str | None = None
+        # If the signal is not from `exec`, it would take the exit with 0 for the bot's wish to end.
+        self.stopping = Stopping(on_begin=lambda: self.send("terminated"))
 
     def only_shard(self, bot: object) -> int:
         if len(self.shard_ids) > 1:
@@ -88,6 +103,7 @@ class Program:
             watch_answers(lambda: self.send("doubled"))
         if self._watched is not (loop := asyncio.get_running_loop()):
             self._loop = self._watched = loop
+            self.stopping.on_new_loop()
             self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
             self._repeat(FIGURES_SECONDS, self.send_figures)
             self._repeat(LOADING_SECONDS, self._send_loading)
@@ -118,6 +134,8 @@ class Program:
         try:
             if self._socket is not None:
                 self._socket.sendall(json.dumps({"type": kind, **fields}).encode() + b"\n")
+        except BrokenPipeError:
+            pass  # `_listen` reports the end of the channel.
         except OSError as error:
             log.warning("Cannot report to member-agent exec: %s", error)
 
@@ -126,6 +144,15 @@ class Program:
             self.send("figures", **self.figures.take())
         except Exception:  # The library's cache may be half set up, and the bot works without figures.
             log.debug("Cannot read the figures", exc_info=True)
+
+    def on_token(self, token: object) -> None:
+        if self._bot_id is None:
+            self.on_bot_id(bot_id_in(token))
+
+    def on_bot_id(self, bot_id: str | None) -> None:
+        if bot_id is not None and bot_id != self._bot_id:
+            self._bot_id = bot_id
+            self.send("bot", id=bot_id)
 
     def on_login_refused(self) -> None:
         self.send("state", state="disconnected", close_code=AUTHENTICATION_FAILED)
@@ -174,7 +201,7 @@ class Program:
         work()
 
     def _listen(self, lines: Iterable[bytes]) -> None:
-        with contextlib.suppress(OSError):
+        with contextlib.suppress(OSError, ValueError):  # The last line may be cut off.
             for message in map(json.loads, lines):
                 if message["type"] == "turn" and (turns := self._turns.get(message["shard"])):
                     self._in_loop(turns.put_nowait, message["until"] / 1000)
@@ -192,3 +219,7 @@ class Program:
                     self._in_loop(self._rest.set_share, message["share"])
                 elif message["type"] == "error":
                     log.warning("member-agent exec: %s", message["message"])
+        self.gate.revoke()
+        self._in_loop(log.error, "member-agent exec has closed the channel.")
+        self._in_loop(self._peers._notice)
+        self.stopping.on_channel_ended()
