@@ -28,6 +28,8 @@ struct HeldShard: Sendable {
     private static let retryPeriod = Instant.Span.seconds(1)
     /// Limits the beats of a program whose state flaps.
     private static let beatGapMin = Instant.Span.milliseconds(250)
+    /// Events wait for each step of a switch.
+    private static let stepPeriod = Instant.Span.milliseconds(100)
     private static let beatTimeout = Instant.Span.seconds(4)
     /// How long a new coordinator is waited for, to tell it the time of a switch. A standby holds its events for as long.
     private static let switchPatience = Instant.Span.seconds(60)
@@ -56,8 +58,10 @@ struct HeldShard: Sendable {
     private(set) var isSurplus = false
     /// The time of its first event, once it is no standby any more; zero for new events only.
     private(set) var beginsAt: UInt64 = 0
-    /// Whether the last answer said that its standbys are ready.
-    private(set) var isAskedToSwitch = false
+    /// nil unless its adapter switches in steps.
+    var progress: SwitchProgress?
+    /// From the last accepted beat.
+    private(set) var order: Switching.Order?
     private var switched: (from: UInt64, at: Instant)?
     private let place: Int
     private let isShort: Bool
@@ -89,6 +93,22 @@ struct HeldShard: Sendable {
         switch phase {
         case .resting, .beating: phase = .beatIsDue
         default: break
+        }
+    }
+
+    /// Beats at once, and waits for the answer to that beat.
+    mutating func report(_ progress: SwitchProgress?) {
+        (self.progress, order) = (progress, .step(.wait))
+        beatNow()
+    }
+
+    /// Whether the last answer said that its standbys are ready.
+    var isAskedToSwitch: Bool { if case .step(.close) = order { true } else { order == .now } }
+
+    private var isInStep: Bool {
+        switch progress {
+        case .saved, .restoring, .restored: true
+        case .idle, .returned, nil: false
         }
     }
 
@@ -145,7 +165,7 @@ struct HeldShard: Sendable {
         case .beating(id, let sent, let sentAt) where !isLost:
             let isAccepted = takeBeat(answer, &outbox)
             let isHurried =
-                isShort || grant.hold > .zero || grant.isStandby || isAskedToSwitch
+                isShort || grant.hold > .zero || grant.isStandby || order != nil
                 || sent.health.map { $0 != .connected } ?? false
             var pause = isAccepted && !isHurried ? Self.beatPeriod : Self.retryPeriod
             // Its events wait from the switch until it hears of that.
@@ -153,6 +173,7 @@ struct HeldShard: Sendable {
             if pause > (end - now) / 3 {
                 pause = end - now > .seconds(3) ? Self.retryPeriod : Self.beatGapMin
             }
+            if isInStep { pause = Self.stepPeriod }
             phase = .resting(sent: sent, at: sentAt, next: sentAt.nextMultiple(of: pause))
         case .switching(id):
             let isOver = answer == .done || now - (switched?.at ?? .zero) > Self.switchPatience
@@ -172,7 +193,7 @@ struct HeldShard: Sendable {
             return
         }
         var gate = GateReport()
-        (gate.hasGate, gate.loadingGuilds) = (hasGate, loadingGuilds)
+        (gate.hasGate, gate.loadingGuilds, gate.progress) = (hasGate, loadingGuilds, progress)
         gate.standby = grant.isStandby ? .init(shards: grant.shards, place: place) : nil
         let beat = NodeRequest.beat(
             session: grant.session, health, within: min(Self.beatTimeout, end - now), gate)
@@ -181,15 +202,15 @@ struct HeldShard: Sendable {
 
     /// - Returns: whether the beat was accepted.
     private mutating func takeBeat(_ answer: NodeAnswer, _ outbox: inout RunnerOutbox) -> Bool {
-        isAskedToSwitch = false
+        // A program that has saved waits for the next coordinator.
+        order = isInStep ? .step(.wait) : nil
         switch answer {
         case .renewed(let until, let isAskedToLeave, _, let order):
-            grant.end = until
+            (grant.end, self.order) = (until, nil)
             switch order {
             case .at(let time) where grant.isStandby: (grant.isStandby, beginsAt) = (false, time)
             case .now where grant.isStandby: grant.isStandby = false
-            case .now: isAskedToSwitch = true
-            default: break
+            default: self.order = order
             }
             outbox.endTrouble()
             if isAskedToLeave, !isDismissed {

@@ -13,6 +13,7 @@ struct ProgramRun: Sendable {
     var next: IdentifyPermit?
     var turns: ProgramTurns
     private var gate: ProgramGate
+    private var handover: Handover
     /// Whether it was stopped because of its shards.
     private(set) var isStopped = false
     /// Requests a second; nil until the program has said how many it wants.
@@ -29,12 +30,14 @@ struct ProgramRun: Sendable {
     /// Starts the program.
     /// - Parameter permit: its turn, if that has not come yet.
     init(
-        on shards: [Int], of all: inout ProgramShards, awaiting permit: IdentifyPermit? = nil,
+        on shards: [Int], of all: inout ProgramShards, _ settings: Runner.Settings,
+        awaiting permit: IdentifyPermit? = nil,
         at now: Instant,
         _ outbox: inout RunnerOutbox
     ) {
         turns = ProgramTurns(awaiting: permit, at: now)
-        gate = ProgramGate(all[shards], at: now)
+        gate = ProgramGate(all[shards])
+        handover = Handover(of: shards, finishTimeout: settings.finishTimeout)
         for index in shards {
             (all.held[index].hasProgram, all.held[index].hasGate, all.held[index].loadingGuilds) = (
                 true, false, 0
@@ -47,18 +50,22 @@ struct ProgramRun: Sendable {
         outbox.actions.append(.start(all[shards].map(\.grant), patience: patience, until: end))
     }
 
-    var hasSwitched: Bool { gate.lastMoment != nil }
+    var hasSwitched: Bool { handover.lastMoment != nil }
+
+    /// Whether it has been told to close its gate. It is not the leader from then on.
+    var isSwitching: Bool { handover.state != .open }
 
     mutating func take(
         _ message: ChannelMessage, _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
         health?.take(message)
-        gate.take(message, shards, of: &all, at: now, &outbox)
+        gate.take(message, shards, of: &all)
+        handover.take(message, &all, at: now, &outbox)
         switch message {
         case .hello: (isLeader, restShare) = (false, nil)
         case .identify(let shard) where all[shards].contains { $0.grant.shard == shard }: turns.want(shard)
         case .rest(let demand, _): restDemand = demand
-        case .restart where !all[shards].isLost && !all[shards].isDismissed:
+        case .restart where !isEnding && !all[shards].isLost && !all[shards].isDismissed:
             outbox.log(.notice, "The program has asked to be started again.")
             for index in shards { all.held[index].dismiss() }
         default: break
@@ -74,21 +81,25 @@ struct ProgramRun: Sendable {
         _ all: inout ProgramShards, mustEnd: Bool, _ settings: Runner.Settings, at now: Instant,
         _ outbox: inout RunnerOutbox
     ) {
-        if !isStopped, let trouble = gate.trouble(hasNotified: health?.hasNotified == true, at: now) {
+        if !isStopped,
+            let trouble = gate.trouble(hasNotified: health?.hasNotified == true) ?? handover.trouble(at: now)
+        {
             outbox.log(.error, trouble)
             for index in shards { all.held[index].giveUp() }
         }
         isStopped = isStopped || hasSwitched
         if !isStopped { stopIfDue(all, at: now, &outbox) }
-        let mustStop = !isEnding && (isStopped || mustEnd) && now >= gate.lastMoment ?? now
+        let news = handover.advance(&all, mayBegin: !isStopped && !mustEnd, at: now, &outbox)
+        let mustStop = !isEnding && (mustEnd || isStopped && now >= handover.lastMoment ?? now)
         if mustStop { stop = ProgramStop(all[shards], timeout: settings.stopTimeout, at: now) }
-        let new = stop?.end(all[shards], needsLease: gate.lastMoment == nil, at: now) ?? all[shards].end
-        let mustSwitch = !isEnding && gate.beginSwitch(shards, of: &all, at: now)
+        let finishEnd = handover.lastMoment.map { $0 + settings.stopTimeout + patience }
+        let needsLease = !hasSwitched
+        let new = stop?.end(all[shards], needsLease: needsLease, at: now) ?? finishEnd ?? all[shards].end
         // An adapter leads for as long as its gate is open, so it has to resign first.
         if shards.contains(where: { all.held[$0].witnessedUntil > .zero }) { lead(all[shards], &outbox) }
-        gate.advance(all[shards], until: stop?.gateEnd, &outbox)
+        gate.advance(shards, of: &all, until: stop?.gateEnd, &outbox)
         lead(all[shards], &outbox)
-        if mustSwitch { outbox.actions.append(.tell(.switchOver)) }
+        if let news { outbox.actions.append(.tell(news)) }
         if !isEnding, !hasSwitched { turns.poll(all[shards], at: now, &outbox) }
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
         if mustStop { outbox.actions.append(.terminate) }
@@ -99,7 +110,7 @@ struct ProgramRun: Sendable {
     private mutating func lead(_ held: [HeldShard], _ outbox: inout RunnerOutbox) {
         guard let wasLeader = isLeader else { return }
         let leads =
-            !isEnding && !gate.isSwitching
+            !isEnding && !isSwitching
             && held.contains { $0.grant.shard == 0 && !$0.grant.isStandby && $0.witnessedUntil == .zero }
         isLeader = leads
         if leads != wasLeader { outbox.actions.append(.tell(.leader(leads))) }
@@ -142,7 +153,7 @@ struct ProgramRun: Sendable {
                 .warning, "Stopping the program: it has lost a shard, or no beat was accepted for too long")
         }
         if next.map({ all[$0.shards].isLost }) == true { next = nil }
-        if next == nil, !gate.isSwitching, let more = all.settled(at: now), more.count > shards.count {
+        if next == nil, !isSwitching, let more = all.settled(at: now), more.count > shards.count {
             next = IdentifyPermit(
                 for: more, of: all, startsAfter: Int(patience.seconds.rounded(.up)), at: now)
         }

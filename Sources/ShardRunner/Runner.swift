@@ -16,6 +16,8 @@ package struct Runner: Sendable {
         var hasTerminal = false
         /// How long a program has to end at a planned stop.
         package var stopTimeout = Instant.Span.seconds(30)
+        /// How long its running handlers have after a standby has taken over.
+        package var finishTimeout = Instant.Span.seconds(60)
 
         package init(shardsMax: Int, wantsShortLease: Bool, watchdog: Instant.Span, hasHealthCheck: Bool) {
             self.shardsMax = shardsMax
@@ -80,6 +82,8 @@ package struct Runner: Sendable {
     /// If the previous run notified, a run that hangs before its first notification is detected too.
     private var didNotify = false
     private var mustEnd = false
+    /// Until when a standby may take over, once `exec` has got SIGTERM.
+    private(set) var leavesBy: Instant?
     private var signalsPassedOn: Set<Int32> = []
 
     package init(_ settings: Settings) {
@@ -151,13 +155,27 @@ package struct Runner: Sendable {
         take(input, at: now)
         // A grant or a renewal may have come too late to be of use.
         shards.expire(at: now)
+        if let leavesBy, now >= leavesBy || !awaitsStandby { mustEnd = true }
         while let next = step(at: now) { phase = next }
         shards.advance(mayAsk: !mustEnd, at: now, &outbox)
         return exchange(&outbox.actions, with: [])
     }
 
+    private var awaitsStandby: Bool {
+        guard let run else { return false }
+        return run.isSwitching
+            || shards.held.allSatisfy { $0.hasGate && !$0.grant.isStandby && $0.order != nil }
+                && shards.held.contains { $0.health == .connected }
+    }
+
     private mutating func take(_ input: Input, at now: Instant) {
         if case .end = input { mustEnd = true }
+        if case .leave = input, leavesBy == nil {
+            leavesBy = now + settings.stopTimeout
+            for index in shards.held.indices where run?.isSwitching == false {
+                shards.held[index].report(shards.held[index].progress)
+            }
+        }
         if case .answer(let id, let answer) = input { shards.take(answer, to: id, at: now, &outbox) }
         switch (phase, input) {
         case (.awaitingTurn(var permit), .answer(let id, let answer)):
@@ -199,7 +217,7 @@ package struct Runner: Sendable {
         case .signal(let number):
             signalsPassedOn.insert(number)
             outbox.actions.append(.signal(number))
-        case .tick, .exited, .end: break
+        case .tick, .exited, .end, .leave: break
         }
         run.report(to: &shards, &outbox)
     }
@@ -214,7 +232,7 @@ package struct Runner: Sendable {
             if mustEnd { return giveBack(.lost) }
             guard now >= notBefore else { return nil }
             if mayStartEarly || shards.standsBy {
-                return .running(ProgramRun(on: settled, of: &shards, at: now, &outbox))
+                return .running(ProgramRun(on: settled, of: &shards, settings, at: now, &outbox))
             }
             outbox.log(
                 .info, "Got \(shards[settled].names). The program starts when it may identify with Discord.")
@@ -222,11 +240,12 @@ package struct Runner: Sendable {
         case .awaitingTurn(var permit):
             if shards[permit.shards].isLost || mustEnd { return giveBack(.lost) }
             switch permit.poll(at: now, &outbox) {
-            case .valid: return .running(ProgramRun(on: permit.shards, of: &shards, at: now, &outbox))
+            case .valid:
+                return .running(ProgramRun(on: permit.shards, of: &shards, settings, at: now, &outbox))
             case .expired: return .awaitingTurn(IdentifyPermit(for: permit.shards, of: shards, at: now))
             case .waiting where mayStartEarly:
                 return .running(
-                    ProgramRun(on: permit.shards, of: &shards, awaiting: permit, at: now, &outbox))
+                    ProgramRun(on: permit.shards, of: &shards, settings, awaiting: permit, at: now, &outbox))
             case .waiting: phase = .awaitingTurn(permit)
             }
         case .running(var run):
@@ -256,7 +275,7 @@ package struct Runner: Sendable {
         didNotify = run.health?.hasNotified ?? didNotify
         let held = shards[run.shards]
         let broken = held.first { $0.isLost && $0.isOffline && !$0.isDismissed }
-        let isOwnEnd = !run.isStopped && !run.isEnding
+        let isOwnEnd = !run.isStopped && !run.isEnding && !run.hasSwitched
         (failure, isStopping) = (nil, false)
         if isOwnEnd || broken != nil && !run.hasSwitched {
             failure = (
@@ -266,7 +285,7 @@ package struct Runner: Sendable {
         }
         // No shard was harmed. Whoever has asked for the standby reports its failure.
         if run.hasSwitched || held.allSatisfy(\.grant.isStandby) {
-            if !run.isStopped, !mustEnd {
+            if !run.isStopped, !run.hasSwitched, !mustEnd {
                 outbox.log(.error, "The standby ended with \(code) before it took over.")
             }
             return giveBack(.lost)

@@ -36,6 +36,7 @@ package struct GateReport: Hashable, Sendable {
 
     package var hasGate = false
     package var loadingGuilds: UInt32 = 0
+    var progress: SwitchProgress?
     /// nil unless the program stands by on this shard.
     package var standby: Standby?
 
@@ -110,6 +111,8 @@ extension Runner {
         case exited(Int32)
         /// Somebody wants the program and `exec` to end.
         case end
+        /// The same, but a standby at another `exec` may take over first.
+        case leave
         /// A signal for the program.
         case signal(Int32)
     }

@@ -90,7 +90,8 @@ extension HostedCluster {
 }
 
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
-/// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter, 64 connected) | witness 1, 255 for none | peers | machine, listener 8 |
+/// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter, 64 connected,
+/// 128 restarting) | witness 1, 255 for none | peers | machine, listener 8 |
 /// buckets, identifies varint | bot 8`
 extension HostReply {
     package var encoded: [UInt8] {
@@ -106,7 +107,7 @@ extension HostReply {
         }
         let flags = [
             facts.grantsClusters, facts.isDrained, facts.hasProof, facts.hasMajority, facts.isOnlyVoter,
-            facts.hasAdapter, facts.isConnected,
+            facts.hasAdapter, facts.isConnected, facts.isRestarting,
         ]
         writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
         writer.byte(facts.witness?.rawValue ?? .max)
@@ -136,6 +137,7 @@ extension HostReply {
         (facts.hasProof, facts.hasAdapter) = (flags & 4 != 0, flags & 32 != 0)
         (facts.isConnected, facts.bot) = (flags & 64 != 0, reader.word64() ?? 0)
         (facts.hasMajority, facts.isOnlyVoter) = (flags & 8 != 0, flags & 16 != 0)
+        facts.isRestarting = flags & 128 != 0
         (facts.witness, facts.peers) = (WitnessProof(rawValue: witness), peers)
         (facts.machine, facts.listener) = (machine, listener)
         (facts.buckets, facts.identifiesLeft) = (Int(buckets), Int(identifies))

@@ -30,6 +30,8 @@ package struct HostMessage: Hashable, Sendable {
             case .beat(let session, var report):
                 if !offersShortLeases { report.standby?.wantsShortLease = false }
                 report.extra = JSONText.compacted(report.extra, bytesMax: SessionReport.extraBytesMax) ?? []
+                // Both together would not fit a message.
+                if case .saved = report.progress, report.extra.count > 128 { report.extra = [] }
                 return .beat(application, session, report)
             case .disconnect(let session): return .disconnect(application, session)
             case .switchOver(let session, let time): return .switchOver(application, session, from: time)

@@ -20,6 +20,8 @@ package struct HostFacts: Hashable, Sendable {
     package var hasAdapter = false
     /// Whether all clusters of the pool report a connection now.
     package var isConnected = false
+    /// Whether a rolling restart is under way.
+    package var isRestarting = false
     package var hasMajority = true
     /// Whether no other node can give out shards.
     package var isOnlyVoter = false
@@ -76,7 +78,7 @@ package struct HostFacts: Hashable, Sendable {
             picture.nodeNotices.level(of: $0) ?? .current >= Feature.clusters.level
         }
         let (own, voting) = (picture.status.own, picture.status.voting)
-        hasMajority = picture.status.hasMajority
+        (hasMajority, isRestarting) = (picture.status.hasMajority, pool?.restart != nil)
         isOnlyVoter = voting.voters.allSatisfy { $0 == own.id } && voting.quarrel == nil
         if picture.settings.shardTerms.asksWitness, grantsClusters {
             witness = WitnessProof(ofPool: blocks.map(\.witness))

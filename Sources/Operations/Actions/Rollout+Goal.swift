@@ -129,6 +129,10 @@ extension Rollout {
         }
     }
 
+    static func resizeIsUnderWay(_ pool: ShardPool) -> String {
+        "a resize is under way. If it is stuck, turn it back with `member-agent resize \(pool.name) \(pool.resize?.formerShards ?? 0)`"
+    }
+
     static let balanced = "No move to a host with room would spread the shards more evenly"
 
     static func whyNoStandbys(
@@ -182,16 +186,19 @@ extension Rollout {
                 of: shards, mode, size, former: pool.resize?.formerShards, pool.discord, guilds: guilds)
             if let reason = refusal?.reason { throw Refusal(reason) }
         }
-        if goal.kind == .rebalance, pool.resize != nil { throw Refusal("a resize is under way") }
+        if goal.kind == .rebalance, pool.resize != nil { throw Refusal(resizeIsUnderWay(pool)) }
         guard case .restart(_, let shard) = goal else { return [pool] }
         if let shard, shard >= size.shards {
             throw Refusal(isNotFound: true, "the pool has shards 0 to \(size.shards - 1)")
         }
-        guard pool.resize == nil else { throw Refusal("a resize is under way") }
+        guard pool.resize == nil else { throw Refusal(resizeIsUnderWay(pool)) }
         if let other = pool.restart, shard == nil, other.leader != picture.status.own.name {
             throw Refusal("a rolling restart is under way at \(other.leader)")
         }
-        guard pool.sessions.contains(where: { $0.state == .held && (shard == nil || $0.shard == shard) })
+        // Hosts whose clusters are all in back-off count as spares.
+        guard
+            shard == nil && pool.wasUsed && pool.spares > 0
+                || pool.sessions.contains(where: { $0.state == .held && (shard == nil || $0.shard == shard) })
         else {
             throw Refusal(shard.map { "shard \($0) has no bot" } ?? "no shard has a bot")
         }
@@ -218,11 +225,8 @@ extension Rollout {
             return check.release(of: holder, in: pool, emptied: nil)?.reason
         case .restart:
             guard let pool = pools.first else { return nil }
-            // Otherwise each repetition of a failed restart would bring the broken version to a further shard.
-            if let dark = pool.firstDarkShard {
-                return "shard \(dark) is offline: bring it back first, or restart single shards"
-            }
-            if pool.spares == 0, check.picture.hasLostSpares(of: pool.application) {
+            if pool.spares == 0, pool.firstDarkShard == nil, check.picture.hasLostSpares(of: pool.application)
+            {
                 return
                     "the spares have not come back since the last restart: start one first, or restart single shards"
             }
@@ -253,7 +257,7 @@ extension Rollout {
         guard goal.application == nil else { return nil }
         for pool in pools where goal == .evacuate {
             let own = pool.sessions.filter { $0.home == check.own }
-            if pool.resize != nil { return "a resize is under way" }
+            if pool.resize != nil { return resizeIsUnderWay(pool) }
             if let lack = check.spares(for: own, in: pool, emptied: check.own)
                 ?? check.identifies(own.count, in: pool)
             {

@@ -58,6 +58,8 @@ package struct Rollout: Sendable {
     /// The sessions that a restart has to end, and their processes.
     private var outdated: (sessions: [Int: WallTime], processes: Set<UInt32>) = ([:], [])
     private var needsSpare = false
+    /// When a rolling restart that began with a dark shard has last seen one; nil once all have stayed up.
+    private var darkAt: Instant?
     /// Whether standbys take over, by the name of the pool. It is decided and said before the pool's first step.
     private var usesStandbys: [String: Bool] = [:]
     /// Tells its standbys from those of former actions.
@@ -127,14 +129,21 @@ package struct Rollout: Sendable {
         let pools = picture.pools.filter { goal.application == nil || $0.name == goal.application }
         // Without a majority, a drain has nothing to keep running.
         let isMoot = (goal == .drain || goal == .leave) && (!picture.status.hasMajority || options.isForced)
-        let isBlind = pools.contains { goal == .drain ? $0.source == .stale : $0.isUnsettled }
+        let isBlind = pools.contains {
+            goal == .drain || options.isForced && goal.kind == .restart ? $0.source == .stale : $0.isUnsettled
+        }
         if !isMoot, !picture.status.hasMajority || isBlind {
             lack = Lack(awaited: "the coordinator")
+            if picture.status.hasMajority, !pools.contains(where: { $0.source == .stale }) {
+                lack.reason =
+                    "it has not heard every shard. Those of a dead host are free when their leases end"
+                    + (goal.kind == .restart ? ", and --force does not wait" : "")
+            }
             if !picture.status.hasMajority { hostIsBackAt = now + .seconds(6) }
         } else if goal == .evacuate, now < hostIsBackAt {
             lack = Lack(awaited: "this host's processes to report")
-        } else if goal == .evacuate, pools.contains(where: { $0.resize != nil }) {
-            lack = Lack(awaited: "the end of a resize")
+        } else if goal == .evacuate, let pool = pools.first(where: { $0.resize != nil }) {
+            lack = Lack(awaited: "the end of a resize", reason: Self.resizeIsUnderWay(pool))
         } else if goal.movesShards, let former,
             pools.contains(where: { $0.resize != nil || $0.size?.shards != former.size?.shards })
         {
@@ -181,7 +190,7 @@ package struct Rollout: Sendable {
     private mutating func resize(_ pool: ShardPool, _ check: StepCheck, at now: Instant) {
         guard case .resize(_, let shards, let mode) = goal else { return }
         if resizeMode == nil, mode == .live, let reason = check.whyNotLive(pool, to: shards) {
-            if awaitsRoom(reason, at: now) { return }
+            if awaitsRoom(reason, in: pool, at: now) { return }
             if !options.isForced, let obstacle = check.resize(pool, to: shards, .stepwise) {
                 return refuse("\(reason), and \(obstacle)")
             }
@@ -194,7 +203,8 @@ package struct Rollout: Sendable {
         )
     }
 
-    private mutating func awaitsRoom(_ reason: String?, at now: Instant) -> Bool {
+    private mutating func awaitsRoom(_ reason: String?, in pool: ShardPool, at now: Instant) -> Bool {
+        if reason == StandbyPlan.noRoom, pool.health.standbys.isRoomComing { phaseSince = now }
         guard reason == StandbyPlan.noRoom, now - phaseSince < min(Self.roomSpan, options.timeout / 2) else {
             return false
         }
@@ -225,6 +235,10 @@ package struct Rollout: Sendable {
             (former, total, needsSpare) = (pool, chosen.count, shard == nil && pool.spares > 0)
             enter(shard == nil ? .settling : .choosing, at: now)
             announce(.running)
+            guard shard == nil, pool.firstDarkShard != nil else { return }
+            (darkAt, total) = (now, options.isForced ? total : pool.size?.shards ?? total)
+            orders.append(
+                .ask(.release(pool.application, shard: 0, since: WallTime(milliseconds: 0), .restart)))
         }
     }
 
@@ -241,9 +255,17 @@ package struct Rollout: Sendable {
         let targets = pools.flatMap { pool in
             pool.sessions.filter { isTarget($0, own: check.own) }.map { (pool, $0) }
         }
-        if goal == .evacuate { total = done + targets.count } else { done = max(total - targets.count, 0) }
+        if goal == .evacuate {
+            total = done + targets.count
+        } else {
+            let free = darkAt == nil ? 0 : max(total - (pools.first?.sessions.count ?? 0), 0)
+            done = max(total - targets.count - free, 0)
+        }
         let wanted: Int? = if case .restart(_, let shard) = goal { shard } else { nil }
-        guard let (pool, holder) = targets.first(where: { $1.shard == wanted }) ?? targets.first else {
+        let dark = darkAt == nil ? nil : targets.first { !$1.isRunning && $1.state == .held }
+        if dark == nil, let pool = pools.first, awaitsRepair(of: pool, at: now) { return }
+        guard let (pool, holder) = targets.first(where: { $1.shard == wanted }) ?? dark ?? targets.first
+        else {
             if wanted == nil, awaitsDarkShards(in: pools, check) { return }
             guard goal == .evacuate else { return end(.done, "Restarted \(shardCount)") }
             return enter(.voting(isAsked: false, mayStop: nil), at: now)
@@ -262,7 +284,7 @@ package struct Rollout: Sendable {
         if usesStandbys[pool.name] == nil, missing == nil {
             let reason = Self.whyNoStandbys(
                 for: pool.sessions.filter { isTarget($0, own: check.own) }, in: pool, goal, options, check)
-            if awaitsRoom(reason, at: now) { return }
+            if awaitsRoom(reason, in: pool, at: now) { return }
             usesStandbys[pool.name] = reason == nil
             steps.append(Self.manner(reason))
         }
@@ -270,12 +292,15 @@ package struct Rollout: Sendable {
         var order: StandbyOrder?
         if usesStandbys[pool.name] == true, holder.report.hasGate, process.contains(where: \.isRunning) {
             guard let node = check.plan(pool, emptied: emptied).node(for: process) else {
+                if pool.health.standbys.isRoomComing { phaseSince = now }
                 return lack = Lack(awaited: "room for a standby", reason: "--no-standby needs none")
             }
             order = StandbyOrder(serial: serial, node: node)
         } else if usesStandbys[pool.name] == true, holder.report.hasGate {
             let name = pool.name(of: process)
-            if awaitsConnections, now - phaseSince < min(Self.reconnectSpan, options.timeout / 2) {
+            if awaitsConnections, !holder.isRetry,
+                now - phaseSince < min(Self.reconnectSpan, options.timeout / 2)
+            {
                 return lack = Lack(awaited: "\(name) to connect again")
             }
             awaitsConnections = false
@@ -289,12 +314,32 @@ package struct Rollout: Sendable {
         enter(.moving, at: now)
     }
 
+    /// The dark shards have to prove the version. Otherwise each repetition would bring a broken one to a further shard.
+    private mutating func awaitsRepair(of pool: ShardPool, at now: Instant) -> Bool {
+        guard let since = darkAt, !options.isForced else { return false }
+        if let dark = pool.firstDarkShard {
+            (darkAt, isSoaking, lack) = (now, false, Self.darkness(of: dark, in: pool))
+        } else if now - since < options.soak * Self.firstSoakFactor {
+            (isSoaking, lack) = (true, Lack(awaited: "the repaired shards to stay up"))
+        } else {
+            darkAt = nil
+            enter(.choosing, at: now)
+        }
+        return true
+    }
+
+    private static func darkness(of shard: Int, in pool: ShardPool) -> Lack {
+        Lack(
+            awaited: "\(pool.name(of: [shard])) to connect",
+            reason: "`member-agent doctor` says why it is offline, and --force goes on without it")
+    }
+
     /// An action that has moved shards succeeds only when all shards run, whatever has stopped them.
     private mutating func awaitsDarkShards(in pools: [ShardPool], _ check: StepCheck) -> Bool {
         guard hasMoved || done > 0, !options.isForced else { return false }
         for pool in pools where usesStandbys[pool.name] != nil || goal != .evacuate {
             guard let dark = pool.firstDarkShard ?? check.firstUnprovenShard(of: pool) else { continue }
-            lack = Lack(awaited: "\(pool.name(of: [dark])) to connect")
+            lack = Self.darkness(of: dark, in: pool)
             return true
         }
         return false

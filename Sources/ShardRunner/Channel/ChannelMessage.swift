@@ -1,15 +1,22 @@
 import FoundationEssentials
 package import GossipCore
 import Membership
+package import Sharding
 
 /// A line from a program to `exec` (docs/channel.md).
 package enum ChannelMessage: Hashable, Sendable {
     /// The sender claims the shards of the program. With a gate it follows `lease`, `begin` and `switchOver`.
-    case hello(hasGate: Bool = false)
+    case hello(hasGate: Bool = false, hasSteps: Bool = false)
     /// How many guilds its library has yet to load; zero when that is ready.
     case loading(guilds: UInt32)
     /// It handles no events from this time on, in Discord's milliseconds.
     case switched(from: UInt64)
+    /// It has closed its gate for the guilds of one standby's shard, before the first event of this time.
+    case closed(HandledEvents, from: UInt64)
+    case saved
+    case restored(shard: Int)
+    /// No handler runs any more.
+    case finished
     /// The id of the bot that it logs in as.
     case bot(UInt64)
     case identify(shard: Int)
@@ -28,6 +35,11 @@ package enum ChannelMessage: Hashable, Sendable {
     /// A type of a later release.
     case unknown
 
+    private struct Closed: Decodable {
+        var keys: [UInt32]
+        var isPartial: Bool?
+    }
+
     private struct Bot: Decodable {
         var id: String
     }
@@ -40,6 +52,7 @@ package enum ChannelMessage: Hashable, Sendable {
         var demand: UInt32?
         var banned: Bool?
         var gate: Bool?
+        var steps: Bool?
         var guilds: UInt32?
         var from: UInt64?
     }
@@ -59,7 +72,7 @@ package enum ChannelMessage: Hashable, Sendable {
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         guard let fields = try? decoder.decode(Fields.self, from: data) else { return nil }
         switch (fields.type, fields.shard, fields.state) {
-        case ("hello", _, _): self = .hello(hasGate: fields.gate == true)
+        case ("hello", _, _): self = .hello(hasGate: fields.gate == true, hasSteps: fields.steps == true)
         case ("loading", _, _): self = .loading(guilds: fields.guilds ?? 0)
         case ("switched", _, _):
             guard let time = fields.from, (1...PayloadReader.numberMax).contains(time) else { return nil }
@@ -69,10 +82,20 @@ package enum ChannelMessage: Hashable, Sendable {
                 return nil
             }
             self = .bot(id)
+        case ("closed", let shard?, _):
+            guard let time = fields.from, (1...PayloadReader.numberMax).contains(time),
+                let closed = try? decoder.decode(Closed.self, from: data)
+            else { return nil }
+            self = .closed(
+                HandledEvents(shard: shard, keys: closed.keys, isPartial: closed.isPartial == true),
+                from: time)
+        case ("saved", _, _): self = .saved
+        case ("restored", let shard?, _): self = .restored(shard: shard)
+        case ("finished", _, _): self = .finished
         case ("alive", _, _): self = .alive
         case ("doubled", _, _): self = .doubled
         case ("calls", _, _): self = .calls
-        case ("restart", _, _): self = .restart
+        case ("restart", _, _), ("terminated", _, _): self = .restart
         case ("rest", _, _): self = .rest(demand: Int(fields.demand ?? 0), isBanned: fields.banned == true)
         case ("identify", let shard?, _): self = .identify(shard: shard)
         case ("state", let shard, "starting"): self = .state(shard: shard, .starting)
@@ -83,7 +106,7 @@ package enum ChannelMessage: Hashable, Sendable {
             guard let figures = try? decoder.decode(ProgramFigures.self, from: data), figures.isPlausible
             else { return nil }
             self = .figures(figures)
-        case ("identify", _, _), ("state", _, _): return nil
+        case ("identify", _, _), ("state", _, _), ("closed", _, _), ("restored", _, _): return nil
         default: self = .unknown
         }
     }
@@ -100,8 +123,15 @@ package enum ChannelNews: Hashable, Sendable {
     case lease(until: Instant)
     /// The events of this shard are its own from this time on; zero for those that have not come yet.
     case begin(shard: Int, from: UInt64)
-    /// Its standbys are ready.
+    /// Its standbys are ready, and it or they know no steps.
     case switchOver
+    /// Its standbys are ready, under this number of shards. Each can get `limit` keys.
+    case close(shards: Int, limit: Int)
+    case restore(HandledEvents)
+    /// The standbys have failed, so the events that it has kept are its own.
+    case reopen
+    /// They are the standbys'.
+    case finish
 }
 
 /// What a program knows of itself. Counters count from its start, and a figure that it lacks is nil.

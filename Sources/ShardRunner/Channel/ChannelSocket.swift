@@ -1,5 +1,6 @@
 import GossipCore
 import GossipRuntime
+import Sharding
 
 #if canImport(Glibc)
     import Glibc
@@ -107,6 +108,14 @@ package final class ChannelSocket {
             tell(#""type":"lease","until":\#(until),"milliseconds":\#(left)"#, to: index)
         case .begin(let shard, let time):
             tell(#""type":"begin","shard":\#(shard),"from":\#(time)"#, to: index)
+        case .close(let shards, let limit):
+            tell(#""type":"close","shards":\#(shards),"limit":\#(limit)"#, to: index)
+        case .restore(let events):
+            tell(
+                #""type":"restore","shard":\#(events.shard),"keys":\#(events.keys),"is_partial":\#(events.isPartial)"#,
+                to: index)
+        case .reopen: tell(#""type":"reopen""#, to: index)
+        case .finish: tell(#""type":"finish""#, to: index)
         case .switchOver: tell(#""type":"switch""#, to: index)
         }
         flush(&connections[index])
@@ -114,7 +123,7 @@ package final class ChannelSocket {
 
     private func take(_ item: ChannelReader.Item, from index: Int) -> ChannelMessage? {
         switch item {
-        case .message(.hello(let hasGate)) where !connections[index].isOwner:
+        case .message(.hello(let hasGate, let hasSteps)) where !connections[index].isOwner:
             guard !connections.contains(where: \.isOwner) else {
                 refuse(
                     index,
@@ -124,7 +133,7 @@ package final class ChannelSocket {
             }
             connections[index].isOwner = true
             tell(#""type":"welcome""#, to: index)
-            return .hello(hasGate: hasGate)
+            return .hello(hasGate: hasGate, hasSteps: hasSteps)
         case .message(let message) where connections[index].isOwner: return message
         case .message(.calls): (connections[index].isClosed, connections[index].isForCalls) = (true, true)
         case .message: refuse(index, "The first message must be hello.")

@@ -18,7 +18,7 @@ struct ClusterProcess: Sendable {
     var lastLines = ""
     /// Whether it is up, and nothing is about to change.
     var isSteady: Bool {
-        isUp && !program.runner.isStopping && !program.runner.held.contains(where: \.isAskedToSwitch)
+        isUp && !program.runner.isStopping && !program.runner.held.contains { $0.order != nil }
     }
     /// Whether its program runs, or is about to.
     var takesRoom: Bool { program.runner.outcome == nil }
@@ -58,7 +58,10 @@ struct ClusterProcess: Sendable {
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
         cluster.witness =
             (state == .up || isMute) && program.runner.held.first?.hasGate != true ? .noGate : proof
-        (cluster.version, cluster.bot) = (program.metrics == nil ? "" : program.version, program.bot)
+        (cluster.version, cluster.bot) = (
+            program.metrics == nil ? "" : program.spec.version,
+            program.loginID == 0 ? program.spec.bot : program.loginID
+        )
         if isChange || now >= due.figures {
             cluster.figures = ProgramMetrics.heartbeat(as: identity, program.metrics, program.runner, at: now)
             due.figures = isChange ? due.state : now.nextMultiple(of: period)

@@ -39,6 +39,14 @@ struct ClusterRestarts: Sendable {
         for (identity, record) in records where record.isMute { records[identity]?.isMute = false }
     }
 
+    /// An operator's restart may bring a repair.
+    mutating func onRepair() {
+        for identity in records.keys {
+            records[identity]?.failures = 0
+            records[identity]?.notBefore = .zero
+        }
+    }
+
     /// The shards of the clusters that this host does not want now.
     func avoided(at now: Instant) -> [Int] {
         records.values.filter { now < $0.notBefore }.flatMap(\.shards).sorted()

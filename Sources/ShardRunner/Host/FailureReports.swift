@@ -20,7 +20,7 @@ struct FailureReports: Sendable {
         var failure = ProgramFailure(
             serial: serial, identity: process.identity, cause: cause,
             exitCode: UInt8(truncatingIfNeeded: code))
-        (failure.version, failure.output) = (process.program.version, process.lastLines)
+        (failure.version, failure.output) = (process.program.spec.version, process.lastLines)
         failure.wasStandby = runner.held.allSatisfy(\.grant.isStandby)
         if kept.count == Self.keptMax {
             kept.remove(at: kept.firstIndex { $0.failure.identity == failure.identity } ?? 0)

@@ -21,6 +21,8 @@ struct HostClusters: Sendable {
     private var processes: [ClusterProcess] = []
     /// Those that are not `isSteady`.
     private var restless: Set<Host.ProcessID> = []
+    /// Those that have switched or got SIGTERM, and still run.
+    private var ending: Set<Host.ProcessID> = []
     private var lastID = own
     private var share: HostShare
     private var intake = ClusterIntake()
@@ -60,6 +62,7 @@ struct HostClusters: Sendable {
             fallthrough
         case .tick: for place in processes.indices { hand(.tick, to: place, at: now, &outbox) }
         case .end: end(code: 0, at: now, &outbox)
+        case .leave: end(code: 0, by: .leave, at: now, &outbox)
         case .signal(let number):
             for place in processes.indices { hand(.signal(number), to: place, at: now, &outbox) }
         case .program(let id, let input):
@@ -69,9 +72,8 @@ struct HostClusters: Sendable {
             if let place = place(of: id) { hand(input, to: place, at: now, &outbox) }
             if case .messages = input, !fallbacks.keeper.isAlone { return }
         case .launched(let id, let version, let bot):
-            guard let place = place(of: id) else { return }
-            processes[place].program.version = version
-            return processes[place].program.bot = bot
+            if let place = place(of: id) { processes[place].program.spec = (version, bot) }
+            return
         case .lastLines(let id, let text):
             if let place = place(of: id) { processes[place].lastLines = text }
             return
@@ -111,6 +113,7 @@ struct HostClusters: Sendable {
                 instance: "\(facts.machine)/\(settings.hardware)/\(settings.name)", run: boot)
         }
         if self.facts == nil { intake.hurry() }
+        if facts.isRestarting, self.facts?.isRestarting == false { restarts.onRepair() }
         (self.facts, fleet) = (facts, fleet ?? (facts.fleet.isEmpty ? nil : facts.fleet))
         for place in processes.indices where processes[place].program.fleet == nil {
             processes[place].program.fleet = fleet
@@ -165,7 +168,7 @@ struct HostClusters: Sendable {
             fallbacks.forget(processes.remove(at: place).program.id)
         }
         outbox.greets = facts == nil && settings.learnsNodes
-        if running == 0, room <= 0 { end(code: 0, at: now, &outbox) }
+        if phase == .running, running == 0, room <= 0 { end(code: 0, at: now, &outbox) }
         if let claim = claim(at: now) { intake.ask(claim, at: now) }
         for (session, dueAt) in unreturned where dueAt <= now {
             _ = intake.outbox.ask(.disconnect(session: session))
@@ -266,6 +269,7 @@ struct HostClusters: Sendable {
             processes[place].program.runner.mayStartEarly =
                 hasAdapter && (record?.wasSilent != true || record?.isMute != true && silentStarts.areAllowed)
         }
+        processes[place].program.common.isRoomComing = !ending.isEmpty
         fallbacks.prepare(&processes[place].program, at: now)
         processes[place].program.handle(input, at: now, &outbox)
         if processes[place].program.runner.hasRun {
@@ -289,6 +293,12 @@ struct HostClusters: Sendable {
             restless.remove(processes[place].program.id)
         } else {
             restless.insert(processes[place].program.id)
+            let (id, run) = (processes[place].program.id, processes[place].program.runner.run)
+            if run?.hasSwitched == true || run?.isEnding == true {
+                ending.insert(id)
+            } else {
+                ending.remove(id)
+            }
         }
         if tookRoom, !processes[place].takesRoom, phase == .running { onEnd(of: place, at: now, &outbox) }
     }
@@ -303,7 +313,11 @@ struct HostClusters: Sendable {
     }
 
     private mutating func checkBot(of place: Int, at now: Instant, _ outbox: inout HostOutbox) {
-        guard !processes[place].isOtherBot, let text = objection(toBot: processes[place].program.bot) else {
+        // A program may take its token from elsewhere than its environment.
+        let bot =
+            hasAdapter || processes[place].program.hasSaidHello
+            ? processes[place].program.loginID : processes[place].program.spec.bot
+        guard !processes[place].isOtherBot, let text = objection(toBot: bot) else {
             return
         }
         processes[place].isOtherBot = true
@@ -342,10 +356,13 @@ struct HostClusters: Sendable {
         processes[place].hasRunWell = false
     }
 
-    private mutating func end(code: Int32, at now: Instant, _ outbox: inout HostOutbox) {
-        guard phase == .running else { return }
-        phase = .ending(code: code)
-        if running > 0 { outbox.effects.append(.log(.info, "Stopping all programs")) }
-        for place in processes.indices { hand(.end, to: place, at: now, &outbox) }
+    private mutating func end(
+        code: Int32, by input: Runner.Input = .end, at now: Instant, _ outbox: inout HostOutbox
+    ) {
+        if phase == .running {
+            phase = .ending(code: code)
+            if running > 0 { outbox.effects.append(.log(.info, "Stopping all programs")) }
+        }
+        for place in processes.indices { hand(input, to: place, at: now, &outbox) }
     }
 }

@@ -38,6 +38,8 @@ extension Host {
         case tick
         /// Somebody wants the programs and `exec` to end.
         case end
+        /// The same, but standbys at another `exec` may take over first.
+        case leave
         /// A signal for all programs.
         case signal(Int32)
         case program(ProcessID, Runner.Input)

@@ -12,9 +12,10 @@ struct HostedProgram: Sendable {
     private(set) var starts = 0
     /// The failures of its cluster on this host.
     private(set) var crashes: Int
-    /// `HostedCluster.version` and `bot`, of its last program.
-    var version = ""
-    var bot: UInt64 = 0
+    /// From the `ProgramSpec` of its last program.
+    var spec = (version: "", bot: UInt64(0))
+    /// The bot as which that program has logged in; zero if it has not said so.
+    private(set) var loginID: UInt64 = 0
     private(set) var hasSaidHello = false
     /// nil without `--processes`.
     private let cluster: String?
@@ -54,7 +55,7 @@ struct HostedProgram: Sendable {
         if case .messages(let messages) = input {
             for message in messages {
                 if case .hello = message { hasSaidHello = true }
-                if case .bot(let id) = message { bot = id }
+                if case .bot(let id) = message, loginID == 0 { loginID = id }
                 if case .figures(let figures) = message { metrics?.take(figures) }
             }
         }
@@ -68,6 +69,7 @@ struct HostedProgram: Sendable {
             case .ask(let number, let request): outbox.ask(call(number, request, at: now))
             case .start(let grants, let patience, let until):
                 (metrics, starts) = (ProgramMetrics(on: grants, restarts: crashes, at: now), starts + 1)
+                loginID = 0
                 let launch = Host.Launch(
                     cluster: cluster, fleet: fleet, index: index, grants: grants, patience: patience,
                     until: until)
@@ -94,6 +96,11 @@ struct HostedProgram: Sendable {
             (report.gateway, report.hasGate, report.loadingGuilds) = (
                 health?.reported, gate.hasGate, gate.loadingGuilds
             )
+            if cluster != nil {
+                (report.progress, report.isLeaving) = (
+                    gate.progress, runner.leavesBy != nil && !runner.isStopping
+                )
+            }
             if var terms = gate.standby.map({ StandbyReport(shards: $0.shards) }) {
                 (terms.instance, terms.cluster, terms.wantsShortLease) = (
                     host, common.cluster, sender.wantsShortLease

@@ -24,7 +24,7 @@ struct SingleProgram: Sendable {
             program.handle(.tick, at: now, &outbox)
             if !program.runner.hasEnded { report(at: now, &outbox) }
         case .counted, .launched, .lastLines: break
-        case .end: program.handle(.end, at: now, &outbox)
+        case .end, .leave: program.handle(.end, at: now, &outbox)
         case .signal(let number): program.handle(.signal(number), at: now, &outbox)
         case .program(_, let input): program.handle(input, at: now, &outbox)
         case .usage(_, let usage):

@@ -44,7 +44,9 @@ package final class Supervisor {
             trapping: [.sigterm, .sigint, .sigquit, .sigusr1, .sigusr2] + (isDetached ? [] : [.sighup]))
         Task {
             for await signal in signals {
-                inbox.post([.sigterm, .sigint, .sigquit].contains(signal) ? .end : .signal(signal.rawValue))
+                inbox.post(
+                    signal == .sigterm
+                        ? .leave : [.sigint, .sigquit].contains(signal) ? .end : .signal(signal.rawValue))
             }
         }
         return await withCheckedContinuation { continuation in
@@ -80,7 +82,9 @@ package final class Supervisor {
     private func attend(_ node: (any OwnNode)?) {
         service.feedWatchdog(at: Clocks.monotonic())
         if node?.poll(children.reap(), among: children) == false { exitCode = exitCode ?? 1 }
-        for case .end in inbox.wait(atMost: Runner.tickPeriod).events { exitCode = exitCode ?? 0 }
+        for event in inbox.wait(atMost: Runner.tickPeriod).events where event.isStop {
+            exitCode = exitCode ?? 0
+        }
     }
 
     private func step(beside node: (any OwnNode)?) {
@@ -120,7 +124,7 @@ package final class Supervisor {
             patience[id] = nil
             handle(.lastLines(id, ended.program.tail.text(masking: ended.spec.secrets)))
         }
-        if case .end = event { service.onStop(within: settings.runner.stopTimeout * 2 + .seconds(10)) }
+        if event.isStop { service.onStop(within: settings.runner.stopTimeout * 2 + .seconds(10)) }
         for next in host.handle(event, at: Clocks.monotonic()).compactMap(carryOut) { handle(next) }
     }
 
@@ -179,6 +183,15 @@ package final class Supervisor {
             log.error("\(error)")
             handle(.lastLines(id, String("\(error)".prefix(400))))
             return .exited(1)
+        }
+    }
+}
+
+extension Host.Event {
+    fileprivate var isStop: Bool {
+        switch self {
+        case .end, .leave: true
+        default: false
         }
     }
 }

@@ -90,6 +90,11 @@ extension PoolCoordinator {
         let (node, room) = (connect.asker.node, supervisor.failover.spareCounts(ableTo: .succeed, at: now))
         let shards = standbys.take(for: claim, at: node, room: room, leases, resize, now)
         guard !shards.isEmpty else { return nil }
+        if standbys.isLeaving(shards[0]),
+            supervisor.failover.prefersAnother(to: connect.spare, for: shards, at: now)
+        {
+            return nil
+        }
         var terms = StandbyReport(shards: resize.counts.current)
         (terms.instance, terms.wantsShortLease) = (claim.host, claim.abilities.contains(.shortLease))
         for (index, shard) in shards.enumerated() {

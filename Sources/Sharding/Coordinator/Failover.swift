@@ -82,6 +82,11 @@ struct Failover: Sendable {
     /// How many shards the spares could take.
     private var room: Int { spares.keys.reduce(0) { $0 + $1.shards } }
 
+    /// Whether another `exec` than this one is asking for clusters.
+    func hasRoom(besides host: UInt64, at now: Instant) -> Bool {
+        spares.contains { $0.claim.map { $0.host != host } == true && now - $1 < Self.claimLife }
+    }
+
     func wasVacated(_ shard: Int) -> Bool { vacated[shard] != nil }
 
     mutating func onBeat(_ state: GatewayState?, of shard: Int, at now: Instant) {

@@ -40,6 +40,7 @@ extension PoolCoordinator {
             let known = lease.report.switching
             lease.report = report
             (lease.report.rest, lease.report.standby, lease.report.isKept) = (nil, nil, false)
+            lease.report.progress = nil
             // An old beat that comes late does not undo what the bot said since.
             if let known, report.switching.map({ $0.since < known.since }) ?? false {
                 lease.report.switching = known
@@ -153,6 +154,8 @@ extension PoolCoordinator {
     mutating func release(_ shard: Int, since: WallTime, _ reason: LeaveReason, at now: Instant)
         -> CoordinatorAnswer
     {
+        // No session began then. A rolling restart announces a repair in this way.
+        if since.milliseconds == 0 { supervisor.backoff = IdentifyBackoff() }
         guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
             return .notFound
         }

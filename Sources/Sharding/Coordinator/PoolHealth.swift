@@ -94,6 +94,7 @@ extension PoolHealth {
         guard hasStandbys else { return }
         standbys.write(to: &writer)
         for place in sparePlaces { writer.varint(UInt64(place.room)) }
+        if standbys.isRoomComing { writer.byte(1) }
     }
 
     init(from reader: inout PayloadReader) {
@@ -122,5 +123,6 @@ extension PoolHealth {
         }
         standbys = StandbySummary(from: &reader)
         for place in sparePlaces.indices { sparePlaces[place].room = Int(reader.varint() ?? 0) }
+        standbys.isRoomComing = reader.flag() == true
     }
 }

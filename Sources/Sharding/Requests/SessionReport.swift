@@ -30,6 +30,12 @@ package struct SessionReport: Hashable, Sendable {
     package var isKept = false
     /// Whether `exec` is stopping the program, and gives the shard back within its `--stop-timeout`.
     package var isStopping = false
+    /// Whether its `exec` has got SIGTERM, and wants a standby at another one.
+    package var isLeaving = false
+    /// Whether a process at its host is ending, and then frees room.
+    package var isRoomComing = false
+    /// nil unless its adapter switches in steps. It follows the flags.
+    package var progress: SwitchProgress?
 
     package init() {}
 }

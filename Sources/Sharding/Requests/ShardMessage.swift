@@ -225,7 +225,11 @@ extension ShardQuestion {
             }
             if report.hasReadiness { report.writeReadiness(to: &writer) }
             if report.cluster != 0 { writer.word64(report.cluster) }
-            if report.cluster != 0 { writer.byte((report.isKept ? 1 : 0) | (report.isStopping ? 2 : 0)) }
+            if report.cluster != 0 {
+                let flags = [report.isKept, report.isStopping, report.isLeaving, report.isRoomComing]
+                writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
+                report.progress?.write(to: &writer)
+            }
         case .claim(let request, let claim):
             writer.byte(10)
             writer.session(request)
@@ -309,6 +313,8 @@ extension ShardQuestion {
             report.cluster = reader.word64() ?? 0
             let flags = report.cluster == 0 ? 0 : reader.byte() ?? 0
             (report.isKept, report.isStopping) = (flags & 1 != 0, flags & 2 != 0)
+            (report.isLeaving, report.isRoomComing) = (flags & 4 != 0, flags & 8 != 0)
+            if report.cluster != 0 { report.progress = SwitchProgress(from: &reader) }
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }

@@ -38,6 +38,8 @@ package struct Switching: Hashable, Sendable {
         case at(UInt64)
         /// Give the shard back, with a handover if possible. This one is also for bots outside a resize.
         case leave(LeaveReason)
+        /// Only for a cluster whose beat has `progress` or `isLeaving`.
+        case step(SwitchStep)
     }
 }
 
@@ -55,7 +57,7 @@ extension Switching {
     }
 }
 
-/// `0`, or a byte 1 to 3 for the order, and its number as a varint; or 4 to restart, 5 to move
+/// `0`, or a byte 1 to 3 for the order, and its number as a varint; or 4 to restart, 5 to move, 6 and a step
 extension Switching.Order {
     static func write(_ order: Switching.Order?, to writer: inout PayloadWriter) {
         switch order {
@@ -68,6 +70,9 @@ extension Switching.Order {
             writer.byte(3)
             writer.varint(time)
         case .leave(let reason): writer.byte(reason == .restart ? 4 : 5)
+        case .step(let step):
+            writer.byte(6)
+            step.write(to: &writer)
         }
     }
 
@@ -80,6 +85,7 @@ extension Switching.Order {
         case 3: reader.varint().map { .at($0) }
         case 4: .some(.leave(.restart))
         case 5: .some(.leave(.move))
+        case 6: SwitchStep(from: &reader).map { .step($0) }
         default: nil
         }
     }

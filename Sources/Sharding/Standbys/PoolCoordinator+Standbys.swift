@@ -62,7 +62,9 @@ extension PoolCoordinator {
         if let lapsed = leases.reclaim(session.shard % resize.counts.groups, at: now) {
             changed.insert(lapsed)
         }
-        return renewal(terms)
+        return .renewed(
+            promise: promiseMilliseconds(isShort: terms.wantsShortLease),
+            report.progress == .idle ? standbys[session]?.step.map { .step($0) } : nil)
     }
 
     func renewal(_ terms: StandbyReport) -> CoordinatorAnswer {
@@ -148,7 +150,9 @@ extension PoolCoordinator {
             return lease.beginsAt > 0 ? .at(lease.beginsAt) : .now
         }
         if lease.beginsAt > 0 { leases.onBegin(of: shard) }
-        return report.hasGate && standbys.areReady(for: lease.session, resize, at: now) ? .now : nil
+        guard report.hasGate else { return nil }
+        let isRelieved = report.isLeaving && relieve(lease, at: now)
+        return switchOrder(for: lease.session, report.progress, at: now) ?? (isRelieved ? .step(.wait) : nil)
     }
 
     func standbySummary(at now: Instant) -> StandbySummary {
@@ -156,6 +160,7 @@ extension PoolCoordinator {
         summary.count = standbys.table.count
         summary.ready = standbys.table.values.count { $0.isReady(at: now) }
         summary.failure = standbys.failure
+        summary.isRoomComing = leases.held.contains { leases[$0]?.report.isRoomComing == true }
         summary.room = supervisor.failover.spareCounts(ableTo: .succeed, at: now).values.reduce(0, +)
         summary.isRoomElastic = !supervisor.failover.spareCounts(ableTo: .multiply, at: now).isEmpty
         // `exec` gives the figure of a process for each of its shards.

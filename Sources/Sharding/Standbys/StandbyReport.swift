@@ -40,6 +40,8 @@ package struct StandbySummary: Hashable, Sendable {
     package var room = 0
     /// Whether more places come when the pool grows.
     package var isRoomElastic = false
+    /// Whether a process is ending, and then frees room. It ends the pool's row.
+    package var isRoomComing = false
     package var failure: Failure?
 
     package init() {}

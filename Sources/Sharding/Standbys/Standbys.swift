@@ -17,6 +17,8 @@ struct Standbys: Sendable {
         var identifies = 0
         /// The request that got its last permit.
         var permitted: UInt64?
+        /// What its holder has left for it.
+        var step: SwitchStep?
 
         func isReady(at now: Instant) -> Bool {
             guard let report, now - heardAt < .seconds(2) else { return false }
@@ -25,9 +27,11 @@ struct Standbys: Sendable {
     }
 
     private struct Wish: Sendable {
-        var order: StandbyOrder
+        /// nil if the holder itself wants to leave, for any other host.
+        var order: StandbyOrder?
         var holder: SessionID
         var askedAt: Instant
+        var hasFailed = false
     }
 
     /// By shard, under the current count.
@@ -44,7 +48,7 @@ struct Standbys: Sendable {
     private var pause = (until: Instant.zero, span: Instant.Span.zero)
     private var waitedAt = Instant.zero
     /// Until then, standbys that this coordinator has not heard yet may report.
-    private var opensAt = Instant.zero
+    private(set) var opensAt = Instant.zero
 
     /// An action repeats its order every 2 s.
     private static let orderLife = Instant.Span.seconds(5)
@@ -74,8 +78,23 @@ struct Standbys: Sendable {
 
     mutating func want(_ holder: SessionID, _ order: StandbyOrder, at now: Instant) {
         if failure?.serial != order.serial { failure = nil }
+        guard !isLeaving(holder.shard) else { return }
         wishes[holder.shard] = Wish(order: order, holder: holder, askedAt: now)
         table[holder.shard]?.wantedAt = now
+    }
+
+    /// - Returns: false if a standby for this holder has failed already.
+    mutating func want(forLeaving holder: SessionID, at now: Instant) -> Bool {
+        guard wishes[holder.shard]?.hasFailed != true else { return false }
+        wishes[holder.shard] = Wish(holder: holder, askedAt: now)
+        table[holder.shard]?.wantedAt = now
+        return true
+    }
+
+    func isLeaving(_ shard: Int) -> Bool { wishes[shard].map { $0.order == nil } ?? false }
+
+    mutating func pass(_ events: HandledEvents, of attempt: UInt64) {
+        table[events.shard]?.step = .restore(attempt: attempt, events)
     }
 
     /// - Parameter room: the free places of each node.
@@ -85,7 +104,7 @@ struct Standbys: Sendable {
     ) -> Int? {
         guard now >= opensAt else { return nil }
         if let taker, taker.cluster != cluster, now - taker.at < Self.takerSpan { return nil }
-        guard let place = open.firstIndex(where: { wishes[$0]?.order.node ?? node == node }) else {
+        guard let place = open.firstIndex(where: { wishes[$0].map { $0.order?.node == node } ?? true }) else {
             return nil
         }
         if taker?.cluster != cluster, isAhead(node, room: room()) { return nil }
@@ -101,7 +120,11 @@ struct Standbys: Sendable {
     ) -> [Int] {
         guard now >= opensAt, !isAhead(node, room: room) else { return [] }
         guard resize.isLive else {
-            return Array(open.filter { wishes[$0]?.order.node == node }.prefix(claim.size))
+            let wanted = open.filter {
+                isLeaving($0) ? leases[$0]?.instance != claim.host : wishes[$0]?.order?.node == node
+            }
+            return Array(
+                wanted.filter { leases[$0]?.process == leases[wanted[0]]?.process }.prefix(claim.size))
         }
         let (counts, needed) = (resize.counts, Set(open))
         func isSettled(_ shard: Int) -> Bool {
@@ -172,8 +195,12 @@ struct Standbys: Sendable {
         }
         guard hasFailed, standby.report != nil else { return }
         open = []
+        guard !isLeaving(shard) else {
+            wishes[shard]?.hasFailed = true
+            return
+        }
         guard failure == nil || now >= pause.until else { return }
-        failure = .init(shard: shard, node: standby.node, serial: wishes[shard]?.order.serial ?? 0)
+        failure = .init(shard: shard, node: standby.node, serial: wishes[shard]?.order?.serial ?? 0)
         let span = min(max(pause.span * 2, .seconds(60)), .seconds(1_800))
         pause = (now + span, span)
     }
@@ -204,7 +231,7 @@ struct Standbys: Sendable {
             let hasMoved = leases[shard].map { $0.phase == .held && !resize.counts.isFormer($0.session) }
             let isWanted = resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Self.keepSpan
             // A failed standby is of no use without the other shards of its order.
-            let isMoot = failure != nil && wishes[shard]?.order.serial == failure?.serial
+            let isMoot = failure != nil && wishes[shard]?.order?.serial == failure?.serial
             if !isWanted || isMoot || !Self.fits(standby.session, standby.terms, resize) {
                 drop(shard, hasFailed: false, &leases, at: now)
             } else if now - standby.heardAt > (standby.report == nil ? Self.orderLife : Self.silence)
@@ -224,8 +251,11 @@ struct Standbys: Sendable {
 
     private func needed(_ leases: LeaseTable, _ resize: Resize, at now: Instant) -> [Int] {
         guard resize.isLive else {
-            return wishes.filter { now - $1.askedAt < Self.orderLife && $1.order.serial != failure?.serial }
-                .keys.sorted()
+            return wishes.filter {
+                now - $1.askedAt < Self.orderLife
+                    && $1.order.map { $0.serial != failure?.serial } ?? !$1.hasFailed
+            }
+            .keys.sorted()
         }
         guard now >= pause.until else { return [] }
         let holders = leases.held.compactMap { leases[$0] }

@@ -252,6 +252,8 @@ extension Responder {
         switch order {
         case .prepare(let shards): ("Rollcall-Switch", "prepare \(shards)")
         case .now: ("Rollcall-Switch", "now")
+        // Only hosts ask for steps, and they get no headers.
+        case .step: ("Rollcall-Switch", "wait")
         case .at(let time): ("Rollcall-Switch", "at \(time)")
         case .leave(let reason): ("Rollcall-Leave", reason.rawValue)
         }

@@ -219,7 +219,7 @@ extension ResizeTests.Bot {
         case .at(let time):
             switching = Switching(shards: UInt64(shards))
             switching?.since = time
-        case .leave: Issue.record("a resize asks no bot to leave")
+        case .leave, .step: Issue.record("a resize asks no bot to leave")
         }
     }
 }

@@ -53,7 +53,9 @@ struct ClustersRun {
         )
         world.hosted.code = GatedProgram.Code(
             startSpan: UInt64(draw(1_500, 1_500, 8_000, 25_000)), loadSpan: UInt64(draw(0, 2_000, 10_000)),
-            stopSpan: UInt64(draw(0, 2_000, 60_000)), lagMax: draw(200, 500, 2_000))
+            stopSpan: UInt64(draw(0, 2_000, 60_000)), lagMax: draw(200, 500, 2_000), hasSteps: variety != 2,
+            hookSpan: UInt64(draw(0, 300)), workSpan: UInt64(draw(0, 0, 20_000)))
+        world.hosted.discord.hasReactions = world.hosted.code.hasSteps
         world.note(
             "seeds with \(hosts) hosts",
             "\(shards) shards in \(world.buckets) buckets, \(size) each, short \(world.hosted.hasShortLeases), named \(isNamed), Argus \(world.hosted.usesArgus), \(world.hosted.code)"
@@ -247,7 +249,9 @@ extension ClustersRun {
         if world.mesh.hosts[host].isUp { world.mesh.input(.undrain, to: host) }
         pass(seconds: 3_000) { run in
             strikeIfDue(&run)
-            let bound = 2 * (run.startSpan(for: Self.guilds) + 10)
+            let bound =
+                2 * (run.startSpan(for: Self.guilds) + 10)
+                + min(Double(run.world.hosted.code.stopSpan) / 1_000, 30)
             if run.faults.isEmpty, let late = Self.guilds.first(where: { run.darkness($0) > bound }) {
                 run.fail("INV-18: the \(goal.kind) has left guild \(late) dark for \(bound) s")
             }

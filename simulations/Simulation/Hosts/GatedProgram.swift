@@ -1,5 +1,6 @@
 import GossipCore
 import ShardRunner
+import Sharding
 
 /// A bot with an adapter, as docs/channel.md describes it. Times are true milliseconds, which are also Discord's.
 struct GatedProgram {
@@ -7,6 +8,8 @@ struct GatedProgram {
         var number: Int
         var guild: Int
         var at: UInt64
+        /// False for a reaction, whose id has no time.
+        var hasTime = true
     }
 
     /// How a version of the bot behaves.
@@ -24,13 +27,18 @@ struct GatedProgram {
         var exitCode: Int32 = 1
         var version = ""
         var bot: UInt64 = 1
+        /// False for an adapter of 0.5.0.
+        var hasSteps = true
+        /// How long each of its hooks takes, to save and to restore.
+        var hookSpan: UInt64 = 0
+        /// How long each handler runs.
+        var workSpan: UInt64 = 0
     }
 
     private struct Shard {
         var number: Int
         var connectedAt: UInt64?
-        /// nil while it stands by.
-        var begin: UInt64?
+        var gate: EventGate
         /// With the time of their arrival, which may lie ahead.
         var events: [(event: Event, arrival: UInt64)] = []
     }
@@ -59,14 +67,22 @@ struct GatedProgram {
     private var hasSaidHello = false
     private var loading: UInt32 = 1
     private var said: [ChannelMessage] = []
+    /// What it says when its hooks or handlers have ended.
+    private var promised: [(message: ChannelMessage, at: UInt64)] = []
+    private var inbox: [ChannelNews] = []
+    /// The events in its gates, by number.
+    private var gated: [Int: Event] = [:]
+    /// When its last handler ends.
+    private(set) var busyUntil: UInt64 = 0
 
-    private static let holdSpan: UInt64 = 60_000
+    /// After a probe, its events are late by at most this.
+    private static let transit: UInt64 = 200
 
     /// The adapter's probe finds a silent connection within this time.
     static let probeSpan: UInt64 = 9_000
 
     init(_ launch: ShardRunner.Host.Launch, _ code: Code, lag: UInt64, at now: UInt64) {
-        shards = launch.grants.map { Shard(number: $0.shard, begin: $0.isStandby ? nil : 0) }
+        shards = launch.grants.map { Shard(number: $0.shard, gate: EventGate(isStandby: $0.isStandby)) }
         (count, startedAt, identity) = (launch.grants[0].shards, now, launch.cluster ?? "")
         (patience, until, self.lag, self.code) = (launch.patience, launch.until, lag, code)
     }
@@ -99,12 +115,12 @@ struct GatedProgram {
         }
     }
 
-    var isStandby: Bool { shards.allSatisfy { $0.begin == nil } }
+    var isStandby: Bool { shards.allSatisfy(\.gate.isStandby) }
 
     /// The shards whose new events it would handle.
     var served: [Int] {
         switchedAt != nil || isHung || cutAt != nil
-            ? [] : shards.filter { $0.begin != nil && $0.connectedAt != nil }.map(\.number)
+            ? [] : shards.filter { !$0.gate.isStandby && $0.connectedAt != nil }.map(\.number)
     }
 
     /// Whether its gate lets events through, and it has not been told to end.
@@ -122,17 +138,36 @@ struct GatedProgram {
                 shards[index].connectedAt = now
             }
             said.append(.state(shard: number, .connected))
-        case .begin(let number, let time):
-            for index in shards.indices where shards[index].number == number {
-                shards[index].begin = time > 0 ? time : now
-            }
-        case .switchOver:
-            switchedAt = now + 1
-            said.append(.switched(from: now + 1))
+        case .begin, .switchOver, .close, .restore, .reopen, .finish: inbox.append(news)
         case .lease(let end): leaseEnd = end
         case .leader(let leads): isLeader = leads
         case .restShare: break
         }
+    }
+
+    private mutating func follow(_ news: ChannelNews, at now: UInt64) {
+        for index in shards.indices {
+            let number = shards[index].number
+            switch news {
+            case .begin(number, let time): shards[index].gate.begin(from: time, at: now)
+            case .restore(let events) where events.shard == number:
+                shards[index].gate.restore(events)
+                promised.append((.restored(shard: number), now + code.hookSpan))
+            case .close(let new, let limit):
+                let (parts, time) = shards[index].gate.close(
+                    for: stride(from: number, to: new, by: count), count: new, limit: limit, at: now)
+                said += parts.map { .closed($0, from: time) }
+            case .reopen: shards[index].gate.reopen()
+            case .finish: shards[index].gate.finish()
+            case .switchOver: shards[index].gate.finish(before: now + 1)
+            default: break
+            }
+        }
+        if case .close = news { promised.append((.saved, now + code.hookSpan)) }
+        if news == .switchOver { said.append(.switched(from: now + 1)) }
+        guard news == .switchOver || news == .finish else { return }
+        switchedAt = now
+        if code.hasSteps { promised.append((.finished, now + lag + 200 + code.workSpan)) }
     }
 
     mutating func receive(_ event: Event) {
@@ -147,7 +182,9 @@ struct GatedProgram {
     mutating func step(at now: UInt64, clock: Instant) -> (messages: [ChannelMessage], handled: [Event]) {
         guard !isHung, now - startedAt >= code.startSpan ?? .max else { return ([], []) }
         if !exchange(&hasSaidHello, with: true) {
-            said += [.hello(hasGate: true), .bot(code.bot)] + shards.map { .identify(shard: $0.number) }
+            said +=
+                [.hello(hasGate: true, hasSteps: code.hasSteps), .bot(code.bot)]
+                + shards.map { .identify(shard: $0.number) }
         }
         if now - aliveAt >= 2_000 { (aliveAt, said) = (now, said + [.alive]) }
         if readyAt == nil, shards.allSatisfy({ $0.connectedAt != nil }) {
@@ -160,18 +197,34 @@ struct GatedProgram {
         if let readyAt, now - readyAt >= 1_000, exchange(&loading, with: 0) != 0 {
             said.append(.loading(guilds: 0))
         }
+        var handled = deliver(isProbing: !inbox.isEmpty, at: now, clock: clock)
+        for news in exchange(&inbox, with: []) {
+            follow(news, at: now)
+            handled += deliver(isProbing: false, at: now, clock: clock)
+        }
+        if !handled.isEmpty { busyUntil = now + code.workSpan }
+        said += promised.filter { $0.at <= now }.map(\.message)
+        promised.removeAll { $0.at <= now }
+        return (exchange(&said, with: []), handled)
+    }
+
+    private mutating func deliver(isProbing: Bool, at now: UInt64, clock: Instant) -> [Event] {
         var handled: [Event] = []
         for index in shards.indices {
-            while let (event, arrival) = shards[index].events.first, arrival <= now {
-                if let begin = shards[index].begin {
-                    guard clock < leaseEnd else { break }
-                    if (begin..<max(switchedAt ?? .max, begin)).contains(event.at) { handled.append(event) }
-                } else if readyAt != nil, now - arrival < Self.holdSpan {
-                    break
-                }
+            shards[index].gate.isArmed = readyAt != nil
+            while let (event, arrival) = shards[index].events.first,
+                arrival <= now || isProbing && event.at + Self.transit <= now
+            {
                 shards[index].events.removeFirst()
+                gated[event.number] = event
+                let mark: EventGate.Event.Mark = event.hasTime ? .time(event.at) : .key(UInt32(event.number))
+                shards[index].gate.receive(
+                    EventGate.Event(number: event.number, guild: event.guild, mark: mark), at: now)
+            }
+            for (released, isOwn) in shards[index].gate.drain(hasLease: clock < leaseEnd, at: now) {
+                if let event = gated.removeValue(forKey: released.number), isOwn { handled.append(event) }
             }
         }
-        return (exchange(&said, with: []), handled)
+        return handled
     }
 }

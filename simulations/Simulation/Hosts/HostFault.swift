@@ -10,7 +10,7 @@ struct HostFault {
         case brokenCluster
         /// Each start on one host fails.
         case brokenHost
-        case silentUplink, execKilled, execStopped, execPaused, nodeRestart, hostDies, partition
+        case silentUplink, execKilled, execStopped, execLeaves, execPaused, nodeRestart, hostDies, partition
     }
 
     let kind: Kind
@@ -33,7 +33,7 @@ struct HostFault {
             case .crash, .exitWithZero, .hang: 0
             case .execPaused, .nodeRestart: 3
             case .hangBeforeLogin, .brokenCluster: 50 + world.random.below(30)
-            case .brokenHost, .silentUplink, .execKilled, .execStopped, .hostDies, .partition:
+            case .brokenHost, .silentUplink, .execKilled, .execStopped, .execLeaves, .hostDies, .partition:
                 10 + world.random.below(100)
             }
         endsAt = beganAt + Double(seconds)
@@ -60,6 +60,7 @@ struct HostFault {
         case .silentUplink: world.hosted.execs[host].isUplinkSilent = true
         case .execKilled: world.killExec(host)
         case .execStopped: world.hand(.end, to: host)
+        case .execLeaves: world.hand(.leave, to: host)
         case .execPaused: world.hosted.execs[host].pausedUntil = world.milliseconds + 3_000
         case .nodeRestart:
             if world.random.below(2) == 0 { world.killNode(host) } else { world.stopNode(host) }
@@ -79,7 +80,10 @@ struct HostFault {
         case .hangBeforeLogin, .brokenCluster: world.hosted.flaw = nil
         case .brokenHost: world.hosted.execs[host].code = nil
         case .silentUplink: world.hosted.execs[host].isUplinkSilent = false
-        case .execKilled, .execStopped, .nodeRestart, .hostDies: world.powerOn(host)
+        case .execKilled, .nodeRestart, .hostDies: world.powerOn(host)
+        case .execStopped, .execLeaves:
+            world.hosted.execs[host].isRestarting = world.hosted.execs[host].host != nil
+            world.powerOn(host)
         case .partition: world.heal()
         }
     }
@@ -97,7 +101,7 @@ struct HostFault {
             case .crash, .exitWithZero, .hang: address == self.address
             case .hangBeforeLogin, .brokenCluster, .brokenHost:
                 address == self.address || program.code.life != nil || program.code.startSpan == nil
-            case .silentUplink, .execKilled, .execStopped: address.host == host
+            case .silentUplink, .execKilled, .execStopped, .execLeaves: address.host == host
             case .hostDies, .partition: !world.hosts[address.host].reachesMajority
             }
         }
@@ -108,7 +112,10 @@ struct HostFault {
 
     /// When a healthy program has been started for its victims, at the latest. Turns to identify come on top.
     func deadline(in world: ProductWorld) -> Double {
-        let (lease, backOff) = (world.hosted.hasShortLeases ? 25.0 : 85.0, 65.0)
+        let (lease, backOff) = (world.hosted.hasShortLeases ? 25.0 : 85.0, 35.0)
+        let stoppedAt =
+            beganAt + min(Double(world.hosted.code.stopSpan) / 1_000, 30)
+            + (kind == .execLeaves && hasEscape ? 30 : 0)
         return switch kind {
         case .execPaused, .nodeRestart: beganAt
         case .crash, .exitWithZero: beganAt + 2
@@ -117,7 +124,8 @@ struct HostFault {
         case .brokenCluster: endsAt + backOff
         case .brokenHost: hasEscape ? beganAt + 25 : endsAt + backOff
         case .silentUplink: hasEscape ? beganAt + 50 : endsAt + 10
-        case .execKilled, .execStopped: (hasEscape ? beganAt : endsAt) + 8
+        case .execKilled: (hasEscape ? beganAt : endsAt) + 8
+        case .execStopped, .execLeaves: max(stoppedAt, hasEscape ? 0 : endsAt) + 8
         case .hostDies, .partition: (hasEscape ? beganAt : endsAt + 15) + lease
         }
     }

@@ -112,7 +112,11 @@ extension ProductWorld {
                     ? .silent : hosted.discord.count.read(at: time, clock: clock)
                 hosted.execs[host].waiting.append(.counted(reading))
             case .start(let id, let launch): start(launch, at: (host, id))
-            case .terminate(let id): hosted[(host, id)]?.terminate(at: time)
+            case .terminate(let id):
+                if let program = hosted[(host, id)], program.switchedAt != nil, program.busyUntil > time {
+                    facts.count("handlers cut short")
+                }
+                hosted[(host, id)]?.terminate(at: time)
             case .allow(let id, let until): hosted[(host, id)]?.until = until
             case .tell(let id, let news):
                 if case .turn(let shard) = news {
@@ -128,14 +132,20 @@ extension ProductWorld {
                 }
             case .cutLifelines(let id): cutLifelines((host, id))
             case .log(_, let text): sink?("\(Double(time) / 1_000) exec \(host): \(text)")
-            case .exit: killExec(host)
+            case .exit:
+                killExec(host)
+                if exchange(&hosted.execs[host].isRestarting, with: false) { startExec(host) }
             case .report, .signal, .status: break
             }
         }
         for effect in effects {
             switch effect {
             case .start(let id, _): hand(.program(id, .started(canNotify: true)), to: host)
-            case .tell(let id, .switchOver): reach(.asked, (host, id))
+            case .tell(let id, .switchOver), .tell(let id, .close): reach(.asked, (host, id))
+            case .tell(let id, .restore): reach(.restoring, (host, id))
+            case .tell(let id, .finish):
+                note("switches in steps", hosted[(host, id)]?.identity ?? "")
+                reach(.switched, (host, id))
             case .tell(let id, .begin): reach(.begun, (host, id))
             default: break
             }

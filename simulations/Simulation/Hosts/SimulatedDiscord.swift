@@ -7,6 +7,8 @@ struct SimulatedDiscord {
 
     private(set) var events: [(event: GatedProgram.Event, handledAt: UInt64?)] = []
     var count = SimulatedCount()
+    /// Whether a third of the events are reactions, which only a switch in steps hands over exactly.
+    var hasReactions = false
     /// For each guild, how many messages had a second handler since a story has last set this to zero.
     var doubled = [Int](repeating: 0, count: guilds)
     /// How many it may be.
@@ -17,7 +19,8 @@ struct SimulatedDiscord {
     /// Call it ten times a second.
     mutating func write(at now: UInt64) -> [GatedProgram.Event] {
         let new = (events.count..<events.count + Self.guilds / 10).map {
-            GatedProgram.Event(number: $0, guild: $0 % Self.guilds, at: now)
+            GatedProgram.Event(
+                number: $0, guild: $0 % Self.guilds, at: now, hasTime: !hasReactions || !$0.isMultiple(of: 3))
         }
         events += new.map { ($0, nil) }
         return new

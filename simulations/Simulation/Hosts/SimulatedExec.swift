@@ -36,6 +36,8 @@ struct SimulatedExec {
     var waiting: [ShardRunner.Host.Event] = []
     var isUplinkSilent = false
     var isPoweredOff = false
+    /// Whether its service manager starts it again as soon as it has ended.
+    var isRestarting = false
     /// Replaces `HostedBot.code` on this host.
     var code: GatedProgram.Code?
 
@@ -55,7 +57,7 @@ struct HostedBot {
     typealias Address = (host: Int, id: Int)
 
     /// The moments of a switch at which a story can make something die.
-    enum Step { case asked, switched, begun }
+    enum Step { case asked, restoring, switched, begun }
 
     /// By host; empty in the stories of other bots.
     var execs: [SimulatedExec] = []

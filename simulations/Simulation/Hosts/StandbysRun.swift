@@ -19,6 +19,9 @@ enum StandbysRun {
         case holderHostDies
         case holderDiesWhenAsked
         case standbyDiesAsItBegins
+        case standbyDiesWhileRestoring
+        case standbyHangsWhileRestoring
+        case coordinatorDiesWhileRestoring
 
         /// Whether a program dies that has the right to events. Then those are lost, as in any crash.
         var costsEvents: Bool {
@@ -32,12 +35,15 @@ enum StandbysRun {
     enum Move: CaseIterable { case restart, evacuation, doubling }
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
-        let (fault, move) = (Fault.allCases[Int(seed % 12)], Move.allCases[Int(seed / 12 % 3)])
+        let (fault, move) = (Fault.allCases[Int(seed % 15)], Move.allCases[Int(seed / 15 % 3)])
         var random = SeededGenerator(seed: ~seed)
         var world = ProductWorld(seed: seed, hosts: 3, shards: [3, 6][random.below(2)], buckets: 2)
         let size = [1, 2, 4][random.below(3)]
         world.hosted.execs = (0..<3).map { SimulatedExec(name: "host-\($0)", shards: size) }
         (world.hosted.hasShortLeases, world.sink) = (random.below(2) == 0, sink)
+        (world.hosted.code.hookSpan, world.hosted.code.workSpan, world.hosted.discord.hasReactions) = (
+            300, 20_000, true
+        )
         world.note("\(fault)", "\(move)")
         world.run(seconds: 20)
         for host in 0..<3 { world.startExec(host) }
@@ -47,7 +53,9 @@ enum StandbysRun {
             world.perform(move, with: fault)
             world.settle()
             if !fault.costsEvents {
-                world.checkEvents(from: first, arePrompt: !"\(fault)".hasPrefix("coordinator"))
+                world.checkEvents(
+                    from: first,
+                    arePrompt: !"\(fault)".hasPrefix("coordinator") && fault != .standbyHangsWhileRestoring)
             }
         }
         return world.outcome(seed: seed)
@@ -79,6 +87,7 @@ extension ProductWorld {
                 return fail("INV-19: an event from \(event.at) ms has waited for over 3 s")
             }
         }
+        if facts.counts["handlers cut short"] != nil { fail("INV-19: a handler could not finish") }
         facts.count("events", hosted.discord.events.count - first)
     }
 
@@ -109,7 +118,10 @@ extension ProductWorld {
         }
         inject(fault)
         var rollout = result(at: leader)
-        let mayFail = fault.costsEvents || rollout == nil || [.brokenVersion, .standbyDies].contains(fault)
+        let mayFail =
+            fault.costsEvents || rollout == nil
+            || [.brokenVersion, .standbyDies, .standbyDiesWhileRestoring, .standbyHangsWhileRestoring]
+                .contains(fault)
         if rollout?.state != .done, !mayFail {
             fail("INV-19: the \(move) ends with \"\(rollout?.message ?? "")\"")
         }
@@ -195,6 +207,13 @@ extension ProductWorld {
             run(seconds: 100)
             return powerOn(holder.host)
         case .coordinatorDiesEarly: if let coordinator { killNode(coordinator) }
+        case .standbyDiesWhileRestoring: hosted.ambush = (.restoring, { $0.endProgram($1) })
+        case .standbyHangsWhileRestoring: hosted.ambush = (.restoring, { $0.hosted[$1]?.isHung = true })
+        case .coordinatorDiesWhileRestoring:
+            hosted.ambush = (
+                .restoring,
+                { world, _ in if let coordinator = world.coordinator { world.killNode(coordinator) } }
+            )
         case .holderDiesWhenAsked: hosted.ambush = (.asked, { $0.endProgram($1) })
         case .holderDiesAtSwitch: hosted.ambush = (.switched, { $0.endProgram($1) })
         case .standbyDiesAsItBegins: hosted.ambush = (.begun, { $0.endProgram($1) })

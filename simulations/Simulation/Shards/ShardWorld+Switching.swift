@@ -31,6 +31,7 @@ extension ShardWorld {
         case .at(let milliseconds):
             if isStandby { begin(bot, shard, at: milliseconds * 1_000_000) }
         case .leave: bots[bot].isLeaving = true
+        case .step: preconditionFailure("only hosts get steps")
         }
     }
 

@@ -1,0 +1,52 @@
+import GossipCore
+
+/// Passes the steps of a switch between a holder and its standbys (docs/switching.md). No step changes a lease.
+extension PoolCoordinator {
+    /// The `exec` of this holder has got SIGTERM.
+    /// - Returns: whether a standby has started, or can.
+    mutating func relieve(_ lease: Lease, at now: Instant) -> Bool {
+        let shard = lease.session.shard
+        guard conditions.allowsStandbys, !resize.isUnderWay,
+            standbys.table[shard] != nil || supervisor.failover.hasRoom(besides: lease.instance, at: now)
+        else { return false }
+        guard !standbys.isLeaving(shard) else { return standbys.want(forLeaving: lease.session, at: now) }
+        for holder in leases.shards(ofProcessOn: shard).compactMap({ leases[$0] }) {
+            _ = standbys.want(forLeaving: holder.session, at: now)
+        }
+        standbys.review(&leases, resize, at: now)
+        return true
+    }
+
+    /// - Returns: nil if the holder is to handle its events, also one that has closed its gate.
+    mutating func switchOrder(for holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
+        -> Switching.Order?
+    {
+        let places =
+            resize.counts.isFormer(holder) ? Array(resize.counts.places(of: holder.shard)) : [holder.shard]
+        let successors = places.compactMap { standbys.table[$0] }
+        let attempt = successors.isEmpty ? 0 : Shards.hash(successors.map(\.session.description).joined())
+        switch progress {
+        case .saved(attempt, let events):
+            for part in events where places.contains(part.shard) { standbys.pass(part, of: attempt) }
+            let areRestored = successors.allSatisfy {
+                $0.report?.progress == .restored(attempt: attempt) && $0.isReady(at: now)
+            }
+            return .step(areRestored && !successors.isEmpty ? .commit(attempt: attempt) : .wait)
+        // A new coordinator has yet to hear the standbys.
+        case .saved: return now < standbys.opensAt ? .step(.wait) : nil
+        case .returned(let spent):
+            // A standby restores only once.
+            for standby in successors where spent == attempt || standby.report?.progress ?? .idle != .idle {
+                standbys.drop(
+                    standby.session.shard, hasFailed: standby.report?.progress == .restoring(attempt: spent),
+                    &leases, at: now)
+            }
+        default: break
+        }
+        guard standbys.areReady(for: holder, resize, at: now) else { return nil }
+        let hasSteps =
+            progress != nil && successors.count <= HandledEvents.standbysMax
+            && successors.allSatisfy { $0.report?.progress != nil }
+        return hasSteps ? .step(.close(attempt: attempt, shards: resize.counts.current)) : .now
+    }
+}
