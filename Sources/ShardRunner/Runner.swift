@@ -291,7 +291,8 @@ package struct Runner: Sendable {
             return giveBack(.lost)
         }
         hasCrashed =
-            held.isLost ? held.contains { $0.isLost && $0.isHung } : !run.isStopped && isFailure(code)
+            held.isLost || held.isDismissed
+            ? held.contains { ($0.isLost || $0.isDismissed) && $0.isHung } : !run.isStopped && isFailure(code)
         if held.contains(where: { $0.isLost && $0.isOffline }) { return giveBack(.lostOffline) }
         if held.isLost || held.isDismissed { return giveBack(.lost) }
         guard run.isStopped, let permit = run.next, !mustEnd else {

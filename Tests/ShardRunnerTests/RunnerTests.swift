@@ -66,7 +66,7 @@ struct RunnerTests {
         let gaps = zip(stage.starts, stage.starts.dropFirst()).map {
             Int(($1.startedAt - $0.startedAt).seconds) - 1
         }
-        #expect(gaps == [2, 4, 8, 16, 32, 60, 60, 60, 60])
+        #expect(gaps == [2, 4, 8, 16, 30, 30, 30, 30, 30])
         #expect(stage.exitCode == 3 && stage.promises.isEmpty)
         #expect(stage.count { $0 == .connect(place: 0, hasFailed: true) } == 9)
     }
@@ -108,7 +108,7 @@ struct RunnerTests {
         var stage = Stage(restartsAlways: true)
         stage.life = (.seconds(1), 0)
         stage.run(seconds: 600)
-        #expect(stage.exitCode == nil && (11...16).contains(stage.starts.count))
+        #expect(stage.exitCode == nil && (21...25).contains(stage.starts.count))
     }
 
     @Test("A program that fails after more than a minute is started again for ever")
@@ -148,6 +148,19 @@ struct RunnerTests {
         stage.asksToLeave = true
         stage.run { $0.promises.isEmpty }
         #expect(stage.program == nil && stage.lines.contains("An operator has asked for shard 0 back."))
+    }
+
+    @Test("A planned stop keeps the lease for the whole stop timeout")
+    func slowStop() {
+        var stage = Stage()
+        stage.obeysSigterm = false
+        stage.run(seconds: 10)
+        let beats = stage.count(\.isBeat)
+        stage.hand(.end)
+        stage.run(seconds: 29)
+        #expect(stage.program?.isTerminated == true && stage.count(\.isBeat) >= beats + 5)
+        stage.run(seconds: 2)
+        #expect(stage.exitCode == 137 && stage.promises.isEmpty)
     }
 
     @Test("A grant that arrives after SIGTERM is given back, and no program starts")
@@ -205,7 +218,7 @@ struct RunnerTests {
             (stage.isNodeSilent, stage.latency) = (false, .zero)
             stage.run(seconds: 70)
             stage.hand(.end)
-            stage.run(seconds: 20)
+            stage.run(seconds: 45)
             #expect(
                 stage.exitCode != nil && stage.promises.values.allSatisfy { $0.until <= stage.now },
                 "seed \(seed)")

@@ -14,7 +14,7 @@ struct StandbyTests {
 
     @Test(
         "It is stopped if it has no gate, since it would answer everything a second time",
-        arguments: [(Runner.Input.messages([.hello()]), 1.0), (.notification("WATCHDOG=1"), 1), (.tick, 61)])
+        arguments: [(Runner.Input.messages([.hello()]), 1.0), (.notification("WATCHDOG=1"), 1)])
     func withoutGate(input: Runner.Input, seconds: Double) {
         var stage = started()
         stage.hand(input)

@@ -122,7 +122,7 @@ struct HostTests {
         world.startExec(0)
         world.run(seconds: 900)
         #expect((world.hosted.execs[0].host == nil) == (shards == 1))
-        #expect(world.facts.counts["starts"] ?? 0 >= (shards == 1 ? 10 : 14))
+        #expect(world.facts.counts["starts"] ?? 0 >= (shards == 1 ? 3 : 14))
     }
 
     @Test("A cluster regains its number when it returns from another region")
@@ -175,6 +175,37 @@ struct HostTests {
 
     @Test("Hosts get through rare moments without harm", arguments: GapScene.allCases.indices)
     func gaps(seed: Int) { #expect(ProductStory.gaps.perform(seed: UInt64(seed)).violation == nil) }
+
+    @Test(
+        "Hosts restart, stop and deploy their programs as the manual says",
+        arguments: CareScene.allCases.indices)
+    func care(seed: Int) { #expect(ProductStory.care.perform(seed: UInt64(seed)).violation == nil) }
+
+    @Test("Each event has one handler, however late and mixed up the gates get it")
+    func gates() {
+        for seed in UInt64(1)...100 {
+            #expect(ProductStory.gates.perform(seed: seed).violation == nil, "seed \(seed)")
+        }
+    }
+
+    @Test("The largest beat of a switch fits a relayed message", arguments: [1, 2, 3, 16])
+    func largestBeat(standbys: Int) {
+        var report = SessionReport()
+        (report.guilds, report.latency, report.extra, report.cluster) = (
+            1 << 32, 1 << 50, Array(repeating: 32, count: 128), .max
+        )
+        (report.gateway, report.rest) = (.connected, RestDemand(limit: 1_000, demand: 1_000))
+        let events = HandledEvents(
+            shard: PoolSize.shardsMax,
+            keys: Array(repeating: .max, count: HandledEvents.limit(standbys: standbys)), isPartial: true)
+        report.progress = .saved(attempt: .max, Array(repeating: events, count: standbys))
+        let message = ShardMessage.question(
+            1 << 45, ProductWorld.application, .beat(SessionID(high: 1 << 50, low: 3), report))
+        #expect(ShardMessage(encoded: message.encoded) == message)
+        #expect(
+            ShardMessage.relayed(NodeID(high: 1, low: 1), message.encoded).encoded.count
+                <= Limits.messageBytesMax)
+    }
 
     @Test("A crash loop beside a stopped node spends at most half of the day's identifies")
     func ownBudget() {

@@ -140,7 +140,14 @@ extension Clusters {
         var entry = entry(registration, fleet, secret, known, at: moment)
         if let known, let block = table[known].entry.block {
             let former = table[known].entry
+            // A write would make this node the home, with a state that may be out of date.
+            if (entry.version, entry.scrapeTarget) == (former.version, former.scrapeTarget),
+                !former.isForgotten, let number = table[known].number
+            {
+                return effects.append(.answer(id, .register(.numbered(number, lease: secret.text))))
+            }
             (entry.block, entry.fleet, entry.isIdle) = (block, former.fleet, former.isIdle)
+            if !isHome(known) { entry.block?.incarnation = Incarnation(.max) }
             (entry.isDown, entry.since) = (state(known) != .up, former.since)
         }
         if registration.isReservation { (entry.isDown, entry.leases) = (true, nil) }

@@ -71,7 +71,10 @@ extension ProductWorld {
     private mutating func step(_ address: HostedBot.Address, _ events: [GatedProgram.Event]) {
         guard var program = hosted[address] else { return }
         let (time, clock) = (milliseconds, mesh.monotonic(at: address.host))
-        if let code = program.exit(at: time, clock: clock) { return endProgram(address, code: code) }
+        if let code = program.exit(at: time, clock: clock) {
+            if code == 137 { facts.count("stops cut short") }
+            return endProgram(address, code: code)
+        }
         program.setUplink(isSilent: hosted.execs[address.host].isUplinkSilent, at: time)
         for event in events { program.receive(event) }
         let (messages, handled) = program.step(at: time, clock: clock)

@@ -25,6 +25,8 @@ enum ProductStory: String, CaseIterable {
     case outages
     /// Moments of a host that random faults seldom meet.
     case gaps
+    /// What users expect of a process manager and of a deploy.
+    case care
     /// The gates of adapters, without nodes.
     case gates
     /// The grant to a healthy spare comes too late, while a broken one waits.
@@ -46,6 +48,7 @@ enum ProductStory: String, CaseIterable {
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .outages: OutagesRun.run(seed: seed, sink: sink)
             case .gaps: GapScene.run(seed: seed, sink: sink)
+            case .care: CareScene.run(seed: seed, sink: sink)
             case .gates: GatesRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
