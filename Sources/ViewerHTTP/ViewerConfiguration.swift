@@ -18,6 +18,8 @@ package struct ViewerConfiguration: Sendable {
     /// The secrets for `/connect`, `/beat` and the other routes of bots, each with its application; several for one
     /// application during a rotation. Without any, every secret stands for the default application.
     package var shardSecrets: [(secret: String, application: ApplicationID)] = []
+    /// Whether only this user and root may connect.
+    package var isOwnerOnly = false
     /// Whether `/status` requires a secret.
     package var protectsStatus = false
     /// Whether bots run on while no majority of the voters is in reach, for `/v1/status`.

@@ -19,6 +19,9 @@ struct ViewerChannel: Sendable {
             try pipeline.configureHTTPServerPipeline(
                 withPipeliningAssistance: true, withErrorHandling: true, withOutboundHeaderValidation: true,
                 withEncoderConfiguration: .init(), withDecoderLimitConfiguration: limits)
+            if responder.configuration.isOwnerOnly, !SocketOwner.isTrusted(channel) {
+                return try pipeline.addHandler(OtherUserHandler())
+            }
             try pipeline.addHandler(ExchangeHandler(responder: responder, remote: channel.remoteAddress))
         }
     }

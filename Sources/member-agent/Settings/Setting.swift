@@ -78,6 +78,7 @@ enum Setting: String, CaseIterable, Sendable {
     case namespace
     case logFormat = "log-format"
     case logLevel = "log-level"
+    case ownerOnly = "owner-only"
     case insecure
 
     var declaration: Declaration {
@@ -405,6 +406,11 @@ enum Setting: String, CaseIterable, Sendable {
                 .clusters, .choice(default: LogSettings.Format.text), "Format of the log on standard error.",
                 alias: "ARGUS_FLEET_LOG_FORMAT")
         case .logLevel: .init(.clusters, .choice(default: Logger.Level.info), "Log level.")
+        case .ownerOnly:
+            .init(
+                .access, .toggle(\.http.isOwnerOnly),
+                "On Linux, serve HTTP only to this user and to root, on this host. `start` sets it unless there is a token."
+            )
         case .insecure:
             .init(
                 .access, .toggle(),
