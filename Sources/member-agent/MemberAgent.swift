@@ -71,6 +71,7 @@ struct MemberAgent: ParsableCommand {
             StandardError.write(line: "member-agent: \(error.text)")
             end(error.exitCode)
         }
+        RunSettings.Host.silenceDispatch()
         do {
             try await perform(Array(CommandLine.arguments.dropFirst()))
         } catch {
@@ -82,6 +83,9 @@ struct MemberAgent: ParsableCommand {
     private static func perform(_ arguments: [String]) async throws {
         if let flags = RunFlags(plain: arguments.dropFirst(arguments.first == "run" ? 1 : 0)) {
             return try await RunCommand.run(flags)
+        }
+        if arguments.count == 2, arguments[0] == BotUnit.command {
+            return try await BotUnit.run(file: arguments[1])
         }
         if let failure = UnknownCommand.failure(arguments) { throw failure }
         var command = try parseAsRoot(arguments)

@@ -17,7 +17,8 @@ struct LimitedTokenTests {
         try await TestAgent.run(settings) { agent, _, _ in
             let (http, host) = (agent.viewerConfiguration(settings), agent.localAccess.token)
             #expect(http.viewerTokens == ["t", host] && http.readTokens == ["r"])
-            #expect(http.ingestTokens == ["t", "w", host] && http.shardSecrets.map(\.secret) == ["t", "w"])
+            #expect(
+                http.ingestTokens == ["t", "w", host] && http.shardSecrets.map(\.secret) == ["t", "w", host])
         }
     }
 

@@ -11,7 +11,8 @@ struct CallCommand: AsyncParsableCommand {
         commandName: "call",
         abstract: "Call a handler in the processes of a bot, and print their results as JSON.",
         discussion: """
-            Without --shard or --guild, all processes are called. The secret says which application is meant. The exit code is 0 \
+            Without --shard or --guild, all processes are called. The secret says which application is meant. With sudo on \
+            the host of the node, the default application needs none. The exit code is 0 \
             only if every target gave a value.
             """)
 
@@ -27,8 +28,8 @@ struct CallCommand: AsyncParsableCommand {
     @Option(help: .init("Call only the process that has this guild.", valueName: "id"))
     var guild: UInt64?
 
-    @Option(help: .init("How long to wait for the results.", valueName: "seconds"))
-    var timeout = CallLimits.timeoutUsual.seconds
+    @Option(help: .init("How long to wait for the results.", valueName: "duration"))
+    var timeout = "\(Int(CallLimits.timeoutUsual.seconds))s"
 
     @Option(
         help: .init(
@@ -42,7 +43,8 @@ struct CallCommand: AsyncParsableCommand {
     var shardSecretFile: String?
 
     func run() async throws {
-        guard timeout > 0, timeout <= CallLimits.timeoutMax.seconds else {
+        guard let timeout = TypedText.seconds(timeout), timeout > 0, timeout <= CallLimits.timeoutMax.seconds
+        else {
             throw Failure.usage(
                 "--timeout must be above 0, and at most \(Int(CallLimits.timeoutMax.seconds)) seconds.")
         }
@@ -52,24 +54,52 @@ struct CallCommand: AsyncParsableCommand {
             .joined()
         let head = #"{"name":\#(JSONText.quoted(name)),"timeout":\#(timeout),\#(target)"args":"#
         let request = HTTPRequest(
-            method: .POST, path: "/call", headers: ["Authorization": client.secret.text],
+            method: .POST, path: "/call", headers: ["Authorization": secret(of: client)],
             body: Array(head.utf8) + (try json()) + "}".utf8)
         // No other node is tried, because the call may have run.
         let node = client.nodes[0]
         let answer = try await node.send(request, within: .milliseconds(Int64(timeout * 1_000) + 5_000))
         let fields = JSONObject(answer.body)
         if fields?.has("results") == true {
-            StandardOutput.write(answer.text)
+            StandardOutput.write(Self.printable(json: answer.text))
             guard answer.status == 200 else { throw Failure.failed("Not every target gave a value.") }
         } else if let message = fields?.text("message") {
             throw Failure.failed(TerminalText.printable(message))
         } else if answer.status == 403 {
-            throw Failure.failed("The node refuses the secret. Set --shard-secret-file or SECRET_KEY.")
+            throw Failure.failed(
+                "The node refuses the secret. Use sudo on its host, or set --shard-secret-file or SECRET_KEY."
+            )
         } else {
             throw Failure.failed(
                 "The node at \(node.endpoint) answered \(answer.status). Calls need a node of 0.5.0 or later."
             )
         }
+    }
+
+    /// Without a secret, the token of the node on this host stands in.
+    private func secret(of client: ShardClient) -> String {
+        let environment = RunSettings.Host.environment
+        guard client.secret == Sidecar.noSecret else { return client.secret.text }
+        let reader = SettingsReader(flags: [:], environment: environment)
+        return ClientOptions.localAccess(at: client.nodes[0].endpoint, reader, environment)?.token
+            ?? client.secret.text
+    }
+
+    /// The same JSON, with escapes for the characters that a terminal would act on.
+    static func printable(json: String) -> String {
+        var shown = ""
+        for scalar in json.unicodeScalars {
+            let text = String(scalar)
+            if scalar == "\n" || TerminalText.printable(text) == text {
+                shown += text
+            } else if scalar == "\r" || scalar == "\t" {
+                // JSON has them only between values.
+                shown += " "
+            } else {
+                for unit in text.utf16 { shown += "\\u" + ("000" + String(unit, radix: 16)).suffix(4) }
+            }
+        }
+        return shown
     }
 
     private func json() throws(Failure) -> [UInt8] {

@@ -76,10 +76,10 @@ struct ClientOptions: ParsableArguments {
     }
 
     /// - Returns: nil if there is no such node on this host, or this user may not read its state directory.
-    private static func localAccess(
+    static func localAccess(
         at endpoint: Endpoint?, _ reader: SettingsReader, _ environment: [String: String]
     ) -> LocalAccess? {
-        stateDirectories(reader, environment).lazy.compactMap { LocalAccess(in: $0) }
+        stateDirectories(reader, environment).flatMap(LocalAccess.all)
             .first { endpoint.map($0.isAnswered) ?? true }
     }
 

@@ -28,7 +28,7 @@ struct DemoCommand: AsyncParsableCommand {
         else {
             throw Failure.usage("--http must be 127.0.0.1:PORT, not '\(http)'.")
         }
-        guard let level = Logger.Level(rawValue: logLevel) else {
+        guard let level = Logger.Level(rawValue: logLevel.lowercased()) else {
             throw Failure.usage(
                 "--log-level must be debug, info, notice, warning or error, not '\(logLevel)'.")
         }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import ShardRunner
 
 struct ExecCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -19,12 +20,14 @@ struct ExecCommand: AsyncParsableCommand {
             through a health check. Then a shard that stays disconnected or hung goes to a spare.
 
             If it ends with another code than 0, it is started again after a pause, but not after ten failures in a \
-            row. If its shard is lost, it gets \
-            SIGTERM, and SIGKILL 5 seconds later, together with all processes that it has started. Then it is started on the \
-            next shard.
+            row. With --restart always, a bot that has once run is restarted for ever, with a back-off of up to 30 seconds. \
+            A bot that has never run then ends this command after three failures.
+
+            If its shard is lost, it gets SIGTERM, and SIGKILL 5 seconds later, together with all processes that it has \
+            started. Then it is started on the next shard. A planned stop allows --stop-timeout.
 
             SIGTERM, SIGINT and SIGQUIT end the program and this command, which returns the program's exit code. \
-            SIGHUP, SIGUSR1 and SIGUSR2 are passed on.
+            SIGUSR1 and SIGUSR2 are passed on. So is SIGHUP, except under nohup.
             """)
 
     @Option(
@@ -47,10 +50,10 @@ struct ExecCommand: AsyncParsableCommand {
 
     @OptionGroup var options: ProgramOptions
 
-    func run() async throws {
-        let (environment, sidecar) = (
-            RunSettings.Host.environment, Sidecar(http: http, shardSecretFile: shardSecretFile)
-        )
-        try await ProgramOptions.run(options.plan(named: "exec", sidecar, environment, client: environment))
+    func run() async throws { try await run(options.source(named: "exec")) }
+
+    func run(_ source: ProgramSource) async throws {
+        let sidecar = Sidecar(http: http, shardSecretFile: shardSecretFile)
+        try await ProgramOptions.run(options.plan(source, sidecar, client: source.first.environment))
     }
 }

@@ -39,6 +39,9 @@ struct InitCommand: AsyncParsableCommand {
             valueName: "path"))
     var stateDir: String?
 
+    @Option(help: .init("The bot to set up, if `member-agent start` has run several here.", valueName: "id"))
+    var bot: UInt64?
+
     @Flag(help: "Do not start or restart the service.")
     var noStart = false
 
@@ -55,6 +58,9 @@ struct InitCommand: AsyncParsableCommand {
 
     func validate() throws {
         if join, newMesh { throw ValidationError("--join and --new-mesh exclude each other.") }
+        if bot != nil, join || instance != nil {
+            throw ValidationError("--bot is for the first node of the first host.")
+        }
         if join, choices.maxShards != nil {
             throw ValidationError("--max-shards is for the first host. The others get it with the code.")
         }
@@ -85,11 +91,13 @@ struct InitCommand: AsyncParsableCommand {
     private func setUp() async throws(Failure) {
         let code = join ? try Self.readCode() : nil
         var invitation = try code?.usableInvitation()
+        var isAfterStart = false
         if instance == nil {
-            if code == nil, let started = StartedState.find(RunSettings.Host.environment),
+            if code == nil, let started = try StartedState.find(RunSettings.Host.environment, bot: bot),
                 try setup.hasState() ? setup.stateDirectory() == started.directory : true
             {
                 try takeOver(started)
+                isAfterStart = true
             } else {
                 try choices.write(setup, joining: code)
             }
@@ -101,7 +109,7 @@ struct InitCommand: AsyncParsableCommand {
             invitation = first?.invitation
         }
         print("Wrote \(setup.configurationPath), with the group key and the tokens beside it.")
-        try await start(code, invitation, isAgain: false)
+        try await start(code, invitation, isAgain: false, isAfterStart: isAfterStart)
     }
 
     /// Sets the host up with the mesh of `member-agent start`.
@@ -142,8 +150,13 @@ struct InitCommand: AsyncParsableCommand {
     /// - Parameters:
     ///   - code: with which this host joins.
     ///   - isAgain: whether the node may be running with former settings.
-    private func start(_ code: JoinCode?, _ invitation: Invitation?, isAgain: Bool) async throws(Failure) {
-        guard controlsService else { return try explainStart(code, isAgain: isAgain) }
+    ///   - isAfterStart: whether the bot is stopped, and waits for this command. A checkup would wait for the bot.
+    private func start(
+        _ code: JoinCode?, _ invitation: Invitation?, isAgain: Bool, isAfterStart: Bool = false
+    ) async throws(Failure) {
+        guard controlsService else {
+            return try explainStart(code, isAgain: isAgain, isAfterStart: isAfterStart)
+        }
         print("\nThe node starts.")
         StandardOutput.flush()
         if isAgain { try setup.service.restart() } else { try setup.service.start() }
@@ -157,8 +170,11 @@ struct InitCommand: AsyncParsableCommand {
         }
         if let invitation { try await node.accept(invitation) } else { try await node.closeMesh() }
         _ = try setup.record(node.lineage)
-        print(try await checkup().screen(columns: nil).text(on: .plain), terminator: "")
-        try NextSteps(setup: setup, node: node, invitation: invitation).show()
+        if !isAfterStart {
+            print(try await checkup().screen(columns: nil).text(on: .plain), terminator: "")
+            await node.lookForShards()
+        }
+        try NextSteps(setup: setup, node: node, invitation: invitation, isAfterStart: isAfterStart).show()
     }
 
     private static func notJoined(_ code: JoinCode) -> Failure {
@@ -171,8 +187,8 @@ struct InitCommand: AsyncParsableCommand {
     }
 
     /// Says how to start the node, because this command does not.
-    private func explainStart(_ code: JoinCode?, isAgain: Bool) throws(Failure) {
-        try NextSteps(setup: setup).show()
+    private func explainStart(_ code: JoinCode?, isAgain: Bool, isAfterStart: Bool) throws(Failure) {
+        try NextSteps(setup: setup, isAfterStart: isAfterStart).show()
         let command =
             setup.service.isInstalled
             ? "systemctl enable --now \(setup.unit)"
@@ -200,6 +216,7 @@ struct InitCommand: AsyncParsableCommand {
         try await apply(changed)
         var node = await HostNode(of: setup)
         try await node?.closeMesh()
+        await node?.lookForShards()
         var isRecorded = false
         do {
             if let node { isRecorded = try setup.record(node.lineage) }
@@ -214,7 +231,7 @@ struct InitCommand: AsyncParsableCommand {
             print(
                 "\(instance.map { "The node \($0)" } ?? "This host") is set up. Its files were not changed.")
         }
-        if changed.contains(.maxShards), hadShards {
+        if changed.contains(.maxShards), hadShards || node?.hasShards == true {
             print("A pool that has a size keeps it. To change that, run `sudo member-agent resize`.")
         }
         if !Set(changed).isDisjoint(with: [.maxShards, .failover, .withoutMajority, .discordWebhookFile]) {

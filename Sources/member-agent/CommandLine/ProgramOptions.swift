@@ -33,8 +33,24 @@ struct ProgramOptions: ParsableArguments {
 
     @Option(
         help: .init(
-            "on-failure, or always to start a program again that ends with 0.", valueName: "when"))
-    var restart = "on-failure"
+            """
+            on-failure, or always: also after an exit with 0, and without ever giving up on a bot that has run. \
+            [default: on-failure, for `start` always]
+            """, valueName: "when"))
+    var restart: String?
+
+    @Option(
+        help: .init(
+            "How long a program has between SIGTERM and SIGKILL at a planned stop.", valueName: "duration"))
+    var stopTimeout = "30s"
+
+    @Option(
+        help: .init(
+            """
+            File with NAME=VALUE lines, such as .env. It is read again for each start of a program. The environment \
+            overrides it.
+            """, valueName: "path"))
+    var envFile: String?
 
     @Option(
         help: .init(
@@ -64,8 +80,8 @@ struct ProgramOptions: ParsableArguments {
             """
             The program counts as hung after this long without WATCHDOG=1, once it has sent one. Also the timeout of a \
             health check.
-            """, valueName: "seconds"))
-    var watchdog = 10.0
+            """, valueName: "duration"))
+    var watchdog = "10s"
 
     @Option(
         help: .init(
@@ -90,20 +106,26 @@ struct ProgramOptions: ParsableArguments {
     @Argument(parsing: .postTerminator, help: "The program and its arguments, after --.")
     var program: [String] = []
 
+    /// - Parameter command: for messages.
+    func source(named command: String) throws(Failure) -> ProgramSource {
+        guard !program.isEmpty || envFile != nil else {
+            throw .usage("Name the program after two dashes: `member-agent \(command) -- python bot.py`.")
+        }
+        return try ProgramSource(program, file: envFile, environment: RunSettings.Host.environment)
+    }
+
     /// - Parameters:
-    ///   - command: for messages.
     ///   - usual: stands in for `--processes`.
     ///   - usualRestLimit: stands in for `--rest-limit`.
+    ///   - usualRestart: stands in for `--restart`.
     ///   - variables: those that name the node and its secret.
     func plan(
-        named command: String, otherwise usual: String? = nil, usualRestLimit: Int = 0, _ sidecar: Sidecar,
-        _ environment: [String: String],
-        client variables: [String: String]
+        _ source: ProgramSource, otherwise usual: String? = nil, usualRestLimit: Int = 0,
+        usualRestart: String = "on-failure", _ sidecar: Sidecar, client variables: [String: String]
     ) throws -> ProgramPlan {
-        guard !program.isEmpty else {
-            throw Failure.usage(
-                "Name the program after two dashes: `member-agent \(command) -- python bot.py`.")
-        }
+        let environment = source.first.environment
+        // HTTPS_PROXY and SSL_CERT_FILE of the environment file count for this process too.
+        for (name, value) in environment where getenv(name) == nil { setenv(name, value, 0) }
         let variable = TypedText.value(environment["ROLLCALL_SHARDS_PER_PROCESS"] ?? "")
         guard let shards = shards ?? (variable.isEmpty ? 1 : Int(variable)),
             (1...IdentifyTurn.othersMax + 1).contains(shards)
@@ -118,9 +140,7 @@ struct ProgramOptions: ParsableArguments {
             let name = self.restLimit == nil ? "ROLLCALL_REST_LIMIT" : "--rest-limit"
             throw Failure.usage("\(name) must be from 0 to \(RestDemand.limits.upperBound).")
         }
-        guard (1...3_600).contains(watchdog) else {
-            throw Failure.usage("--watchdog must be from 1 to 3600 seconds.")
-        }
+        let restart = TypedText.value(restart ?? usualRestart).lowercased()
         guard ["on-failure", "always"].contains(restart) else {
             throw Failure.usage("--restart must be on-failure or always.")
         }
@@ -131,12 +151,14 @@ struct ProgramOptions: ParsableArguments {
             )
         }
         var runner = Runner.Settings(
-            shardsMax: shards, wantsShortLease: shortLease, watchdog: .seconds(watchdog),
+            shardsMax: shards, wantsShortLease: shortLease,
+            watchdog: try Self.span(watchdog, of: "--watchdog"),
             hasHealthCheck: check != nil)
         runner.restartsAlways = restart == "always"
+        runner.stopTimeout = try Self.span(stopTimeout, of: "--stop-timeout")
         let client = try sidecar.client(variables).keepingConnections()
         return ProgramPlan(
-            command: program, runner: runner, limit: limit, check: check,
+            source: source, runner: runner, limit: limit, check: check,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 },
             environment: environment, sidecar: sidecar, client: client,
             restLimit: restLimit == 0 ? nil : restLimit, counter: CountReader(environment))
@@ -147,6 +169,7 @@ struct ProgramOptions: ParsableArguments {
         async throws -> Never
     {
         ProcessLog.start(LogSettings(format: .text, level: .info))
+        for warning in plan.source.warnings { Logger(label: "member-agent").warning("\(warning)") }
         // The guard of a program may end before this process notices it.
         signal(SIGPIPE, SIG_IGN)
         // If it were ignored, as some parents leave it, nobody would learn that a program has ended.
@@ -156,13 +179,20 @@ struct ProgramOptions: ParsableArguments {
         MemberAgent.end(code)
     }
 
+    private static func span(_ text: String, of flag: String) throws(Failure) -> Instant.Span {
+        guard let seconds = TypedText.seconds(text), (1...3_600).contains(seconds) else {
+            throw .usage("\(flag) must be from 1 to 3600 seconds, such as 30, 30s or 2m.")
+        }
+        return .seconds(seconds)
+    }
+
     private func limit(_ text: String?) throws(Failure) -> HostShare.Limit? {
         let range = 1...Self.processesMax
         guard range.contains(maxProcesses) else {
             throw .usage("--max-processes must be from 1 to \(range.upperBound).")
         }
         guard let text else { return nil }
-        if text == "auto" { return .automatic(cap: maxProcesses) }
+        if text.lowercased() == "auto" { return .automatic(cap: maxProcesses) }
         guard let count = Int(text), range.contains(count) else {
             throw .usage("--processes must be auto, or from 1 to \(range.upperBound).")
         }

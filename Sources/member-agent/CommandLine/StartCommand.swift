@@ -2,6 +2,7 @@ import ArgumentParser
 import GossipRuntime
 import ShardRunner
 import Sharding
+import ViewerHTTP
 
 struct StartCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -10,8 +11,13 @@ struct StartCommand: AsyncParsableCommand {
         usage: "DISCORD_TOKEN=... member-agent start [<options>] -- <program> [<arguments> ...]",
         discussion: """
             It starts a node on loopback, asks Discord for the number of shards, and runs the program as \
-            `exec --processes auto` does. The node reads the ROLLCALL_ variables of `run`. With a new state directory, its \
+            `exec --processes auto --restart always` does. The node reads the ROLLCALL_ variables of `run`. With a new state directory, its \
             defaults are ROLLCALL_FAILOVER=fast and ROLLCALL_WITHOUT_MAJORITY=witness.
+
+            A bot that has once run is restarted for ever, with a back-off of up to 30 seconds. A bot that has never run \
+            ends this command after three failures.
+
+            Each bot keeps its own shards and numbers. Unless ROLLCALL_TOKEN is set, only you and root can use the node.
 
             To add hosts later, stop it and run `sudo member-agent init`, which keeps the numbers.
             """)
@@ -34,30 +40,35 @@ struct StartCommand: AsyncParsableCommand {
     ]
 
     func run() async throws {
-        let environment = RunSettings.Host.environment
+        let source = try options.source(named: "start")
+        let environment = source.first.environment
         var own = environment.filter {
             $0.key.hasPrefix("ROLLCALL_") || Self.passed.contains($0.key.uppercased())
         }
         own["ROLLCALL_URL"] = nil
-        var plan = try options.plan(
-            named: "start", otherwise: "auto", usualRestLimit: 50, Sidecar(http: nil, shardSecretFile: nil),
-            environment,
-            client: own)
-        let token = ["DISCORD_TOKEN", "BOT_TOKEN"].lazy.compactMap { environment[$0] }.first { !$0.isEmpty }
-        if let token, own["ROLLCALL_BOT_TOKEN_FILE"] == nil {
-            own["ROLLCALL_BOT_TOKEN"] = own["ROLLCALL_BOT_TOKEN"] ?? token
+        if let name = ["DISCORD_TOKEN", "BOT_TOKEN"].first(where: { environment[$0]?.isEmpty == false }),
+            own["ROLLCALL_BOT_TOKEN_FILE"] == nil, own["ROLLCALL_BOT_TOKEN"] == nil
+        {
+            guard let token = DiscordToken(environment[name] ?? "") else {
+                throw Failure.usage(
+                    "\(name) does not contain a bot token: it must be one word of visible ASCII characters.")
+            }
+            own["ROLLCALL_BOT_TOKEN"] = token.secret.text
         }
         if let maxShards { own["ROLLCALL_MAX_SHARDS"] = "\(maxShards)" }
         if let region { own["ROLLCALL_REGION"] = region }
         own["ROLLCALL_LOG_LEVEL"] = own["ROLLCALL_LOG_LEVEL"] ?? "warning"
         let settings = try RunFlags().settings(environment: own)
-        var state = StartedState(directory: settings.stateDirectory)
+        var state = StartedState(of: settings.shards.bot, under: settings.stateDirectory)
         let isSetUp =
             own["ROLLCALL_STATE_DIR"] == nil
             && FileAccess.exists(HostService(unit: "rollcall").stateDirectory)
         guard !state.wasMoved, !isSetUp else {
             throw Failure.failed(
-                "`init` has set up a node on this host. Run the bot beside it: `member-agent exec --processes auto -- ...`."
+                """
+                `init` has set up a node on this host. Run the bot beside it: `member-agent exec --processes auto -- ...`. \
+                For another bot, set ROLLCALL_STATE_DIR to a new directory, and \(LocalNode.otherPorts).
+                """
             )
         }
         guard settings.shards.applications.contains(where: { $0.plan.hasToken || $0.plan.shards != nil })
@@ -69,11 +80,21 @@ struct StartCommand: AsyncParsableCommand {
         let region =
             own["ROLLCALL_REGION"] == nil ? state.settings?.region ?? settings.region : settings.region
         own["ROLLCALL_REGION"] = region
+        own["ROLLCALL_STATE_DIR"] = state.directory
+        let hasTokens = !settings.access.viewerTokens.isEmpty && !settings.access.ingestTokens.isEmpty
+        if settings.given[.ownerOnly] == nil, settings.http.isLoopback, !hasTokens {
+            own["ROLLCALL_OWNER_ONLY"] = "true"
+        }
+        // The last start may have had another port. A released adapter asks the node itself, and needs the address too.
+        let sidecar = Sidecar(
+            http: own["ROLLCALL_HTTP"].flatMap { $0.hasPrefix("https:") ? $0 : nil }
+                ?? "\(settings.http.onThisHost)", shardSecretFile: nil)
+        var plan = try options.plan(
+            source, otherwise: "auto", usualRestLimit: 50, usualRestart: "always", sidecar, client: own)
+        plan.cleansToken = true
         own.merge(state.chooseModes(for: settings)) { $1 }
         // With a name, the host need not wait for its former leases after a power cut. No other host can have that name here.
         plan.instance = plan.instance ?? plan.argusIdentity ?? RunSettings.Host.current(environment: own).name
-        // A released adapter asks the node itself.
-        plan.sidecar.http = "\(plan.client.nodes[0].endpoint)"
         try await ProgramOptions.run(plan) { [own, state] in LocalNode(own, state: state, region: region) }
     }
 }

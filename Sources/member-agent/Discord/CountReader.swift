@@ -8,20 +8,15 @@ import Sharding
 
 /// Reads Discord's count of identifies for the witness of `exec`, whose node may be gone (docs/fail-open.md).
 struct CountReader: Sendable {
+    let bot: UInt64?
     private let token: Secret
     private let address: WebAddress
 
     /// - Returns: nil without a token. The variables are also the program's, so one that is of no use here is no error.
     init?(_ environment: [String: String]) {
         let reader = SettingsReader(flags: [:], environment: environment)
-        let texts = [
-            environment["DISCORD_TOKEN"], (try? reader.secretText(.botToken, file: .botTokenFile))?.0,
-        ]
-        // Some libraries want `Bot ` before it.
-        guard let word = texts.compactMap({ TypedText.value($0 ?? "").split(separator: " ").last }).first,
-            word.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
-        else { return nil }
-        token = Secret(String(word))
+        guard let given = DiscordToken(in: environment) else { return nil }
+        (token, bot) = (given.secret, given.bot)
         do {
             address = (try reader.webAddress(.discordURL, mayHaveQuery: false) ?? .discord).appending(
                 "/gateway/bot")

@@ -21,6 +21,9 @@ final class LocalNode: OwnNode {
     private static let stopPatience = Instant.Span.seconds(6)
     private static let never = Instant(nanoseconds: UInt64(Int64.max / 2))
 
+    static let otherPorts = "ROLLCALL_HTTP=127.0.0.1:9290 ROLLCALL_GOSSIP=127.0.0.1:9289"
+
+    private let state: StartedState
     private let environment: [String: String]
     private let progress = Progress()
     private var process: GuardedProgram?
@@ -29,7 +32,7 @@ final class LocalNode: OwnNode {
 
     /// - Parameter environment: has all settings of the node.
     init(_ environment: [String: String], state: StartedState, region: String) {
-        self.environment = environment
+        (self.environment, self.state) = (environment, state)
         let progress = progress
         Task { await LocalNode.watch(progress, state, region: region) }
     }
@@ -42,8 +45,11 @@ final class LocalNode: OwnNode {
             (process, restartAt) = (nil, now + Self.restartPause)
             guard !isStopping else { return true }
             guard isReady else {
-                ProcessLog.write(
-                    line: "member-agent: The node did not start. Does `start` or another node run already?")
+                let advice =
+                    state.withdrawAccess()
+                    ? "If another bot has its ports, choose others: \(Self.otherPorts)."
+                    : "`start` or a node runs already with this state. Stop it, or for another bot set ROLLCALL_STATE_DIR and \(Self.otherPorts)."
+                ProcessLog.write(line: "member-agent: The node did not start. \(advice)")
                 return false
             }
             ProcessLog.write(line: "The node ended with \(code). It starts again.")
@@ -61,6 +67,7 @@ final class LocalNode: OwnNode {
 
     func stop() -> Bool {
         if !exchange(&isStopping, with: true) { process?.run(until: Clocks.monotonic() + Self.stopPatience) }
+        if process == nil { state.withdrawAccess() }
         return process == nil
     }
 
@@ -93,6 +100,7 @@ final class LocalNode: OwnNode {
                 progress.phase.withLock { $0 = .ready }
             }
             if exchange(&shards, with: size) != size { state.record(region: region, shards: size) }
+            if judgement.bots == .up { state.claim() }
             let problems = judgement.problems.filter { $0.severity != "notice" }.map(\.what.text)
             let lines = [judgement.headline.text] + problems.map { "\($0). `member-agent doctor` says more." }
             seen = Dictionary(lines.map { ($0, seen[$0] ?? askedAt) }) { first, _ in first }

@@ -4,7 +4,7 @@ import ShardRunner
 
 /// What `exec` runs, and how.
 struct ProgramPlan: ExecPlan {
-    var command: [String]
+    var source: ProgramSource
     var runner: Runner.Settings
     /// nil for one program that shares the output of `exec`.
     var limit: HostShare.Limit?
@@ -16,6 +16,8 @@ struct ProgramPlan: ExecPlan {
     /// Discord's global limit, if it is to be shared.
     var restLimit: Int?
     var counter: CountReader?
+    /// Whether the program gets DISCORD_TOKEN without quotes and `Bot `. Some libraries without an adapter need the prefix.
+    var cleansToken = false
 
     /// The identity that the environment has for Argus.
     var argusIdentity: String? {
@@ -44,18 +46,36 @@ struct ProgramPlan: ExecPlan {
         settings.fleet = environment["ARGUS_FLEET_GROUP"].flatMap { $0.isEmpty ? nil : $0 }
         (settings.learnsNodes, settings.hasToken) = (client.nodes.count == 1, counter != nil)
         (settings.boot, settings.hardware) = (ThisHost.boot, ThisHost.hardware)
+        settings.bot = counter?.bot ?? 0
         return settings
     }
 
-    func count() async -> CountReading { await counter?.read() ?? .tokenRefused }
+    func count() async -> CountReading {
+        // The environment file may have a new token of the same bot.
+        let newest = CountReader(source.environment).flatMap { $0.bot == counter?.bot ? $0 : nil }
+        return await (newest ?? counter)?.read() ?? .tokenRefused
+    }
 
     func releaseMemory() { UnusedCode.release() }
 
     func program(for launch: Host.Launch, named name: ProcessName) throws(Failure) -> ProgramSpec {
-        ProgramSpec(command: command, environment: environment(of: launch, named: name))
+        var program = try source.program(isStandby: launch.grants.contains(where: \.isStandby))
+        if cleansToken, let token = DiscordToken(program.environment["DISCORD_TOKEN"] ?? "") {
+            program.environment["DISCORD_TOKEN"] = token.secret.text
+        }
+        let token = DiscordToken(in: program.environment)
+        program.bot = token?.bot ?? 0
+        program.version = ProgramVersion.label(program.environment, directory: program.directory ?? ".")
+        program.secrets = ProgramSecrets.find(
+            in: program.environment, command: program.command,
+            known: [client.secret.text, token?.secret.text ?? ""] + launch.grants.map(\.session))
+        program.environment = adding(launch, named: name, to: program.environment)
+        return program
     }
 
-    func environment(of launch: Host.Launch, named name: ProcessName) -> [String: String] {
+    private func adding(_ launch: Host.Launch, named name: ProcessName, to environment: [String: String])
+        -> [String: String]
+    {
         let grants = launch.grants
         let numbers = grants.map(\.shard).sorted().map { "\($0)" }
         var environment = environment

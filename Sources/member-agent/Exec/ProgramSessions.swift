@@ -34,6 +34,9 @@ struct ProgramSessions: Codable {
 
 /// The node that a program asks, as the flags of `exec` name it. These take precedence over the environment.
 struct Sidecar: Codable {
+    /// Nodes without a secret take any.
+    static let noSecret = Secret("none")
+
     var http: String?
     var shardSecretFile: String?
 
@@ -49,8 +52,7 @@ struct Sidecar: Codable {
         var flags: [Setting: String] = [:]
         flags[.shardSecretFile] = shardSecretFile
         let reader = SettingsReader(flags: flags, environment: environment)
-        // Nodes without a secret take any.
-        let secret = try ShardSettings.secrets(reader).first ?? Secret("none")
+        let secret = try ShardSettings.secrets(reader).first ?? Self.noSecret
         var nodes: [NodeClient] = []
         for address in SettingsReader.parts(TypedText.value(http ?? environment["ROLLCALL_URL"] ?? "")) {
             guard http != nil || Endpoint.ofNode(address) != nil else {

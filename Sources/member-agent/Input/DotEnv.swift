@@ -5,10 +5,18 @@ enum DotEnv {
         var line: Int
         /// Why the value is unusable. That matters only if the variable is ours: other programs share the file.
         var defect: String?
+        var isQuoted = false
+    }
+
+    enum Dialect {
+        case usual
+        /// For `bot.env`, which may be written for systemd: backslashes work as in a shell, and an unknown `${NAME}` is text.
+        case unit
     }
 
     /// - Returns: the last assignment of each variable.
-    static func parse(_ bytes: [UInt8], environment: [String: String]) throws(TypedText.Defect) -> [String:
+    static func parse(_ bytes: [UInt8], environment: [String: String], dialect: Dialect = .usual)
+        throws(TypedText.Defect) -> [String:
         Assignment]
     {
         let all = String(decoding: TypedText.utf8(bytes), as: UTF8.self).split(
@@ -29,10 +37,11 @@ enum DotEnv {
             guard !name.isEmpty, rest.popFirst() == "=" else {
                 throw .init(line: line, cause: "expected NAME=VALUE")
             }
-            var assignment = Assignment(text: try value(rest, &lines), line: line)
-            if rest.drop(while: TypedText.isBlank).first != "'" {
-                expand(&assignment) { environment[$0] ?? found[$0]?.text }
-            }
+            let first = rest.drop(while: TypedText.isBlank).first
+            var assignment = Assignment(text: try value(rest, &lines, dialect), line: line)
+            assignment.isQuoted = first.flatMap { TypedText.closingQuotes[$0] } != nil
+            if first != "'" { expand(&assignment) { environment[$0] ?? found[$0]?.text } }
+            if dialect == .unit { assignment.defect = nil }
             if assignment.text.contains("\u{FFFD}") { assignment.defect = TypedText.notUTF8 }
             found[String(name)] = assignment
         }
@@ -40,20 +49,27 @@ enum DotEnv {
     }
 
     /// - Parameter lines: the following lines, over which a quoted value may continue.
-    private static func value(_ text: Substring, _ lines: inout ArraySlice<Substring>) throws(TypedText
+    private static func value(_ text: Substring, _ lines: inout ArraySlice<Substring>, _ dialect: Dialect)
+        throws(TypedText
         .Defect) -> String
     {
         var rest = text.drop(while: TypedText.isBlank)
         guard let closing = rest.popFirst().flatMap({ TypedText.closingQuotes[$0] }) else {
             let comment = zip(text.indices, text.dropFirst()).first { text[$0].isWhitespace && $1 == "#" }
-            return text[..<(comment?.0 ?? text.endIndex)].trimming(while: TypedText.isBlank)
+            let bare = text[..<(comment?.0 ?? text.endIndex)]
+            return (dialect == .unit ? unescaped(bare, &lines) : bare).trimming(while: TypedText.isBlank)
         }
         let line = lines.startIndex
         var escapes: [Character: Character] = ["\\": "\\", closing: closing]
         if closing == "\"" { escapes.merge(["n": "\n", "r": "\r", "t": "\t", "'": "'"]) { $1 } }
+        if dialect == .unit {
+            escapes = closing == "\"" ? ["\\": "\\", "\"": "\"", "$": "$", "`": "`"] : [:]
+        }
         var value = ""
         while rest.first != closing {
-            if let character = rest.popFirst() {
+            if dialect == .unit, closing == "\"", rest == "\\", let next = lines.popFirst() {
+                rest = next
+            } else if let character = rest.popFirst() {
                 let escaped = character == "\\" ? rest.first.flatMap { escapes[$0] } : nil
                 if escaped != nil { rest.removeFirst() }
                 value.append(escaped ?? character)
@@ -67,6 +83,19 @@ enum DotEnv {
         rest = rest.dropFirst().drop(while: TypedText.isBlank)
         guard rest.isEmpty || rest.first == "#" else {
             throw .init(line: line, cause: "the quotes must enclose the whole value")
+        }
+        return value
+    }
+
+    /// A backslash stands for the next character. At the end of a line, it continues the value.
+    private static func unescaped(_ text: Substring, _ lines: inout ArraySlice<Substring>) -> Substring {
+        var (value, rest) = (Substring(), text)
+        while let character = rest.popFirst() {
+            if let next = character == "\\" ? rest.popFirst() : character {
+                value.append(next)
+            } else {
+                rest = lines.popFirst() ?? ""
+            }
         }
         return value
     }

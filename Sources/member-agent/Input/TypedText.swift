@@ -1,5 +1,6 @@
 import GossipRuntime
 import SystemPackage
+import ViewerHTTP
 
 /// Text as people type it and editors save it. Every file and variable from an operator passes through here
 /// (docs/settings.md).
@@ -73,6 +74,29 @@ enum TypedText {
             !inner.contains(closing)
         else { return text }
         return inner.trimming(while: isBlank)
+    }
+
+    /// A number of seconds, or a duration such as `5s` or `2m`.
+    static func seconds(_ text: String) -> Double? { Double(value(text)) ?? TypedTime.seconds(value(text)) }
+
+    /// The words of a command, with quotes and backslashes as in a shell.
+    /// - Returns: nil if a closing quote is missing.
+    static func words(_ text: String) -> [String]? {
+        var (words, word, quote, rest) = ([String](), String?.none, Character?.none, text[...])
+        while let character = rest.popFirst() {
+            if character == quote {
+                quote = nil
+            } else if quote == nil, let closing = closingQuotes[character] {
+                (word, quote) = (word ?? "", closing)
+            } else if quote == nil, isBlank(character) {
+                if let ended = word.take() { words.append(ended) }
+            } else {
+                let escapes =
+                    character == "\\" && (quote == nil || quote == "\"" && ["\\", "\""].contains(rest.first))
+                word = (word ?? "") + String(escapes ? rest.popFirst() ?? character : character)
+            }
+        }
+        return quote == nil ? words + [word].compactMap(\.self) : nil
     }
 
     /// The values of `a,b`, `"a,b"`, `"a", "b"` or `["a", "b"]`. A line break separates like a comma.

@@ -69,6 +69,10 @@ extension Agent {
         configuration.shardSecrets = settings.shards.applications.flatMap { application in
             application.secrets.map { (secret: $0.text, application: application.plan.id) }
         }
+        // For `sudo member-agent call`. A reader of the state directory can read the secret itself too.
+        if let usual = settings.shards.applications.first, !usual.secrets.isEmpty {
+            configuration.shardSecrets.append((localAccess.token, usual.plan.id))
+        }
         configuration.runsWithoutMajority = settings.shards.withoutMajority == .run
         configuration.asksWitness = settings.shards.withoutMajority == .witness
         configuration.listener = ThisHost.listener(port: httpAddress.port) ?? 0

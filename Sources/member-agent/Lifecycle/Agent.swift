@@ -46,6 +46,12 @@ struct Agent: Sendable {
         let (identity, store) = try NodeIdentity.open(directory)
         let settings = identity.restored.rows.isEmpty ? given.withoutState() : given
         directory.unmarkAsLeft()
+        if let bot = settings.shards.bot {
+            let note = BotNote(directory: directory.path)
+            // `start` claims a used state only when the bot is up, so that a mistyped token cannot take it.
+            if StartedState(directory: directory.path).settings == nil { note.claim(for: bot) }
+            if let warning = note.warning(for: bot) { log.warning("\(warning)") }
+        }
         let localAccess = LocalAccess(
             http: Endpoint(host: httpAddress.ip, port: httpAddress.port), isSecure: certificate != nil)
         do {

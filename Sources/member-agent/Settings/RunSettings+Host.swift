@@ -22,5 +22,10 @@ extension RunSettings.Host {
             stateHome: environment["XDG_STATE_HOME"])
     }
 
-    static var environment: [String: String] { ProcessInfo.processInfo.environment }
+    static var environment: [String: String] {
+        ProcessInfo.processInfo.environment.filter { $0 != ("LIBDISPATCH_LOG", "NO") }
+    }
+
+    /// Dispatch logs "Failed to set thread priority" for each thread under `nice` or the packaged unit. That does no harm.
+    static func silenceDispatch() { setenv("LIBDISPATCH_LOG", "NO", 0) }
 }

@@ -50,14 +50,21 @@ extension SettingsReader {
     }
 
     func integer(_ setting: Setting, _ value: Value) throws(Failure) -> Int {
-        guard let number = Int(TypedText.value(value.text)), setting.allows(Double(number)) else {
+        let days =
+            setting == .retentionDays
+            ? TypedText.seconds(value.text).flatMap { Int(exactly: $0 / 86_400) } : nil
+        guard let number = Int(TypedText.value(value.text)) ?? days, setting.allows(Double(number)) else {
             throw wrong(setting, value, "must be a whole number from \(setting.limits), not '\(value.text)'")
         }
         return number
     }
 
     func number(_ setting: Setting, _ value: Value) throws(Failure) -> Double {
-        guard let number = Double(TypedText.value(value.text)), setting.allows(number) else {
+        let number =
+            if case .seconds = setting.declaration.form { TypedText.seconds(value.text) } else {
+                Double(TypedText.value(value.text))
+            }
+        guard let number, setting.allows(number) else {
             throw wrong(setting, value, "must be a number from \(setting.limits), not '\(value.text)'")
         }
         return number

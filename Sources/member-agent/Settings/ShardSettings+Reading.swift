@@ -152,12 +152,11 @@ extension ShardSettings {
 
     /// Checks a bot token. It is sent in a header, so it must be visible ASCII.
     private static func botToken(_ text: String, _ origin: String) throws(Failure) -> BotToken {
-        let token = TypedText.value(text)
-        guard !token.isEmpty, token.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
+        guard let token = DiscordToken(text) else {
             throw .usage(
                 "\(origin) does not contain a bot token: it must be one word of visible ASCII characters.")
         }
-        return BotToken(secret: Secret(token), origin: origin)
+        return BotToken(secret: token.secret, origin: origin)
     }
 
     /// Reads a list of numbers: `N` for the default application, `NAME=N` for another.

@@ -56,6 +56,9 @@ struct ShardSettings: Sendable {
         var origin: String
     }
 
+    /// The id in the token of the default application.
+    var bot: UInt64? { applications[0].botToken.flatMap { DiscordToken($0.secret.text)?.bot } }
+
     func warnings(_ reader: SettingsReader) -> [String] {
         var warnings: [String] = []
         if !discord.isSecure, !discord.isLoopback {

@@ -14,7 +14,7 @@ enum Variables {
         "ARGUS_FLEET_URL", "ARGUS_FLEET_ID", "ARGUS_FLEET_SCRAPE_TARGET", "ARGUS_FLEET_STATE_DIR",
         "ROLLCALL_URL",
         "ROLLCALL_INSTANCE", "ROLLCALL_EXEC", "ROLLCALL_HANDOVER", "ROLLCALL_SHARDS_PER_PROCESS",
-        "ROLLCALL_FIRST_IDENTIFY",
+        "ROLLCALL_FIRST_IDENTIFY", "ROLLCALL_REST_LIMIT", "ROLLCALL_VERSION",
     ]
 
     static func isRead(_ name: String) -> Bool { read.contains(name) || name.hasPrefix("BOT_TOKEN_") }

@@ -15,6 +15,8 @@ struct HostNode {
     let lineage: Lineage
     /// The gossip addresses of all living nodes, those of voters first.
     let addresses: [String]
+    /// Whether the mesh gives out shards, as of `lookForShards`. After `start`, no setting says so.
+    private(set) var hasShards = false
 
     /// - Returns: nil if no node runs, if it belongs to no mesh yet, or if this user may not read its state directory.
     init?(of setup: HostSetup) async {
@@ -68,6 +70,12 @@ struct HostNode {
             try? await Task.sleep(for: .seconds(1))
         }
         return await HostNode(of: setup)
+    }
+
+    mutating func lookForShards() async {
+        guard let answer = try? await client.get("/v1/overview") else { return }
+        hasShards =
+            (try? NodeClient.decode(OverviewAnswer.self, from: answer))?.pools?.first?.totalShards != nil
     }
 
     var hasOthers: Bool { addresses.count > 1 }

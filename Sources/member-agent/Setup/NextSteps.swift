@@ -8,6 +8,8 @@ struct NextSteps {
     var node: HostNode?
     /// With which this host joined, if its node is no voter.
     var invitation: Invitation?
+    /// Whether `member-agent start` has run the bot until now.
+    var isAfterStart = false
 
     /// The nodes remember all others. The first addresses are only for the time before that.
     static let joinMax = 5
@@ -42,7 +44,25 @@ struct NextSteps {
                   sudo member-agent admit NAME ...
                 """)
         }
-        try showTokens(of: code)
+        if isAfterStart { showBotStart() } else { try showTokens(of: code) }
+        try showView(of: code)
+    }
+
+    private func showBotStart() {
+        print(
+            setup.service.isInstalled
+                ? """
+
+                To run the bot again, put DISCORD_TOKEN, BOT_DIRECTORY and BOT_COMMAND into /etc/rollcall/bot.env, and run:
+
+                  sudo systemctl enable --now rollcall-bot@$USER
+                """
+                : """
+
+                To run the bot again, set SECRET_KEY to the token in \(setup.directory)/worker.token, and run:
+
+                  member-agent exec --processes auto --restart always --rest-limit 50 -- PROGRAM
+                """)
     }
 
     private func showTokens(of code: JoinCode) throws(Failure) {
@@ -58,7 +78,7 @@ struct NextSteps {
 
             """)
         print(
-            code.maxShards != nil
+            code.maxShards != nil || node?.hasShards == true
                 ? """
                 For a shard, the bot also needs that token as SECRET_KEY. The unit rollcall-bot@USER passes it on, and runs \
                 the command in /etc/rollcall/bot.env.
@@ -67,6 +87,10 @@ struct NextSteps {
         if code.workerToken == nil {
             print("That token can also stop nodes. docs/secrets.md says how to give bots one that cannot.")
         }
+    }
+
+    private func showView(of code: JoinCode) throws(Failure) {
+        let url = try setup.botURL()
         guard let token = code.readToken else { return }
         print(
             """

@@ -57,10 +57,10 @@ struct SetupChoices: ParsableArguments {
             && withoutMajority == nil && !webhook
     }
 
-    /// Takes the settings of the last `member-agent start` where no flag is given.
+    /// Takes the settings of the last `member-agent start` where no flag is given. The number of shards is in its state;
+    /// as a setting it would contradict the next `resize`.
     mutating func inherit(_ started: StartedState.Settings) {
         region = region ?? started.region
-        maxShards = maxShards ?? started.shards
         failover = failover ?? started.failover
         withoutMajority = withoutMajority ?? started.withoutMajority
     }
@@ -88,7 +88,7 @@ struct SetupChoices: ParsableArguments {
                 ?? usualHost.map({ answer("Address at which other hosts reach this one", usual: $0) })
         else { throw .usage("The address of this host cannot be determined. Set --address.") }
         let own = try HostAddress(host, found: found, port: Self.port(in: former))
-        if given == nil, maxShards == nil {
+        if given == nil, maxShards == nil, groupKey == nil {
             let text = answer("Number of shards to give out (none if the bot chooses its own)", usual: "none")
             code.maxShards = Int(text)
             guard code.maxShards != nil || text.lowercased() == "none" else {
@@ -101,7 +101,7 @@ struct SetupChoices: ParsableArguments {
         if given == nil {
             // A mesh that has run keeps its behaviour.
             let isNew = try !setup.hasState()
-            let hasShards = code.maxShards != nil
+            let hasShards = code.maxShards != nil || groupKey != nil
             func mode(_ question: String, usual: String) -> String {
                 hasShards ? answer(question, usual: usual) : usual
             }

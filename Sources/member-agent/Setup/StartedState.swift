@@ -24,14 +24,46 @@ struct StartedState: Sendable {
     }
 
     let directory: String
+    private var bot: UInt64?
     private var failover: ShardSettings.FailoverMode?
     private var withoutMajority: ShardSettings.WithoutMajority?
 
     init(directory: String) { self.directory = directory }
 
+    /// The first bot has `base` itself, as has one without a token. Each further one has `bots/ID` in it.
+    init(of bot: UInt64?, under base: String) {
+        self.bot = bot
+        let further = "\(base)/bots/\(bot ?? 0)"
+        let isFirst = bot == nil || !FileAccess.exists(further) && BotNote(directory: base).bot ?? bot == bot
+        directory = isFirst ? base : further
+    }
+
+    /// Those of all bots.
+    static func directories(under base: String) -> [String] {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: base + "/bots")) ?? []
+        return [base] + names.filter { UInt64($0) != nil }.sorted().map { "\(base)/bots/\($0)" }
+    }
+
+    /// Records whose state this is, which release 0.5.0 did not.
+    func claim() { if let bot { BotNote(directory: directory).claim(for: bot) } }
+
+    /// Keeps commands from taking a node that has ended for that of another bot.
+    /// - Returns: false if a node runs here.
+    @discardableResult
+    func withdrawAccess() -> Bool {
+        do {
+            guard let lock = try FileAccess.lock(directory + "/lock") else { return false }
+            unlink(LocalAccess.path(in: directory))
+            try lock.close()
+        } catch {
+            // The node has said what is wrong with the directory.
+        }
+        return true
+    }
+
     /// All that the node remembers, but for its group key. The database comes last: it shows that a directory has a state.
     private static let files = [
-        "node.key", "rotated.keys", "history.sqlite-wal", "history.sqlite", "state.sqlite-wal",
+        "bot", "node.key", "rotated.keys", "history.sqlite-wal", "history.sqlite", "state.sqlite-wal",
         "state.sqlite",
     ]
     private var settingsPath: String { directory + "/started.json" }
@@ -81,15 +113,29 @@ struct StartedState: Sendable {
     }
 
     /// That of the user who has called `sudo`, or of this user.
-    static func find(_ environment: [String: String]) -> StartedState? {
+    /// - Parameter bot: is needed if `start` has run several.
+    static func find(_ environment: [String: String], bot: UInt64?) throws(Failure) -> StartedState? {
         let home = environment["SUDO_USER"].flatMap { getpwnam($0)?.pointee.pw_dir }.map {
             String(cString: $0)
         }
         let own = RunSettings.Host.current(environment: environment).stateDirectory
         let callers = home.flatMap { RunSettings.Host.current(environment: ["HOME": $0]).stateDirectory }
-        return [callers, own].compactMap { $0.map(StartedState.init) }.first {
-            $0.settings != nil && !$0.wasMoved
+        let states =
+            [callers, own].compactMap(\.self).map { base in
+                directories(under: base).map(StartedState.init).filter { $0.settings != nil && !$0.wasMoved }
+            }.first { !$0.isEmpty } ?? []
+        if bot == nil, states.count <= 1 { return states.first }
+        let bots = states.map { BotNote(directory: $0.directory).bot ?? 0 }
+        if let index = bots.firstIndex(where: { $0 == bot }) { return states[index] }
+        guard !states.isEmpty else {
+            throw .usage("`member-agent start` has run no bot for this user. Leave out --bot.")
         }
+        let lines = zip(bots, states).map {
+            "\n  --bot \($0)    \(Figures.plural($1.settings?.shards ?? 0, "shard", "shards"))"
+        }
+        throw .usage(
+            "`member-agent start` has run these bots here. Add the flag for the one to set up:"
+                + lines.joined())
     }
 
     /// Moves the state to the node of a host that is about to be set up.
@@ -127,7 +173,8 @@ struct StartedState: Sendable {
         }
         try? FileAccess.writeSecret(Array(target.utf8), to: movedPath)
         guard target != directory else { return }
-        for file in present + ["state.sqlite-shm", "history.sqlite-shm", "gossip.key", "client"] {
+        for file in present + ["state.sqlite-shm", "history.sqlite-shm", "gossip.key", "client"]
+        where file != "bot" {
             unlink("\(directory)/\(file)")
         }
     }

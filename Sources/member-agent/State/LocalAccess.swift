@@ -1,3 +1,4 @@
+import FoundationEssentials
 import GossipRuntime
 import SystemPackage
 
@@ -30,6 +31,19 @@ struct LocalAccess: Equatable {
         token = String(lines[1])
     }
 
+    /// Those of all bots that `start` runs with a state directory: at the usual port first, and then the newest.
+    static func all(under base: String) -> [LocalAccess] {
+        let found = StartedState.directories(under: base).compactMap { directory in
+            LocalAccess(in: directory).map { (access: $0, path: path(in: directory)) }
+        }
+        func rank(_ it: (access: LocalAccess, path: String)) -> (Int, Date) {
+            let written =
+                (try? FileManager.default.attributesOfItem(atPath: it.path))?[.modificationDate] as? Date
+            return (it.access.http.port == Endpoint.default(of: .http).port ? 1 : 0, written ?? .distantPast)
+        }
+        return found.sorted { rank($0) > rank($1) }.map(\.access)
+    }
+
     func write(in directory: StateDirectory) throws(Errno) {
         try FileAccess.writeSecret(
             Array("\(isSecure ? "https://" : "")\(http)\n\(token)\n".utf8), to: Self.path(in: directory.path))
@@ -40,5 +54,5 @@ struct LocalAccess: Equatable {
         endpoint == http || endpoint.port == http.port && endpoint.isLoopback
     }
 
-    private static func path(in directory: String) -> String { directory + "/client" }
+    static func path(in directory: String) -> String { directory + "/client" }
 }
