@@ -62,7 +62,7 @@ def test_it_installs_without_swift_and_does_not_start(booted):
 
 
 def test_units_are_valid_and_confined(booted):
-    units = "rollcall.service rollcall@x.service rollcall-bot@root.service"
+    units = "rollcall.service rollcall@x.service rollcall-bot@root.service rollcall-env@root.socket"
     verified = booted.run("sh", "-c", f"systemd-analyze verify --man=no {units} 2>&1")
     assert verified == ""
     # The threshold is ten times the score.
@@ -170,6 +170,32 @@ def test_a_node_that_left_stays_stopped(booted):
     booted.run("rm", "/var/lib/rollcall@music/left")
     booted.run("systemctl", "start", "rollcall@music")
     assert main_process(booted, "rollcall@music") != "0"
+
+
+def test_the_bot_unit_outlasts_mistakes_and_each_start_reads_bot_env(booted):
+    def write(text: str) -> None:
+        booted.run("sh", "-c", 'printf %s "$0" | install -m 600 /dev/stdin /etc/rollcall/bot.env', text)
+
+    def said() -> str:
+        return booted.run("journalctl", "--identifier=rollcall-bot@bot")
+
+    booted.run("useradd", "--create-home", "bot")
+    booted.run("member-agent", "init", "--max-shards", "1")
+    write("export API_TOKEN=hunter2\n")
+    booted.run("systemctl", "start", "--no-block", "rollcall-bot@bot")
+    eventually("it names the mistake", lambda: "names no program" in said(), within=30)
+    for colour in ("red", "blue"):
+        write(f"export API_TOKEN=hunter2\nCOLOUR={colour} # why\nBOT_DIRECTORY=~\n"
+              "BOT_COMMAND=sh -c 'echo $COLOUR in $PWD as $$; exec sleep 600'\n")
+        if colour == "blue":
+            before = main_process(booted, "rollcall-bot@bot")
+            booted.run("sh", "-c", "kill -KILL " + re.findall(r"red in \S+ as (\d+)", said())[-1])
+        eventually("it runs", lambda colour=colour: f"{colour} in /home/bot as" in said(), within=90)
+    assert main_process(booted, "rollcall-bot@bot") == before
+    assert booted.run("stat", "--format=%U %a", "/run/rollcall-env@bot.sock") == "bot 600"
+    assert not re.search("hunter2|thread priority", booted.run("journalctl"))
+    booted.run("systemctl", "stop", "rollcall-bot@bot")
+    eventually("the socket is gone", lambda: "rollcall-env" not in booted.run("ls", "/run"))
 
 
 def test_a_purge_leaves_nothing(booted):

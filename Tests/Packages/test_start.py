@@ -116,7 +116,8 @@ def test_the_guide_is_short():
 
 
 def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
-    _, start, view, kill, init, service, join, spread = BLOCKS["sh"]
+    _, start, view, kill, variables, switch, join, spread = BLOCKS["sh"]
+    init, service = switch.splitlines()
     started, viewed, killed, moved, healthy = BLOCKS["text"]
     first, log = hosts[0], tmp_path / "start.log"
 
@@ -131,11 +132,13 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     first.type(kill)
     eventually("it is back", lambda: has(log.read_text(), killed) and log.read_text().count(" is connected") > SHARDS)
 
+    first.type(variables)
     assert "still runs" in run(*first.shell(init), check=False).stderr
     first.type("pkill -INT --exact member-agent")
     assert terminal.wait(30) == 0
     said = first.type(init)
     has(said, moved)
+    assert service in said and "argus-dpy" not in said and "problem" not in said
     assert "`init` has set up a node" in run(*first.shell(start), check=False).stderr
     first.type(service)
     wait_for_all(within=90)
@@ -144,7 +147,7 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     [code] = re.findall(r"^  (\S{100,})$", said, re.MULTILINE)
     for host in hosts[1:]:
         host.type(join, input=code)
-        host.type(service)
+        host.type(variables + service)
     for host in hosts:
         settings = json.loads((host.debian.root / "etc/rollcall/rollcall.json").read_text())
         assert (settings["failover"], settings["without_majority"]) == ("fast", "witness")
