@@ -213,7 +213,7 @@ package struct Runner: Sendable {
         case .answer(let id, let answer):
             if case .renewed(_, _, let share?, _) = answer { run.take(restShare: share, &outbox) }
             run.next?.take(answer, to: id, at: now)
-            run.turns.take(answer, to: id, at: now, &outbox)
+            if !run.isEnding { run.turns.take(answer, to: id, at: now, &outbox) }
         case .signal(let number):
             signalsPassedOn.insert(number)
             outbox.actions.append(.signal(number))

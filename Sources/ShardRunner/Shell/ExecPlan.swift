@@ -35,7 +35,7 @@ package struct ProgramSpec: Sendable {
 
     package init(command: [String], environment: [String: String]) {
         (self.command, self.environment) = (command, environment)
-        version = environment["ROLLCALL_VERSION"] ?? ""
+
     }
 }
 

@@ -46,6 +46,12 @@ struct ProgramOptions: ParsableArguments {
 
     @Option(
         help: .init(
+            "How long the running handlers of a program have after a standby has taken over.",
+            valueName: "duration"))
+    var finishTimeout = "60s"
+
+    @Option(
+        help: .init(
             """
             File with NAME=VALUE lines, such as .env. It is read again for each start of a program. The environment \
             overrides it.
@@ -156,6 +162,7 @@ struct ProgramOptions: ParsableArguments {
             hasHealthCheck: check != nil)
         runner.restartsAlways = restart == "always"
         runner.stopTimeout = try Self.span(stopTimeout, of: "--stop-timeout")
+        runner.finishTimeout = try Self.span(finishTimeout, of: "--finish-timeout")
         let client = try sidecar.client(variables).keepingConnections()
         return ProgramPlan(
             source: source, runner: runner, limit: limit, check: check,

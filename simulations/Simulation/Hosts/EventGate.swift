@@ -83,7 +83,7 @@ struct EventGate {
         }
     }
 
-    /// Call it after each other method.
+    /// Call it after each other method, and once a second while it stands by.
     /// - Returns: the events for the library. Those that are not its own only update the cache.
     mutating func drain(hasLease: Bool, at now: UInt64) -> [(event: Event, isOwn: Bool)] {
         var released: [(event: Event, isOwn: Bool)] = []

@@ -124,7 +124,9 @@ struct GatedProgram {
     }
 
     /// Whether its gate lets events through, and it has not been told to end.
-    func isOpen(at clock: Instant) -> Bool { clock < leaseEnd && until - clock > patience }
+    func isOpen(at clock: Instant) -> Bool {
+        clock < leaseEnd && until - clock > patience && terminatedAt == nil
+    }
 
     func leads(at clock: Instant) -> Bool { isLeader && !isHung && clock < leaseEnd }
 

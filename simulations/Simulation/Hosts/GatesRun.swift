@@ -123,6 +123,9 @@ struct GatesRun {
             if random.below(500) < rate { write() }
             for id in processes.indices where now >= processes[id].blockedUntil {
                 read(id, until: now)
+                if now.isMultiple(of: 10_000), processes[id].gate.isStandby, !processes[id].hasEnded {
+                    record(id, "lease", #","has_lease":true"#)
+                }
                 if random.below(1_000) == 0 { processes[id].blockedUntil = now + UInt64(random.below(8_000)) }
             }
         }

@@ -102,7 +102,7 @@ extension ProductWorld {
             fault == .slowVersion ? 250_000 : UInt64(random.below(8_000)), nil
         )
         if fault == .brokenVersion {
-            (hosted.code.loadSpan, hosted.code.life) = (20_000, UInt64(random.below(15_000)))
+            (hosted.code.loadSpan, hosted.code.life) = (20_000, UInt64(600 + random.below(15_000)))
         }
         let goal: Rollout.Goal =
             switch move {
