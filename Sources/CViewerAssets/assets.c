@@ -78,6 +78,9 @@ static const unsigned char network_js[] = {
 static const unsigned char actions_js[] = {
 #embed "page/actions.js"
 };
+static const unsigned char programs_js[] = {
+#embed "page/programs.js"
+};
 static const unsigned char tab_js[] = {
 #embed "page/tab.js"
 };
@@ -126,6 +129,7 @@ static const ViewerAsset assets[] = {
     FILE("history.js", SCRIPT, history_js),
     FILE("network.js", SCRIPT, network_js),
     FILE("actions.js", SCRIPT, actions_js),
+    FILE("programs.js", SCRIPT, programs_js),
     FILE("tab.js", SCRIPT, tab_js),
     FILE("axis.js", SCRIPT, axis_js),
     FILE("timeline.js", SCRIPT, timeline_js),

@@ -16,6 +16,7 @@ import Sharding
 // | `subscription` | what this node asks a voter for while somebody looks at metrics |
 // | `shards`, `poolBoard` | who runs which shard, and the tables that the view shows |
 // | `noticeBoard` | what nodes say about themselves |
+// | `failures`, `outputs` | how the programs of clusters have failed, and their last lines |
 // | `witnesses` | since when things have been wrong, as the voters say |
 // | `groupKeys` | the group keys of this node, and how they change |
 // | `meshLevel` | the feature level of the mesh, and when to raise it |
@@ -93,6 +94,9 @@ extension Roster {
             clusters.heartbeat(id, heartbeat, at: moment, into: &effects)
         case .host(let application, let message):
             clusters.take(message, of: application, in: node.own.incarnation, at: moment, into: &effects)
+            failures.record(message.failures, as: node.own.id, at: moment.wall, into: &effects)
+            for failure in message.failures { outputs.keep(failure, at: moment) }
+        case .output(let id, let failure): outputs.fetch(failure, for: id, at: now, into: &effects)
         case .shard(let id, let request, let fresh):
             switch request {
             case .connect, .claim, .beat: findings.isAskedForShards = true
@@ -189,7 +193,9 @@ extension Roster {
         registrations.wake(at: now, into: &effects)
         reviewStop(at: now)
         if retention.nextDeadline <= now {
-            retention.review(node, clusters, numbers.ledgers, mayWrite: mayPrune, at: now, into: &effects)
+            retention.review(
+                node, clusters, numbers.ledgers, failures: mayPruneFailures ? failures.stamps : [],
+                mayWrite: mayPrune, at: now, into: &effects)
         }
         route(at: moment, into: &outbox)
         if let due = numbers.nextDeadline, due <= now {
@@ -235,6 +241,7 @@ extension Roster {
         if let due = witnesses.nextDeadline, due <= now {
             witnesses.wake(witnessingVoters, at: now, into: &effects)
         }
+        outputs.wake(at: now, into: &effects)
         poolBoard.fetchExtras(at: now, into: &effects)
         if subscription.isAwaited {
             let isLive =
@@ -266,7 +273,9 @@ extension Roster {
             } else if retention.isStale, mayPrune {
                 retention.isStale = false
                 node.prune(
-                    by: retention.rule(clusters.numbers.retired, groupKeys.current), into: &outbox.gossip)
+                    by: retention.rule(
+                        clusters.numbers.retired, groupKeys.current, prunesFailures: mayPruneFailures),
+                    into: &outbox.gossip)
             } else if areVotersStale {
                 areVotersStale = false
                 meshLevel.onChange(node.voting, at: moment.now)
@@ -385,6 +394,7 @@ extension Roster {
         case .entry(let entry) where entry.key.space == .levels:
             painter.touch()
             meshLevel.onEntry(entry)
+            retention.isStale = true
             tellShardsOfLevels(at: moment.now)
             meshLevel.onChange(node.voting, at: moment.now)
         case .entry(let entry) where entry.key.space == KeyRotation.space:
@@ -396,6 +406,13 @@ extension Roster {
             retention.isStale = true
         case .entry(let entry) where entry.key.space == Retention.horizonSpace:
             retention.take(horizon: entry, node, at: moment.now)
+        case .entry(let entry) where entry.key.space == FailureLog.space:
+            painter.touch()
+            failures.take(entry)
+            if entry.stamp.ticks <= retention.horizon { retention.isStale = true }
+        case .entryRemoved(let key) where key.space == FailureLog.space:
+            painter.touch()
+            failures.remove(key)
         case .entryRemoved(let key): clusters.remove(key, into: &effects)
         case .memberDropped(let id):
             clusters.drop(home: id)
@@ -475,6 +492,8 @@ extension Roster {
         case .onsets:
             let isVoter = node.voting.voters.contains(sender)
             witnesses.take(message, from: sender, isVoter: isVoter, at: now, into: &effects)
+        case .extras where FailureOutputs.owns(message):
+            outputs.receive(message, from: sender, at: now, into: &effects)
         case .extras:
             guard let message = ExtraMessage(decoding: message) else { return }
             poolBoard.take(message, from: sender, at: now, into: &effects)

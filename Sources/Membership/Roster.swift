@@ -16,6 +16,8 @@ package struct Roster: Sendable {
     var shards: Shards
     var poolBoard: PoolBoard
     var noticeBoard: NoticeBoard
+    var failures: FailureLog
+    var outputs: FailureOutputs
     var witnesses = Witnesses()
     var groupKeys: GroupKeys
     var meshLevel: MeshLevel
@@ -63,6 +65,7 @@ package struct Roster: Sendable {
         poolBoard = PoolBoard(settings.applications, own: own, boot: boot.high)
         let keys = configuration.keyring.keys.map(\.hint)
         noticeBoard = NoticeBoard(own, NodeNotice(of: node.own, settings, keys: keys))
+        (failures, outputs) = (FailureLog(restored), FailureOutputs(own: own))
         groupKeys = GroupKeys(configuration, restored, at: now)
         meshLevel = MeshLevel(rollbackWindow: settings.rollbackWindow, restored)
         retention = Retention(restored, at: now)
@@ -92,6 +95,7 @@ package struct Roster: Sendable {
         earliest = Instant.earlier(earliest, meshLevel.nextDeadline)
         earliest = Instant.earlier(earliest, plannedStop?.dueAt)
         earliest = Instant.earlier(earliest, retention.nextDeadline)
+        earliest = Instant.earlier(earliest, outputs.nextDeadline)
         return earliest
     }
 
@@ -121,6 +125,7 @@ package struct Roster: Sendable {
             isComplete: hearsHomes && poolBoard.areFirstHand(shards, at: now) && !poolBoard.showsRemoteExtras,
             nodeNotices: noticeBoard.notices)
         picture.meshLevel = meshLevel.level
+        picture.failures = failures
         picture.commonTime = node.commonTime
         (picture.status.hasJoined, picture.status.isDrained) = (node.hasJoined, shards.isDraining)
         picture.status.awaitsVoters = node.awaitsVoters
@@ -198,6 +203,8 @@ extension Roster {
     }
 
     var mayPrune: Bool { meshLevel.level >= Feature.pruning.level }
+    /// An earlier release would keep them, and send them back.
+    var mayPruneFailures: Bool { meshLevel.level >= Feature.clusters.level }
 
     /// Whether all homes send their reports to this node: it votes, or there is no other node.
     var hearsHomes: Bool { node.isAlone || node.voting.voters.contains(node.configuration.id) }

@@ -61,11 +61,19 @@ package enum Answer: Sendable, Equatable {
         case notFound(String)
         case ambiguous(String)
     }
+    /// To `GET /v1/failure`.
+    package enum Output: Sendable, Equatable {
+        case lines(String)
+        /// Their node was restarted, or has dropped them for newer ones.
+        case notKept
+        case noAnswer
+    }
     case register(Register)
     case heartbeat(Heartbeat)
     case forget(Forget)
     case shard(ShardAnswer)
     case look(Look)
+    case output(Output)
     case rotation(Rotation)
     case admission(Admission)
     /// To `RosterInput.prepareStop`: false if stopping this node would cost the others their majority.
@@ -79,6 +87,7 @@ package enum Answer: Sendable, Equatable {
         case .forget(let value): value
         case .shard(let value): value
         case .look(let value): value
+        case .output(let value): value
         case .rotation(let value): value
         case .admission(let value): value
         case .mayStop(let value): value

@@ -10,6 +10,8 @@ package enum RosterInput {
     case heartbeat(RequestID, HeartbeatBody)
     /// What `exec` says of its clusters. Its requests come as `shard`.
     case host(ApplicationID, HostMessage)
+    /// An operator asks for the last lines of a failed program.
+    case output(RequestID, ClusterFailure)
     /// `name` is a member's name, or its id in hexadecimal.
     case forget(RequestID, name: String)
     case forgetCluster(RequestID, identity: String)

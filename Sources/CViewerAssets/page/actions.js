@@ -3,6 +3,7 @@
 
 import { sign, since } from "./parts.js";
 import * as places from "./places.js";
+import { phrase } from "./problems.js";
 import { h } from "./tree.js";
 import { count, plural } from "./words.js";
 
@@ -35,7 +36,8 @@ function row(action, overview) {
     h("p", { class: "what" }, h("b", {}, subject(action), ` ${stateWords[action.state]}`),
       action.started_at && h("span", { class: "quiet" }, ", started ", since(Date.parse(action.started_at)))),
     action.state === "running" && progress(action, overview),
-    h("p", { class: "why" }, explanation(action, overview))));
+    h("p", { class: "why" }, explanation(action, overview)),
+    action.failure && h("p", { class: "why" }, phrase(action.failure))));
 }
 
 function subject({ kind, shard_id: shard, application = "default", node }) {

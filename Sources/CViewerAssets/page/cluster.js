@@ -4,6 +4,7 @@ import { chart, pointsOf } from "./charts.js";
 import * as places from "./places.js";
 import { badge, event, fleetLink, graded, named, numbered, sign, since, until } from "./parts.js";
 import { shardStates } from "./pools.js";
+import { failureSection, versionOf } from "./programs.js";
 import { h } from "./tree.js";
 import { count, latency, metrics, onlyReported, plural } from "./words.js";
 
@@ -34,6 +35,7 @@ export function clusterPage(feed) {
     h("section", { class: `health ${state}` },
       h("h1", {}, h("span", { class: "name" }, numbered(cluster)), " ", badge(state, cluster.status === "unknown" && !isDown ? "not known yet" : undefined)),
       h("p", { class: "sentence" }, summary(known, state))),
+    failureSection(known, feed.failure),
     h("section", { "aria-labelledby": "figures", class: isDown ? "stale-figures" : null },
       h("h2", { id: "figures" }, isDown ? ["Last known values, from ", since(Date.parse(cluster.last_seen))] : "Metrics"),
       isDown ? h("p", { class: "quiet" }, "Not included in the totals.") : null,
@@ -130,7 +132,7 @@ function facts(known) {
     entry("Number", cluster.number === null ? "none yet" : `#${cluster.number}`),
     entry("Node", h("a", { href: places.network }, home), known.home_state && known.home_state !== "alive" ? ` (${known.home_state})` : ""),
     known.home_http ? entry("View of that node", h("a", { href: places.elsewhere(known.home_http), rel: "noreferrer" }, known.home_http)) : null,
-    entry("Version", cluster.version || "unknown"),
+    entry("Version", versionOf(known.program) || cluster.version || "unknown"),
     entry("Source of the values", source(known)),
     entry("Scrape target", cluster.scrape_target || "unknown"),
     entry(cluster.status === "up" ? "Up since" : "Down since", since(Date.parse(cluster.since))),

@@ -3,6 +3,7 @@
 
 import { historyQueries } from "./history.js";
 import { mergedPools } from "./pools.js";
+import { guildIn } from "./programs.js";
 import { learnClock } from "./words.js";
 
 // All in milliseconds.
@@ -21,6 +22,8 @@ export class Feed {
   action = null; // The action that this node leads, or its last one.
   fleet = null;
   cluster = null;
+  failure = null; // The last lines of that cluster's latest failure.
+  guild = null; // Where the guild of a search is.
   shards = null; // The pools of all applications.
   nodes = null; // { status, members }, and the former status for rates.
   history = null; // { availability, events }, with the place and time of the request.
@@ -61,8 +64,9 @@ export class Feed {
   go(place) {
     this.place = place;
     this.isMissing = false;
+    // Each digit of a guild's id is a new place, and the read limit counts every request.
     this.#isStale = true;
-    this.#soon(0);
+    this.#soon(guildIn(place) ? fastPause : 0);
   }
 
   // The stream.
@@ -178,6 +182,7 @@ export class Feed {
     if (place.page === "fleet") wanted.push(this.#askFleet(place));
     if (place.page === "cluster") wanted.push(this.#askCluster(place));
     if (place.page === "shards" || place.page === "network") wanted.push(this.#askShards());
+    if (guildIn(place)) wanted.push(this.#askGuild(guildIn(place)));
     if (place.page === "history") wanted.push(this.#askHistory(place));
     if (place.page === "network") wanted.push(this.#askNodes());
     await Promise.all(wanted);
@@ -213,7 +218,19 @@ export class Feed {
     this.isMissing = answer === null;
     this.cluster = answer;
     if (answer) this.#learn(answer);
+    await this.#askFailure(answer?.may_read_output ? answer.program : null);
   }
+
+  async #askFailure(program) {
+    const [latest, known] = [program?.failures[0], this.failure?.cluster];
+    if (known?.identity !== program?.identity || known?.failures[0]?.at !== latest?.at) this.failure = null;
+    if (!latest || this.failure?.output !== undefined) return;
+    // The rest of the page does not wait for a node that is down.
+    this.#changed();
+    this.failure = await get(`v1/failure?${new URLSearchParams({ cluster: program.identity })}`, true);
+  }
+
+  async #askGuild(id) { this.guild = await get(`v1/guild?id=${id}`); }
 
   // Reads the fields that all documents with metrics have.
   #learn(answer) {

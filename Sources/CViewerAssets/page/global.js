@@ -143,8 +143,8 @@ function shards({ pools, global, has_majority: isKnown }) {
   const [held, all] = sized.reduce(([held, all], it) => [held + it.counts.held, all + it.total_shards], [0, 0]);
   return h("li", { key: "shards" }, sign(!isKnown ? "suspect" : held === 0 ? "down" : held < all ? "suspect" : "up"),
     h("a", { href: places.shards }, isKnown
-      ? `${count(held)} of ${plural(all, "shard", "shards")} have a bot`
-      : `not known which of ${plural(all, "shard", "shards")} have a bot`));
+      ? `${count(held)} of ${plural(all, "shard", "shards")} ${held === 1 || all === 1 ? "has" : "have"} a bot`
+      : all === 1 ? "not known whether the shard has a bot" : `not known which of ${plural(all, "shard", "shards")} have a bot`));
 }
 
 function fleets(list, again) {

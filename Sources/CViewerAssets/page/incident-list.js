@@ -42,7 +42,7 @@ const recordRow = (record) => h("li", { key: record.id, class: "line" }, time(re
   h("span", {}, sign(signOf(record)), record.text, record.kind === "outage" && [". ", h("b", {}, ending([record]))]));
 
 const signs = {
-  dead: "down", down: "down", "no majority": "down", "restart failed": "down",
+  dead: "down", down: "down", "no majority": "down", "restart failed": "down", failed: "down", "standby failed": "down",
   stopped: "pending", drained: "pending", retired: "pending", "restart cancelled": "pending",
 };
 
@@ -55,6 +55,7 @@ const distinct = (records, value) => [...new Set(records.map(value))];
 
 const severalWords = {
   started: "nodes started", up: "clusters came up", down: "clusters went down", retired: "clusters retired", granted: "shards got a process",
+  failed: "clusters failed", "standby failed": "standbys failed",
 };
 const endWords = {
   back: "answered again", started: "started again", undrained: "gave out shards again", majority: "got it back",

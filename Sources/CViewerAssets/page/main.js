@@ -9,10 +9,11 @@ import { networkPage } from "./network.js";
 import { fleetLink, numbered, since, tick } from "./parts.js";
 import * as places from "./places.js";
 import { isInUse } from "./pools.js";
+import { guildIn } from "./programs.js";
 import { shardsPage } from "./shards.js";
 import { markTab } from "./tab.js";
 import { refreshTip } from "./timeline.js";
-import { draw, h } from "./tree.js";
+import { draw, h, visible } from "./tree.js";
 import { ago, hourAndZone, now } from "./words.js";
 
 const pages = { global: globalPage, fleet: fleetPage, cluster: clusterPage, shards: shardsPage, network: networkPage, history: historyPage };
@@ -111,7 +112,7 @@ function announce() {
     : `${feed.overview.headline.map((it) => it.text ?? it).join("")}.`;
   if (text === announced) return;
   announced = text;
-  at("status").textContent = text;
+  at("status").textContent = visible(text);
 }
 
 function move() {
@@ -120,8 +121,8 @@ function move() {
   const former = feed.place;
   const place = places.placeAt(location.hash);
   if (former.page === place.page && former.name === place.name && former.identity === place.identity) {
-    // Only the sort order or the filter changed. The node applies those of the history; other pages need no new data.
-    if (place.page === "history") feed.go(place);
+    // Only the sort order or the filter changed. The node applies those of the history, and finds a guild.
+    if (place.page === "history" || guildIn(place)) feed.go(place);
     else feed.place = place;
     return show();
   }

@@ -165,7 +165,7 @@ function happened(it, withCluster) {
 }
 
 function ofShard(it, withCluster) {
-  const shards = [it.shard_id, ...it.more ?? []].sort((one, other) => one - other);
+  const shards = [...new Set([it.shard_id, ...it.more ?? []])].sort((one, other) => one - other);
   const isOne = shards.length === 1;
   const link = h("a", { href: places.shardsAt(it.application, { find: isOne ? String(it.shard_id) : "" }) },
     isOne ? `Shard ${it.shard_id}` : `Shards ${shards.join(", ")}`);

@@ -5,6 +5,7 @@ import * as places from "./places.js";
 import { bar, cell, legend, named, numbered, sign, since, table, until } from "./parts.js";
 import { asStates, isInUse, shardStates, wordsOf } from "./pools.js";
 import { problemList } from "./problems.js";
+import { clusterTable, guildIn, guildLine } from "./programs.js";
 import { h } from "./tree.js";
 import { count, latency, plural, short } from "./words.js";
 
@@ -69,7 +70,9 @@ function onePool(feed, pool, again) {
   const words = wordsOf(pool);
   const show = place.options.show in shows ? place.options.show : "";
   const wanted = (place.options.find ?? "").trim().toLowerCase();
-  const found = wanted === "" ? null : entries.filter((it) => isFound(it, wanted));
+  const guild = feed.guild?.guild_id === guildIn(place) ? feed.guild.applications.find((it) => it.name === pool.name) : undefined;
+  const found = wanted === "" ? null : entries.filter((it) => (guild ? it.shard === guild.shard_id : isFound(it, wanted)));
+  const foundShards = found && new Set(found.map((it) => it.shard));
   const listed = (found ?? entries).filter((it) => show === "" || it.state === show);
   const isUnused = pool.counts.free === pool.total_shards;
   // With keys, because some sections are not always there.
@@ -83,11 +86,14 @@ function onePool(feed, pool, again) {
     entries.length === 0 ? null : h("section", { key: "pool", "aria-labelledby": "pool" },
       h("h2", { id: "pool" }, "The pool"),
       tools(place, pool, found, again),
+      guild && guildLine(wanted, guild),
       h("p", { class: "looked", id: "looked" }, details(entries[Math.min(looked(), entries.length - 1)], pool)),
       h("p", { class: "unseen", id: "ranges" }, ranges(entries)),
-      grid({ name: pool.name, entries, found: found && new Set(found.map((it) => it.shard)), show }, {
+      grid({ name: pool.name, entries, found: foundShards, show }, {
         holderOf: (it) => ({ href: holderAt(place, it), text: holderName(it) }), again,
       })),
+    clusterTable((pool.clusters ?? []).filter((it) => found === null || it.shards.some((shard) => foundShards.has(shard))
+      || `${it.name} ${it.identity}`.toLowerCase().includes(wanted) && !/^\d+$/.test(wanted))),
     entries.length === 0 ? null : h("section", { key: "rows", "aria-labelledby": "rows" },
       h("h2", { id: "rows" }, found === null && show === "" ? "All shards" : `${plural(listed.length, "shard", "shards")} of ${count(entries.length)}`),
       rows(place, pool, listed, again)),
@@ -160,9 +166,9 @@ function tools(place, pool, found, again) {
     if (found?.length > 0) goTo(entries.indexOf(found[0]), again);
   };
   return h("div", { class: "tools" },
-    h("label", { class: "find" }, h("span", { class: "unseen" }, "Find by shard, cluster or node"),
+    h("label", { class: "find" }, h("span", { class: "unseen" }, "Find by guild id, shard, cluster or node"),
       h("input", {
-        type: "search", id: "find", placeholder: "Shard, cluster, node", value: place.options.find ?? "", autocomplete: "off",
+        type: "search", id: "find", placeholder: "Guild id, shard, cluster, node", value: place.options.find ?? "", autocomplete: "off",
         on: {
           input: (event) => replaced(place, { find: event.target.value }),
           keydown: (event) => { if (event.key === "Enter") jump(); },

@@ -12,11 +12,15 @@ export function h(tag, properties, ...children) {
   return { tag, properties: properties ?? {}, children: flatten(children), key: properties?.key };
 }
 
+// Control characters are invisible, or reorder the text around them. Tabs and line ends stay.
+const controls = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
+export const visible = (text) => text.replace(controls, (it) => `<U+${it.codePointAt(0).toString(16).toUpperCase().padStart(4, "0")}>`);
+
 function flatten(children) {
   const flat = [];
   for (const child of children.flat(3)) {
     if (child === null || child === undefined || child === false) continue;
-    flat.push(typeof child === "object" ? child : String(child));
+    flat.push(typeof child === "object" ? child : visible(String(child)));
   }
   return flat;
 }
@@ -48,6 +52,8 @@ function set(element, name, value, former) {
     for (const [property, text] of Object.entries(value)) element.style.setProperty(property, text);
   } else if (value === null || value === undefined || value === false) {
     element.removeAttribute(name);
+  } else if (name === "title" || name === "aria-label") {
+    element.setAttribute(name, visible(String(value)));
   } else {
     element.setAttribute(name, value === true ? "" : value);
   }

@@ -95,8 +95,8 @@ struct RegistrationEntry: Hashable, Sendable {
         writer.word64(lastSeen.milliseconds)
         writer.bytes(fleet.utf8)
         writer.text(version, max: Self.versionBytesMax)
-        // A block takes up to 106 bytes, which the longest names do not leave.
-        let fits = block == nil || fleet.utf8.count + scrapeTarget.utf8.count <= 400
+        // A block takes up to 188 bytes, which the longest names do not leave.
+        let fits = block == nil || fleet.utf8.count + scrapeTarget.utf8.count <= 360
         writer.text(fits ? scrapeTarget : "", max: Self.scrapeTargetBytesMax)
         if let leases {
             writer.fixed(leases.current)

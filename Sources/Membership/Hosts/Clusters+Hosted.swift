@@ -58,6 +58,7 @@ extension Clusters {
             application: application, shards: cluster.shards, wasProven: wasProven, witness: cluster.witness,
             incarnation: incarnation, bot: isDown ? former?.block?.bot ?? 0 : cluster.bot)
         if cluster.state != .up, former?.block?.witness == .noGate { entry.block?.witness = .noGate }
+        entry.block?.setVersion(of: cluster, after: former?.block, at: moment.wall)
         let isChange = entry != former || !isHere
         if isChange || moment.wall.age(of: entry.lastSeen) > Self.dayMilliseconds {
             entry.lastSeen = moment.wall
@@ -100,6 +101,21 @@ extension Clusters {
         guard !entry.isIdle || !entry.isDown else { return }
         (entry.isIdle, entry.isDown, entry.since) = (true, true, wall)
         put(entry, of: self[index].identity, into: &effects)
+    }
+}
+
+extension ShardBlock {
+    fileprivate mutating func setVersion(
+        of cluster: HostedCluster, after former: ShardBlock?, at wall: WallTime
+    ) {
+        if let former { (version, versionSince) = (former.version, former.versionSince) }
+        let runs =
+            switch cluster.state {
+            case .up, .unreported: true
+            case .down: !cluster.version.isEmpty
+            case .lost, .standby: false
+            }
+        if runs, cluster.version != version { (version, versionSince) = (cluster.version, wall) }
     }
 }
 

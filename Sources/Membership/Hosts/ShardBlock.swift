@@ -1,4 +1,4 @@
-import GossipCore
+package import GossipCore
 package import Sharding
 
 /// The shards of a cluster that `exec` runs. The cluster is named after them, so the name outlives processes and hosts.
@@ -14,6 +14,10 @@ package struct ShardBlock: Hashable, Sendable {
     var incarnation = Incarnation(0)
     /// The id of the bot that has last connected them; zero if that is unknown.
     package var bot: UInt64 = 0
+    /// Of the program that ran them last (`HostedCluster.version`); empty if that is unknown.
+    package var version = ""
+    /// When that version replaced another. Crashes and moves do not change it.
+    package var versionSince = WallTime(milliseconds: 0)
 
     /// `shard-3`, `shards-4-7`, or `music-shards-4-7` in a further application. Scattered shards give `shards-1_4-5`.
     /// - Parameters:
@@ -35,7 +39,8 @@ package struct ShardBlock: Hashable, Sendable {
     }
 }
 
-/// `application 8 | shards: count, then each, varint | proven 1 | witness 1 | incarnation 8 | bot 8`
+/// `application 8 | shards: count, then each, varint | proven 1 | witness 1 | incarnation 8 | bot 8 | version |
+/// its time varint`
 extension ShardBlock {
     func write(to writer: inout PayloadWriter) {
         writer.word64(application.number)
@@ -44,6 +49,8 @@ extension ShardBlock {
         writer.byte(witness.rawValue)
         writer.word64(incarnation.number)
         writer.word64(bot)
+        writer.text(version, max: HostedCluster.versionBytesMax)
+        writer.varint(versionSince.milliseconds)
     }
 
     init?(from reader: inout PayloadReader) {
@@ -56,5 +63,7 @@ extension ShardBlock {
         witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
         incarnation = Incarnation(reader.word64() ?? 0)
         bot = reader.word64() ?? 0
+        version = reader.text(max: HostedCluster.versionBytesMax) ?? ""
+        versionSince = WallTime(milliseconds: reader.varint() ?? 0)
     }
 }

@@ -1,7 +1,7 @@
 import GossipCore
 
 /// Keeps the map from growing with history (docs/limits.md). Once an hour a voter writes what is obsolete: forgotten
-/// registrations up to a *horizon*, and the numbers of the oldest identities beyond the limit. Every node then removes those.
+/// registrations and failures up to a *horizon*, and the numbers of the oldest identities beyond the limit. Every node then removes those.
 struct Retention: Sendable {
     /// `key: the ticks of a stamp, 8, big-endian`, `payload: attestation`. The highest one counts.
     static let horizonSpace = Keyspace(rawValue: 198)
@@ -44,7 +44,9 @@ struct Retention: Sendable {
     }
 
     /// - Parameter rotation: the one that counts, and the voter that attested it.
-    func rule(_ retired: RetiredNumbers, _ rotation: (generation: UInt32, attester: NodeID)?)
+    func rule(
+        _ retired: RetiredNumbers, _ rotation: (generation: UInt32, attester: NodeID)?, prunesFailures: Bool
+    )
         -> Node.Obsolescence
     {
         { [horizon] entry in
@@ -52,6 +54,7 @@ struct Retention: Sendable {
             case RegistrationEntry.space:
                 return entry.stamp.ticks <= horizon
                     && RegistrationEntry(decoding: entry.payload)?.isForgotten == true
+            case FailureLog.space: return prunesFailures && entry.stamp.ticks <= horizon
             case Self.horizonSpace: return Self.ticks(of: entry) < horizon
             case NumberKey.space: return NumberKey(entry.key).map(retired.contains) ?? false
             case RetiredNumbers.space: return retired.supersedes(entry)
@@ -69,7 +72,8 @@ struct Retention: Sendable {
     ///   - mayWrite: whether the mesh has `Feature.pruning`.
     ///   - ledgers: they may know of numbers above those in the map.
     mutating func review(
-        _ node: Node, _ clusters: Clusters, _ ledgers: [FleetName: Ledger], mayWrite: Bool, at now: Instant,
+        _ node: Node, _ clusters: Clusters, _ ledgers: [FleetName: Ledger], failures: [Stamp], mayWrite: Bool,
+        at now: Instant,
         into effects: inout Effects
     ) {
         nextDeadline = now + Self.period
@@ -78,7 +82,7 @@ struct Retention: Sendable {
         let due = Set(surplus(node, clusters) + unaccounted(clusters.numbers, ledgers))
         var entries = clusters.numbers.retired.entries(adding: Array(due.intersection(doomed)))
         doomed = due.subtracting(doomed)
-        if let ticks = nextHorizon(clusters, at: node.commonTime), ticks > horizon {
+        if let ticks = nextHorizon(clusters, failures, at: node.commonTime), ticks > horizon {
             entries.append(
                 (
                     EntryKey(
@@ -90,16 +94,14 @@ struct Retention: Sendable {
         }
     }
 
-    /// A forgotten registration is kept as long as a member's tombstone, or for an hour if there are many.
-    private func nextHorizon(_ clusters: Clusters, at time: WallTime) -> UInt64? {
+    /// A forgotten registration or a failure is kept as long as a member's tombstone, or for an hour if there are many.
+    private func nextHorizon(_ clusters: Clusters, _ failures: [Stamp], at time: WallTime) -> UInt64? {
         let isCrowded = clusters.count * 2 > Clusters.registrationsMax
         let age =
             isCrowded
             ? Clusters.dayMilliseconds / 24 : UInt64(Limits.tombstoneDays) * Clusters.dayMilliseconds
-        return clusters.all.lazy.filter {
-            clusters[$0].entry.isForgotten && time.age(of: clusters[$0].claim.wall) >= age
-        }
-        .map { clusters[$0].claim.ticks }.max()
+        let forgotten = clusters.all.filter { clusters[$0].entry.isForgotten }.map { clusters[$0].claim }
+        return (forgotten + failures).filter { time.age(of: $0.wall) >= age }.map(\.ticks).max()
     }
 
     /// The oldest numbers without a registration, as far as there are too many identities.

@@ -64,3 +64,15 @@ extension FleetPicture {
         }
     }
 }
+
+extension FleetPicture {
+    /// The clusters that `exec` has named after shards of this pool, retired ones included.
+    package func clusters(of pool: ShardPool) -> [Cluster] {
+        fleets.flatMap { $0.clusters.filter { $0.block?.application == pool.application } }
+    }
+
+    /// The start of its id if the node is forgotten.
+    package func name(of node: NodeID) -> String {
+        members.first { $0.record.id == node }?.record.name ?? String(node.description.prefix(8))
+    }
+}

@@ -29,6 +29,7 @@ package struct FleetPicture: Sendable {
     package var findings = Findings()
     /// The feature level that the mesh has reached.
     package var meshLevel = FeatureLevel.current
+    package var failures = FailureLog()
     /// The time by most clocks of the mesh, to the minute.
     package var commonTime: WallTime?
 

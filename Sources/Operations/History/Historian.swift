@@ -11,6 +11,7 @@ package struct Historian: Sendable {
     package private(set) var sync: HistorySync
     private var pools: [ApplicationID: PoolRecorder] = [:]
     private var deaths = OpenDeaths()
+    private var failuresRevision = 0
     private var isKeeper = false
     private var readUntil = Instant.zero
     private var expiredAt: Instant?
@@ -87,6 +88,10 @@ package struct Historian: Sendable {
             records = MeshRecorder.records(
                 in: picture, start: picture.status.startedAt.shifted(by: correction))
             records += MeshRecorder.restarts(in: picture, after: book, correction: correction)
+        }
+        if picture.failures.revision != failuresRevision {
+            failuresRevision = picture.failures.revision
+            records += MeshRecorder.failures(in: picture)
         }
         for event in batch.events {
             let at = picture.wall(at: event.at.now).shifted(by: correction)

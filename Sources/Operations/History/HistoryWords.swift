@@ -7,7 +7,8 @@ enum HistoryChange: String, Sendable {
     case restartEnded = "restart ended"
     case restartFailed = "restart failed"
     case restartCancelled = "restart cancelled"
-    case up, down, retired
+    case up, down, retired, failed
+    case standbyFailed = "standby failed"
     case voters = "changed"
     case majority
     case noMajority = "no majority"
@@ -23,6 +24,7 @@ enum OutageCause: String, Sendable {
     case botEnded = "bot ended"
     case silent
     case nodeDown = "node down"
+    case noNode = "no node"
     case disconnected, hung
     case crashLoop = "crash loop"
     case resize, restart, evacuation
@@ -38,7 +40,7 @@ enum OutageCause: String, Sendable {
         case .noBot, .starting: 0
         case .silent: 1
         case .botEnded, .resize, .restart, .evacuation, .disconnected, .hung: 2
-        case .nodeDown: 3
+        case .nodeDown, .noNode: 3
         case .crashLoop: 4
         }
     }
@@ -70,6 +72,8 @@ extension HistoryRecord {
         case .up: "Cluster \(bot) came up"
         case .down: "Cluster \(bot) went down"
         case .retired: "Cluster \(bot) retired"
+        case .failed: "Cluster \(bot) failed: \(detail)"
+        case .standbyFailed: "The standby of \(bot) failed: \(detail)"
         case .voters: "The voters are now \(detail)"
         case .majority: "Node \(node) has a majority again"
         case .noMajority: "Node \(node) has no majority"
@@ -87,6 +91,7 @@ extension HistoryRecord {
         case .botEnded: "\(bot) stopped or crashed"
         case .silent: "\(bot) sent no beats"
         case .nodeDown: "node \(node) was down"
+        case .noNode: "no node ran, or too few (the bot may have run for part of this time)"
         case .disconnected: "\(bot) was disconnected from Discord"
         case .hung: "\(bot) hung"
         case .crashLoop: "it was in a crash loop"

@@ -27,6 +27,20 @@ enum MeshRecorder {
             .filter { book[$0.id] == nil }
     }
 
+    /// A failure has its own time, since `exec` may have had to wait for a node.
+    static func failures(in picture: FleetPicture) -> [HistoryRecord] {
+        picture.failures.identities.flatMap { identity in
+            picture.failures[identity].map { failure in
+                var record = event(
+                    failure.wasStandby ? .standbyFailed : .failed, of: identity,
+                    on: picture.name(of: failure.node),
+                    at: failure.at, "\(failure.id)")
+                record.detail = failure.reason
+                return record
+            }
+        }
+    }
+
     /// - Parameter own: this node.
     static func records(of news: FleetEvent.News, at time: WallTime, own: MemberRecord) -> [HistoryRecord] {
         switch news {

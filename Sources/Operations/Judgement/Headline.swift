@@ -54,6 +54,8 @@ enum Headline {
     ) -> Answer {
         let tally = evidence.tally(pools.filter { $0.resize == nil })
         let (running, total) = (tally.running, tally.total)
+        let share: Phrase =
+            "\(running) of \(.count(total, "shard", "shards")) \(running == 1 || total == 1 ? "runs" : "run")"
         let isFailing = problems.contains {
             $0.severity == .down
                 && ([.shardDisconnected, .shardStarting, .crashLoop, .identifies].contains($0.kind)
@@ -96,16 +98,16 @@ enum Headline {
                 .unknown,
                 running == 0
                     ? "may be down: none of the \(total) shards is heard"
-                    : "may be partly down: \(running) of \(total) shards run, and \(tally.unheard) \(are) not heard"
+                    : "may be partly down: \(share), and \(tally.unheard) \(are) not heard"
             )
         }
         let isCalm = isStarting && problems.allSatisfy { $0.severity < .down }
         if isCalm || !isFailing && running + tally.starting == total {
             let activity = tally.disconnected > 0 ? "reconnecting" : "starting"
             return answer(
-                .unknown, "\(verb) \(activity): \(running) of \(.count(total, "shard runs", "shards run"))")
+                .unknown, "\(verb) \(activity): \(share)")
         }
-        if running > 0 { return answer(.down, "\(verb) partly down: \(running) of \(total) shards run") }
+        if running > 0 { return answer(.down, "\(verb) partly down: \(share)") }
         return answer(
             .down,
             "\(verb) down: \(total == 1 ? "its only shard does not run" : "none of the \(total) shards runs")"

@@ -12,6 +12,9 @@ enum PoolProblems {
         let outages = (connections + missing).map { problem in
             var problem = problem
             problem.consequences += evidence.clustersDown(with: problem.shards, of: pool)
+            if let advice = evidence.lastFailure(on: problem.shards, of: pool) {
+                problem.remedy = "\(problem.remedy) \(advice)"
+            }
             return problem
         }
         return outages + limits(pool, size) + droppedExtras(pool)
@@ -246,6 +249,23 @@ extension Evidence {
     func darkBlocks(of pool: ShardPool) -> [ShardBlock] {
         blocks.filter { !$0.isUp && !$0.isRetired }.compactMap(\.block).filter {
             $0.application == pool.application
+        }
+    }
+
+    /// The latest failure that can explain a problem of these shards.
+    fileprivate func lastFailure(on shards: [Int], of pool: ShardPool) -> Phrase? {
+        let shards = Set(shards)
+        let found = blocks.compactMap {
+            cluster -> (cluster: FleetPicture.Cluster, failure: ClusterFailure)? in
+            guard let block = cluster.block, block.application == pool.application,
+                !shards.isDisjoint(with: block.shards),
+                let failure = picture.failures[cluster.identity].first, !failure.wasStandby,
+                (cluster.isUp ? now : cluster.since).age(of: failure.at) < 60_000
+            else { return nil }
+            return (cluster, failure)
+        }
+        return found.max { $0.failure.at < $1.failure.at }.map {
+            .failure($0.failure, of: $0.cluster, in: picture)
         }
     }
 

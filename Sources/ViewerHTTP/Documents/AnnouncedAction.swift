@@ -13,6 +13,8 @@ struct AnnouncedAction {
     var pool: ShardPool?
     /// Of the running actions, only a rolling restart announces it.
     var startedAt: WallTime?
+    /// The program that failed during it, which may have run on another host.
+    var failure: Phrase?
 
     /// Failures of the last day, then the running actions in the order of their turns.
     static func all(in picture: FleetPicture) -> [AnnouncedAction] {
@@ -38,8 +40,9 @@ struct AnnouncedAction {
         for (index, member) in picture.members.enumerated() where member.record.state != .forgotten {
             func add(_ kind: ActionTicket.Kind, _ state: State, _ id: ApplicationID?, _ start: WallTime?) {
                 let pool = picture.pools.first { $0.application == id }
-                let action = AnnouncedAction(
+                var action = AnnouncedAction(
                     kind: kind, state: state, node: member.record.name, pool: pool, startedAt: start)
+                if state == .failed { action.failure = action.firstFailure(in: picture) }
                 let turn: UInt32 = tickets[index]?.number ?? 0
                 found.append((turn: state == .running ? turn : 0, action: action))
             }
@@ -67,6 +70,22 @@ struct AnnouncedAction {
         }
     }
 
+    /// The end of an action is not announced. Only a standby's failure is surely its own, so others count for ten minutes,
+    /// or while their cluster is down.
+    private func firstFailure(in picture: FleetPicture) -> Phrase? {
+        guard let startedAt else { return nil }
+        let clusters = (pool.map { [$0] } ?? picture.pools).flatMap(picture.clusters(of:))
+        let found = clusters.flatMap { cluster in
+            picture.failures[cluster.identity].filter { $0.at >= startedAt }.map {
+                (cluster: cluster, failure: $0)
+            }
+        }.sorted { $0.failure.at < $1.failure.at }
+        let first =
+            found.first { $0.failure.wasStandby }
+            ?? found.first { !$0.cluster.isUp || $0.failure.at.age(of: startedAt) < 600_000 }
+        return first.map { .failure($0.failure, of: $0.cluster, in: picture) }
+    }
+
     private func repeats(_ other: AnnouncedAction) -> Bool {
         state == .running && kind == other.kind && pool?.name == other.pool?.name
             && (pool != nil || node == other.node)
@@ -77,6 +96,10 @@ struct AnnouncedAction {
         json.field("state", state.rawValue)
         json.field("node", node)
         if let pool { json.field("application", pool.name) }
+        if let failure {
+            json.key("failure")
+            json.phrase(failure)
+        }
         guard let startedAt else { return }
         json.field("started_at", startedAt)
         if state == .running, let pool {

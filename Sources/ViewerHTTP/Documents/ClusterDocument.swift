@@ -7,7 +7,9 @@ enum ClusterDocument {
     private static let eventsMax = 50
 
     /// - Returns: nil if there is no such cluster.
-    static func render(_ chronicle: Chronicle, _ identity: ClusterIdentity) -> JSONWriter? {
+    static func render(_ chronicle: Chronicle, _ identity: ClusterIdentity, mayReadOutput: Bool)
+        -> JSONWriter?
+    {
         let picture = chronicle.observation.picture
         guard let cluster = find(identity, in: picture) else { return nil }
         let homes = Dictionary(
@@ -24,6 +26,11 @@ enum ClusterDocument {
             json.field("home_state", home?.state.label)
             json.field("home_http", home?.http?.description)
             json.field("has_majority", picture.status.hasMajority)
+            if cluster.block != nil {
+                json.key("program")
+                json.object { $0.program(of: cluster, in: picture) }
+                json.field("may_read_output", mayReadOutput)
+            }
             json.key("pool_shards")
             json.array { Self.poolShards(of: cluster, in: picture, &$0) }
             json.key("history")

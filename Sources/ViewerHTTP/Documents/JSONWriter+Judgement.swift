@@ -86,7 +86,7 @@ extension JSONWriter {
     }
 
     /// Text as strings; names and commands as objects with their text, and with what they stand for.
-    private mutating func phrase(_ phrase: Phrase) {
+    mutating func phrase(_ phrase: Phrase) {
         array { json in
             for part in phrase.parts {
                 if case .text(let text) = part {

@@ -29,6 +29,7 @@ enum ShardsDocument {
                         if let term = pool.term { json.number(term) } else { json.null() }
                         json.key("problems")
                         json.problems(observation.judgement.problems(of: pool))
+                        json.clusters(of: pool, in: picture)
                         states(pool, ages, since: known, &json)
                         rows(pool, ages, picture.generatedAt, since: known, &json)
                     }

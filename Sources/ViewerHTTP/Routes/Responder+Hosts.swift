@@ -13,6 +13,11 @@ extension Responder {
         // A new cluster could take a number that is about to be imported. The host reports again in 5 s.
         if !service.isImporting, !message.clusters.isEmpty || !message.startedAs.isEmpty {
             service.tell(.host(call.bots, message))
+        } else if !message.failures.isEmpty {
+            // The host does not repeat them after this answer.
+            var failures = HostMessage()
+            failures.failures = message.failures
+            service.tell(.host(call.bots, failures))
         }
         let requests = message.shardRequests(
             of: call.bots, HostFacts(service.picture, call.bots),

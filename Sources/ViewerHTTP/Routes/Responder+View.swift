@@ -33,8 +33,11 @@ extension Responder {
         guard let identity = call.target.first("identity").flatMap({ ClusterIdentity($0) }) else {
             return .now(.failure(.badRequest, "identity required", path: call.target.path))
         }
+        let isOperator = mayReadOutput(call.head, call.target)
         return looking(at: .cluster(identity), call, loop) {
-            rendered(call, loop) { [chronicle] in ClusterDocument.render(chronicle, identity) }
+            rendered(call, loop) { [chronicle] in
+                ClusterDocument.render(chronicle, identity, mayReadOutput: isOperator)
+            }
         }
     }
 

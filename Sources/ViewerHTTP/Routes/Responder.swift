@@ -55,6 +55,10 @@ struct Responder: Sendable {
             return .refused(
                 .failure(.methodNotAllowed, "method not allowed", path: target.path, more: allow))
         }
+        if route == .failure, !mayReadOutput(head, target) {
+            return .refused(
+                .failure(.forbidden, "a program's output needs the operator's token", path: target.path))
+        }
         if Self.isTooLarge(head) { return .refused(tooLarge(target.path)) }
         return .admitted(Call(route: route, head: head, target: target, remoteKey: remoteKey))
     }

@@ -7,7 +7,7 @@ import NIOHTTP1
 enum Route: Int, CaseIterable, Sendable {
     case register, heartbeat, view, cluster, targets, config
     case connect, beat, disconnect, handover, identify, place, calls, call, totals, shardStatus
-    case status, members, fleets, overview, fleet, oneCluster, shards, scale, events
+    case status, members, fleets, overview, fleet, oneCluster, shards, guild, failure, scale, events
     case leave, drain, forget, forgetCluster, resize, rotateKey, admit, testWebhooks
     case history, availability, restart, rebalance, evacuate, undrain, action, cancelAction, checkAction
     case metrics, health, ready, joined
@@ -39,6 +39,8 @@ enum Route: Int, CaseIterable, Sendable {
         case .fleet: (.GET, "/v1/fleet", .read)
         case .oneCluster: (.GET, "/v1/cluster", .read)
         case .shards: (.GET, "/v1/shards", .read)
+        case .guild: (.GET, "/v1/guild", .read)
+        case .failure: (.GET, "/v1/failure", .operate)
         case .scale: (.GET, "/v1/scale", .read)
         case .events: (.GET, "/v1/events", .read)
         case .leave: (.POST, "/v1/leave", .operate)
@@ -132,6 +134,8 @@ extension Responder {
         case .overview: overview(call, loop)
         case .fleet: fleet(call, loop)
         case .shards: looking(call, loop) { shards(call, loop) }
+        case .guild: looking(call, loop) { .now(guild(call)) }
+        case .failure: failure(call, loop)
         case .scale: looking(call, loop) { .now(scale(call)) }
         case .oneCluster: oneCluster(call, loop)
         case .events: events(call)

@@ -16,6 +16,7 @@ struct JudgementAnswer: Decodable {
         var kind: String
         var state: String
         var node: String
+        var failure: PhraseAnswer?
     }
 
     var marginLines: [String] { margin?.summary.map { $0.text + "." } ?? [] }

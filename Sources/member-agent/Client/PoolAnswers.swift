@@ -22,13 +22,15 @@ struct PoolAnswer: Decodable {
     var restartLedBy: String?
     var standbys: StandbysAnswer?
     var loadingGuilds: Int?
+    var clusters: [ProgramAnswer]
     /// In order. Shards that are not listed are free.
     var shards: [PoolShardAnswer]
 
     private enum CodingKeys: CodingKey {
         case name, totalShards, hasMajority, isStale, source, resize, recommendedShards, wishedShards,
             shouldGrow,
-            largestGuildCount, identify, restartLedBy, standbys, loadingGuilds, columns, rows, shardStates
+            largestGuildCount, identify, restartLedBy, standbys, loadingGuilds, columns, rows, shardStates,
+            clusters
     }
 
     init(from decoder: any Decoder) throws {
@@ -47,6 +49,7 @@ struct PoolAnswer: Decodable {
         shouldGrow = try values.decodeIfPresent(Bool.self, forKey: .shouldGrow)
         largestGuildCount = try values.decodeIfPresent(Int.self, forKey: .largestGuildCount)
         identify = try values.decodeIfPresent(IdentifyAnswer.self, forKey: .identify)
+        clusters = try values.decodeIfPresent([ProgramAnswer].self, forKey: .clusters) ?? []
         let columns = try values.decode([String].self, forKey: .columns)
         let rows = try values.decode([[TableValue]].self, forKey: .rows)
         shards = rows.compactMap { row in

@@ -14,11 +14,29 @@ struct ShardsScreen {
     private let selection: Selection
 
     init(_ answer: ShardsAnswer, _ selection: Selection) {
+        let moment = Moment(generatedAt: answer.generatedAt)
         pools = answer.applications.filter {
             selection.application == nil || $0.name == selection.application
+        }.map { Self.markingRestarts(in: $0, moment) }
+        (self.moment, self.selection) = (moment, selection)
+    }
+
+    /// A program that crashes before its first report holds its shards again and again. That must not look healthy.
+    private static func markingRestarts(in pool: PoolAnswer, _ moment: Moment) -> PoolAnswer {
+        let clusters = Dictionary(pool.clusters.map { ($0.identity, $0) }) { first, _ in first }
+        var pool = pool
+        for (index, shard) in pool.shards.enumerated()
+        where ["held", "starting"].contains(shard.connection?.state) {
+            guard let cluster = clusters[shard.identity ?? ""] else { continue }
+            if let failure = cluster.failures.first, !failure.standby,
+                moment.seconds(since: failure.at) ?? 0 < 60
+            {
+                pool.shards[index].connection?.state = "restarting"
+            } else if cluster.status == "down" {
+                pool.shards[index].connection?.state = "starting"
+            }
         }
-        moment = Moment(generatedAt: answer.generatedAt)
-        self.selection = selection
+        return pool
     }
 
     /// - Parameter worstFirst: whether lost shards come first, for a window that may be too small for all.
@@ -42,6 +60,9 @@ struct ShardsScreen {
             lines += Self.head(pool, moment, namesFree: selection.states == nil)
             let table = table(of: pool, worstFirst: worstFirst)
             if !table.isEmpty { lines += [TerminalText()] + table }
+            if selection.states == nil, !pool.clusters.isEmpty {
+                lines += [TerminalText()] + ProgramScreens.table(pool.clusters, moment)
+            }
         }
         return Screen(lines)
     }
@@ -109,8 +130,9 @@ struct ShardsScreen {
         }
         let wrong: [(count: Int, word: String)] = [
             (pool.shards.count { $0.state == .lost }, "lost"), count("disconnected"), count("silent"),
+            count("restarting"),
             (free(in: pool).count, "free"),
-            (pool.shards.count { $0.state == .grace }, "in grace"),
+            (pool.shards.count { $0.state == .grace }, "in grace"), count("starting"),
         ].filter { $0.0 > 0 }
         let all = Figures.plural(total, "shard", "shards")
         let state = count("connected").0 == total ? "connected" : "held"
@@ -167,12 +189,12 @@ struct ShardsScreen {
             .figures("SHARD"), "STATE", "HELD BY", "NODE", .figures("LEFT"), .figures("GUILDS"),
             .figures("LATENCY"),
         ]
-        let hasExtra = shown.contains { $0.extra != nil }
-        if hasExtra { columns.append("EXTRA") }
+        let extras = shown.map { ExtraCells(json: $0.extra).cells }
+        let titles = ExtraCells.titles.filter { title in extras.contains { $0[title] != nil } }
+        columns += titles.map { $0 == "EXTRA" ? "EXTRA" : .figures($0) }
         var table = TextTable(columns)
-        for shard in shown {
-            table.add(
-                Self.cells(shard) + (hasExtra ? [TerminalText(Self.shortened(shard.extra ?? "-"))] : []))
+        for (shard, extra) in zip(shown, extras) {
+            table.add(Self.cells(shard) + titles.map { TerminalText(extra[$0] ?? "-") })
         }
         return table.lines
     }
@@ -183,10 +205,6 @@ struct ShardsScreen {
             connection.state + (connection.closeCode.map { " (\($0))" } ?? ""),
             tones[connection.state] ?? .warning
         )
-    }
-
-    private static func shortened(_ extra: String) -> String {
-        extra.count <= 512 ? extra : String(extra.prefix(509)) + "..."
     }
 
     private static func cells(_ it: PoolShardAnswer) -> [TerminalText] {

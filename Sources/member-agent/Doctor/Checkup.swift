@@ -30,8 +30,9 @@ struct Checkup {
             [note.what.text + ".", note.why.text, note.remedy.text].filter { !$0.isEmpty }.joined(
                 separator: " ")
         }
-        notes += (judgement.actions ?? []).filter { $0.state == "failed" }.map {
-            "The last \($0.kind) at \($0.node) failed. The log of that node says why."
+        notes += (judgement.actions ?? []).filter { $0.state == "failed" }.map { action in
+            action.failure.map { "The last \(action.kind) failed. \($0.text)" }
+                ?? "The last \(action.kind) at \(action.node) failed. The log of that node says why."
         }
         notes += judgement.marginLines
         compareClocks(judgement.generatedAt, own)

@@ -1,0 +1,50 @@
+import GossipCore
+import Membership
+
+/// The versions and failures of the programs that `exec` runs.
+extension JSONWriter {
+    private static let failuresMax = 10
+
+    /// A retired cluster is listed only if its standby has failed, as in a resize that could not begin.
+    mutating func clusters(of pool: ShardPool, in picture: FleetPicture) {
+        let clusters = picture.clusters(of: pool).filter {
+            !$0.isRetired || pool.resize != nil && picture.failures[$0.identity].first?.wasStandby == true
+        }
+        guard !clusters.isEmpty else { return }
+        key("clusters")
+        array { json in
+            for cluster in clusters { json.object { $0.program(of: cluster, in: picture, failures: 1) } }
+        }
+    }
+
+    mutating func program(
+        of cluster: FleetPicture.Cluster, in picture: FleetPicture, failures limit: Int = failuresMax
+    ) {
+        field("name", cluster.name)
+        field("identity", cluster.identity)
+        field("status", cluster.isRetired ? "retired" : cluster.status)
+        field("node", picture.name(of: cluster.home))
+        key("shards")
+        array { json in
+            for shard in cluster.block?.shards ?? [] { json.number(shard) }
+        }
+        if let block = cluster.block, !block.version.isEmpty {
+            field("version", block.version)
+            field("version_since", block.versionSince)
+        }
+        key("failures")
+        array { json in
+            for failure in picture.failures[cluster.identity].prefix(limit) {
+                json.object { json in
+                    json.field("at", failure.at)
+                    json.field("node", picture.name(of: failure.node))
+                    json.field("reason", failure.reason)
+                    json.field("exit_code", Int(failure.exitCode))
+                    json.field("signal", failure.signal)
+                    json.field("standby", failure.wasStandby)
+                    if !failure.version.isEmpty { json.field("version", failure.version) }
+                }
+            }
+        }
+    }
+}
