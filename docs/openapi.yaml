@@ -700,7 +700,7 @@ paths:
                 "region": "asia", "version": "0.6.0", "started_at": "2026-12-17T12:53:22.677Z", "heartbeat_interval": 15.0,
                 "ingest_token_needed": true, "synchronised": true, "has_majority": true, "without_majority": "stop",
                 "members": {"alive": 1, "suspect": 0, "dead": 0, "left": 0}, "elsewhere": [],
-                "bots": "down", "headline": ["The bot is partly down: 1 of 2 shards run"], "problem_count": 1,
+                "bots": "down", "headline": ["The bot is partly down: 1 of 2 shards runs"], "problem_count": 1,
                 "problems": [{"kind": "bot down", "subject": "default", "severity": "down",
                 "since": "2026-12-17T12:53:02.912Z", "what": [{"text": "Shard 1", "is": "shards",
                 "application": "default"}, " has no bot"], "why": ["Last heard at ",
@@ -820,6 +820,71 @@ paths:
                 "2026-12-17T12:53:22.912Z", null]]}]}
         "304": {$ref: "#/components/responses/NotModified"}
         "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/TooMany"}
+  /v1/guild:
+    get:
+      tags: [reading]
+      operationId: readGuild
+      summary: The shard, cluster and node that serve a guild, or served it last.
+      parameters:
+        - {name: id, in: query, required: true, schema: {type: string, pattern: "^[0-9]+$"}, example: "1258291200004194303"}
+        - {$ref: "#/components/parameters/Look"}
+      responses:
+        "200":
+          description: An element for each pool of known size. The node does not know whether the bot has joined the guild.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [generated_at, guild_id, applications]
+                properties:
+                  generated_at: {type: string, format: date-time}
+                  guild_id: {type: string}
+                  applications:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [name, status, shard_id, node]
+                      properties:
+                        name: {type: string}
+                        status: {enum: [up, down, unknown]}
+                        shard_id: {type: integer, description: "During a resize, under the count that serves the guild."}
+                        node: {type: [string, "null"]}
+                        cluster: {$ref: "#/components/schemas/Program"}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/TooMany"}
+  /v1/failure:
+    get:
+      tags: [operating]
+      operationId: readFailure
+      summary: The failures of a cluster, with the last lines of the latest one.
+      description: The node asks the one that has the lines, and waits up to 4 s.
+      security: [{viewerToken: []}, {queryToken: []}, {cookie: []}]
+      parameters:
+        - {name: cluster, in: query, required: true, description: Its name or identity., schema: {type: string}, example: "asia #1"}
+      responses:
+        "200":
+          description: If the cluster has failed, there is either `output` or `output_missing`.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [generated_at, cluster]
+                properties:
+                  generated_at: {type: string, format: date-time}
+                  cluster: {$ref: "#/components/schemas/Program"}
+                  output: {type: string, description: "At most 40 lines and 4 KiB, with known secrets masked."}
+                  output_missing: {type: string, description: "Why the lines are not available, for people."}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403":
+          description: The token can only read. A node without a viewer token accepts only its host token.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+        "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooMany"}
   /v1/scale:
     get:
@@ -2187,12 +2252,42 @@ components:
         retired: {type: array, items: {type: string}, description: Identities of the retired clusters.}
         suspect_homes: {type: array, items: {type: string}, description: Names of the nodes that are suspect.}
       unevaluatedProperties: false
+    Program:
+      type: object
+      description: A cluster with what `start` or `exec --processes` reports about its program.
+      additionalProperties: false
+      required: [name, identity, status, node, shards, failures]
+      properties:
+        name: {type: string}
+        identity: {type: string}
+        status: {enum: [up, down, unknown, retired]}
+        node: {type: string}
+        shards: {type: array, items: {type: integer}}
+        version: {type: string}
+        version_since: {type: string, format: date-time, description: Crashes and moves do not change it.}
+        failures:
+          type: array
+          description: Newest first. Up to ten, or only the latest in `/v1/shards` and `/v1/guild`.
+          items:
+            type: object
+            additionalProperties: false
+            required: [at, node, reason, exit_code, signal, standby]
+            properties:
+              at: {type: string, format: date-time}
+              node: {type: string, description: The node that `exec` reported it to.}
+              reason: {type: string, description: For people.}
+              exit_code: {type: integer, description: "As in a shell: 128 plus the number of a signal."}
+              signal: {type: [string, "null"]}
+              standby: {type: boolean}
+              version: {type: string}
     ClusterPage:
       type: object
       required: [generated_at, node, cluster, home_state, home_http, has_majority, pool_shards, history, events,
         events_since]
       allOf: [{$ref: "#/components/schemas/Freshness"}]
       properties:
+        program: {$ref: "#/components/schemas/Program"}
+        may_read_output: {type: boolean, description: Whether `/v1/failure` accepts this request's token.}
         generated_at: {type: string, format: date-time}
         node: {type: string, description: The node that answers.}
         cluster: {$ref: "#/components/schemas/Cluster"}
@@ -2420,6 +2515,7 @@ components:
               has_majority: {type: boolean}
               coordinator: {type: [string, "null"], description: The node that gives out the shards.}
               term: {type: [integer, "null"], description: Counts the coordinators.}
+              clusters: {type: array, description: Also complete with `since`., items: {$ref: "#/components/schemas/Program"}}
               shard_states:
                 type: array
                 description: An element for each row.
@@ -2494,6 +2590,7 @@ components:
               node: {type: string}
               application: {type: string}
               started_at: {type: string, format: date-time, description: For a failure or a rolling restart.}
+              failure: {$ref: "#/components/schemas/Phrase", description: The program that failed after its start.}
               granted_shards: {type: integer, description: The shards that got a new holder since then.}
             additionalProperties: false
         elsewhere:

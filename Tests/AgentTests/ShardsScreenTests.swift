@@ -62,7 +62,23 @@ struct ShardsScreenTests {
         let table = Array(try lines(document).suffix(3))
         #expect(table[0].hasSuffix("LATENCY  EXTRA") && table[2].hasSuffix("-  -"))
         #expect(
-            table[1].contains(#"{"id":1234567890123456789}"#) && !table[1].unicodeScalars.contains("\u{9B}"))
+            table[1].contains("id=1234567890123456789") && !table[1].unicodeScalars.contains("\u{9B}"))
+    }
+
+    @Test("A crash loop is not called held, and the figures of exec have columns")
+    func crashLoop() throws {
+        let shown = try lines(
+            #"""
+            {"generated_at": "2026-11-21T08:58:12Z", "applications": [{
+              "name": "default", "total_shards": 1, "columns": ["shard_id", "state", "identity"], "rows": [[0, "held", "s"]],
+              "shard_states": [{"shard_id": 0, "state": "held",
+                "extra_json": "{\"memory_mib\":40,\"cpu_percent\":2,\"cpu_seconds\":1,\"restarts\":7}"}],
+              "clusters": [{"name": "asia #1", "identity": "s", "status": "down", "node": "a", "shards": [0],
+                "failures": [{"at": "2026-11-21T08:58:10Z", "node": "a", "reason": "exit code 1", "standby": false}]}]}]}
+            """#)
+        #expect(shown.first == "1 of 1 shard is restarting." && !shown.joined().contains("held"))
+        #expect(shown[2].hasSuffix("MEMORY  CPU  RESTARTS") && shown[3].hasSuffix("40 MiB  2 %         7"))
+        #expect(shown.last == "Last lines: member-agent shards --why 'asia #1'")
     }
 
     @Test("With --watch the worst states come first")

@@ -32,7 +32,7 @@ def test_a_bot_without_a_cluster_has_figures_and_its_extra_is_text(new_mesh, ope
     text = '{"id":1234567890123456789,"note":"<img src=x>' + "x" * 400 + '"}'
     expect(view.page.locator("td .extra")).to_have_text([text])
     assert not view.is_wider_than_the_window
-    assert text in piped(node, "shards").stdout
+    assert "id=1234567890123456789, note=<img src=x>" + "x" * 400 in piped(node, "shards").stdout
     shards.beat(node, sessions[0], gateway_state="connected", guild_count=1200, latency=0.05, extra=[1])
     expect(view.page.locator("td .extra")).to_have_text(["[1]"], timeout=20_000)
 

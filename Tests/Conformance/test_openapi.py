@@ -402,6 +402,11 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
     "GET /v1/scale": {
         404: lambda b: ask(b.node, "GET /v1/scale", application="unknown"),
         503: lambda b: ask(b.undecided, "GET /v1/scale", look="no")},
+    "GET /v1/guild": {400: lambda b: ask(b.node, "GET /v1/guild", id="abc")},
+    "GET /v1/failure": {
+        400: lambda b: ask(b.node, "GET /v1/failure", cluster=None),
+        403: lambda b: ask(b.start("guarded", read_token="guest"), "GET /v1/failure", credentials={}, token="guest"),
+        404: lambda b: ask(b.node, "GET /v1/failure", cluster="unknown")},
     "GET /v1/cluster": {
         400: lambda b: ask(b.node, "GET /v1/cluster", identity=None),
         404: lambda b: ask(b.node, "GET /v1/cluster", identity="unknown")},

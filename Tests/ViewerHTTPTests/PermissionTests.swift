@@ -23,7 +23,7 @@ struct PermissionTests {
             [
                 "/", "/metrics", "/api/config", "/api/fleet/view", "/api/fleet/cluster", "/api/fleet/targets",
                 "/v1/status", "/v1/members", "/v1/fleets", "/v1/overview", "/v1/fleet", "/v1/cluster",
-                "/v1/shards",
+                "/v1/shards", "/v1/guild",
                 "/v1/scale", "/v1/events", "/v1/history", "/v1/availability", "/v1/action",
                 "/v1/action/check",
             ]
@@ -32,7 +32,7 @@ struct PermissionTests {
             ["viewer", "host"],
             [
                 "/v1/leave", "/v1/drain", "/v1/members/{name}/forget", "/v1/clusters/{identity}/forget",
-                "/v1/shards/{application}/resize", "/v1/webhooks/test",
+                "/v1/shards/{application}/resize", "/v1/webhooks/test", "/v1/failure",
             ]
         ),
         (
@@ -69,6 +69,17 @@ struct PermissionTests {
             if case .admitted = responder.admit(head, remoteKey: 1) { return true } else { return false }
         }
         #expect(admitted == row.admitted)
+    }
+
+    @Test("A node without tokens shows a program's output only to its host", arguments: ["", "host"])
+    func output(token: String) {
+        var configuration = ViewerConfiguration(host: "", port: 0, version: "")
+        configuration.hostToken = "host"
+        let head = HTTPRequestHead(
+            version: .http1_1, method: .GET, uri: "/v1/failure?token=\(token)", headers: ["Host": "127.0.0.1"]
+        )
+        let admission = Responder(configuration: configuration, service: FakeNode()).admit(head, remoteKey: 1)
+        if case .admitted = admission { #expect(token == "host") } else { #expect(token.isEmpty) }
     }
 
     @Test("The read token signs a browser in, and is told that it cannot operate")

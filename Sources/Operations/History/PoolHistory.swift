@@ -73,33 +73,36 @@ package struct PoolHistory: Sendable {
         return spans.values.flatMap { Self.joined($0.filter { $0.record.kind == .outage }, takeovers) }
     }
 
-    /// The times without a coordinator that ended with the start of a node, for each shard that did not run through them.
-    /// Nobody saw when it stopped, so timelines show these times as unknown.
-    package func unobservedOutages(in book: Logbook) -> [Outage] {
-        guard let first = watches.first else { return [] }
+    /// `outages`, and the times without a coordinator that ended with the start of a node, for each shard that did not run
+    /// through them. Nobody saw when it stopped, so timelines show these times as unknown.
+    package func outages(withGapsOf book: Logbook) -> [Outage] {
+        guard var former = watches.first else { return [] }
         let starts = book.entries().filter { $0.record.what == HistoryChange.started.rawValue }.map(
             \.record.start)
         let grants = book.entries().filter {
-            $0.record.kind == .shard && $0.record.application == first.application
+            $0.record.kind == .shard && $0.record.application == former.application
         }
-        var (outages, former): ([Outage], HistoryRecord) = ([], first)
+        var outages = outages
         for watch in watches.dropFirst() {
             defer { if watch.lastAt > former.lastAt { former = watch } }
-            guard watch.start.age(of: former.lastAt) > Self.handoverMilliseconds else { continue }
-            let gap = former.lastAt...watch.start
-            guard starts.contains(where: gap.contains) else { continue }
+            guard watch.start.age(of: former.lastAt) > Self.handoverMilliseconds,
+                let start = starts.filter((former.lastAt...watch.start).contains).min()
+            else { continue }
+            var dark: Set<Int?> = []
+            for index in outages.indices where outages[index].record.start == watch.start {
+                dark.insert(outages[index].record.shard)
+                outages[index].record.start = former.lastAt
+                outages[index].record.what = OutageCause.noNode.rawValue
+            }
             // A quick bot is connected before the first look, and only its new session tells.
-            let granted = Dictionary(
-                grants.filter { gap.contains($0.record.start) }.map { ($0.record.shard, $0.position) }
-            ) { $1 }
-            for shard in 0..<min(watch.shard ?? 0, former.shard ?? 0) {
-                let dark = spans[shard]?.first { $0.record.kind == .outage && $0.record.start == watch.start }
-                guard let position = dark?.position ?? granted[shard] else { continue }
+            for grant in grants
+            where start...watch.start ~= grant.record.start && dark.insert(grant.record.shard).inserted {
                 var record = HistoryRecord(
-                    .outage, key: "before \(watch.id) \(shard)", at: gap.lowerBound,
-                    OutageCause.noNode.rawValue)
-                (record.application, record.shard, record.end) = (watch.application, shard, watch.start)
-                outages.append(Outage(record: record, state: .over, position: position))
+                    .outage, key: "before \(grant.record.id)", at: former.lastAt, OutageCause.noNode.rawValue)
+                (record.application, record.shard, record.end) = (
+                    watch.application, grant.record.shard, watch.start
+                )
+                outages.append(Outage(record: record, state: .over, position: grant.position))
             }
         }
         return outages

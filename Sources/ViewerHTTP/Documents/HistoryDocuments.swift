@@ -71,8 +71,7 @@ enum HistoryDocument {
         var items: [Item] = book.entries(after: query.after).filter { $0.record.kind.eventLabel != nil }
             .map { ($0.record, nil, $0.position) }
         for name in PoolHistory.applications(in: book) {
-            let history = PoolHistory(name, in: book, at: query.now)
-            items += (history.outages + history.unobservedOutages(in: book)).map {
+            items += PoolHistory(name, in: book, at: query.now).outages(withGapsOf: book).map {
                 ($0.record, $0.state, $0.position)
             }
         }

@@ -125,7 +125,7 @@ struct JudgementTests {
         #expect(world.answer(0, .disconnect(Self.application.id, sessions[0])) == .done)
         world.run(for: .seconds(3))
         #expect(told(&world) == [])
-        #expect(judgement(&world).headline.plain == "The bot is starting: 1 of 2 shards run")
+        #expect(judgement(&world).headline.plain == "The bot is starting: 1 of 2 shards runs")
         beat(&world, [sessions[1], sessions[1]], for: .seconds(24))
         #expect(told(&world) == ["Shard 0 has no bot"])
         #expect(judgement(&world).problems.first?.why.plain.contains("Last heard at host-0") == true)
@@ -139,7 +139,7 @@ struct JudgementTests {
         beat(&world, [sessions[0]], for: .seconds(60))
         for host in 0..<3 {
             #expect(told(&world, host) == ["Shard 1 has no bot"])
-            #expect(judgement(&world, host).headline.plain == "The bot is partly down: 1 of 2 shards run")
+            #expect(judgement(&world, host).headline.plain == "The bot is partly down: 1 of 2 shards runs")
         }
     }
 

@@ -89,6 +89,10 @@ struct HistoryStoryTests {
         #expect(stage.outages(at: 0, since: since).isEmpty)
         let history = PoolHistory(
             OperationsStage.application, in: stage.world.operations[0].historian.book, at: stage.wall)
+        #expect(
+            history.outages(withGapsOf: stage.world.operations[0].historian.book).allSatisfy {
+                $0.record.lastAt <= since
+            })
         let timeline = history.timeline(of: 0, in: since.milliseconds..<stage.wall.milliseconds)
         try #require(timeline.map(\.kind) == [.unknown, .unknown])
         #expect(
@@ -98,6 +102,21 @@ struct HistoryStoryTests {
         var availability = Availability()
         availability.add(timeline, in: since.milliseconds..<stage.wall.milliseconds)
         #expect(availability.share == 1 && availability.unknown >= 55_000)
+    }
+
+    @Test("A power cut of all hosts is an outage of each shard", arguments: [30, 120])
+    func powerCut(seconds: Int) {
+        var stage = OperationsStage(bots: [0, 1])
+        for host in 0..<4 { stage.crash(host) }
+        stage.run(seconds: seconds)
+        for host in 0..<4 { stage.start(host) }
+        stage.run(seconds: 100)
+        let book = stage.read(at: 0)
+        let outages = PoolHistory(OperationsStage.application, in: book, at: stage.wall).outages(
+            withGapsOf: book
+        ).filter { $0.record.what == "no node" }
+        #expect(outages.compactMap(\.record.shard).sorted() == [0, 1])
+        #expect(outages.allSatisfy { $0.record.lastAt.age(of: $0.record.start) >= seconds * 1_000 })
     }
 
     @Test("An outage that outlasts its coordinator is one outage", arguments: 1...3 as ClosedRange<UInt64>)

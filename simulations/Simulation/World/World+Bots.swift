@@ -83,7 +83,7 @@ extension World {
             facts.beatsUnknown += 1
             bots[index].isRegistered = false
             scheduleTurn(ofBot: index, after: 10_000_000)
-        case .forget, .shard, .look, .rotation, .admission, .mayStop: break
+        case .forget, .shard, .look, .output, .rotation, .admission, .mayStop: break
         }
     }
 
