@@ -1,4 +1,4 @@
-"""Where a guild is, why a cluster failed and what it runs, asked at another node than the program's (docs/troubleshooting.md)."""
+"""Where a guild is, why a cluster failed and what it runs, asked at another node than the program's."""
 
 from __future__ import annotations
 
@@ -51,7 +51,8 @@ def said(node: AgentPlane, pattern: str, *command: str) -> str:
 @pytest.fixture
 def mesh(new_mesh: Callable[..., Mesh], tmp_path: Path) -> Iterator[Mesh]:
     """The programs run at the first node. The second joins later, or `exec` would wait for its host to take a share."""
-    made = new_mesh(max_shards=2, max_concurrency=16, shard_secret=SECRET, region="asia", read_token="only-for-reading").grow(1)
+    made = new_mesh(max_shards=2, max_concurrency=16, shard_secret=SECRET, region="asia", read_token="only-for-reading")
+    made.grow(1)
     variables = {"ROLLCALL_URL": made.nodes[0].url, "SECRET_KEY": SECRET, "ROLLCALL_VERSION": "v41",
                  "ROLLCALL_INSTANCE": uuid.uuid4().hex[:8]}
     command = [agent_binary(), "exec", "--processes", "auto", "--restart", "always", "--", sys.executable, "-c", PROGRAM]

@@ -94,6 +94,9 @@ package struct PoolHistory: Sendable {
                 outages[index].record.start = former.lastAt
                 outages[index].record.what = OutageCause.noNode.rawValue
             }
+            outages += crashLoops(before: watch, since: former.lastAt, in: book).filter {
+                dark.insert($0.record.shard).inserted
+            }
             // A quick bot is connected before the first look, and only its new session tells.
             for grant in grants
             where start...watch.start ~= grant.record.start && dark.insert(grant.record.shard).inserted {
@@ -106,6 +109,29 @@ package struct PoolHistory: Sendable {
             }
         }
         return outages
+    }
+
+    /// A host that fails open restarts its program on the same session. So the new coordinator finds the shard held, and only
+    /// the cluster's events tell that it has been down since its failure.
+    private func crashLoops(before watch: HistoryRecord, since: WallTime, in book: Logbook) -> [Outage] {
+        let events = book.entries().map(\.record).filter { $0.kind == .cluster && $0.start >= since }
+        let byCluster = Dictionary(grouping: events, by: \.cluster)
+        return spans.values.compactMap { spans in
+            guard var span = spans.first(where: { $0.record.watch == watch.id }), span.record.kind == .held
+            else { return nil }
+            let own = byCluster[span.record.cluster] ?? []
+            func first(_ change: HistoryChange) -> WallTime? {
+                own.filter { $0.what == change.rawValue }.map(\.start).min()
+            }
+            guard let failed = first(.failed), failed <= watch.start, let down = first(.down),
+                down <= span.record.start, first(.up).map({ $0 > span.record.start }) ?? true
+            else { return nil }
+            if let up = first(.up), up < span.record.lastAt { (span.record.end, span.state) = (up, .over) }
+            (span.record.kind, span.record.start, span.record.what) = (
+                .outage, failed, OutageCause.noNode.rawValue
+            )
+            return span
+        }
     }
 
     /// For each watch that closely followed another: its start, and the end of that other one.
