@@ -57,6 +57,8 @@ package struct Rollout: Sendable {
     private var former: ShardPool?
     /// The sessions that a restart has to end, and their processes.
     private var outdated: (sessions: [Int: WallTime], processes: Set<UInt32>) = ([:], [])
+    /// The versions that a restart found, by the identity of the cluster.
+    private var formerVersions: [String: String] = [:]
     private var needsSpare = false
     /// When a rolling restart that began with a dark shard has last seen one; nil once all have stayed up.
     private var darkAt: Instant?
@@ -233,6 +235,9 @@ package struct Rollout: Sendable {
             outdated.sessions = Dictionary(chosen.map { ($0.shard, $0.since) }) { first, _ in first }
             outdated.processes = Set(chosen.map(\.report.process)).subtracting([0])
             (former, total, needsSpare) = (pool, chosen.count, shard == nil && pool.spares > 0)
+            formerVersions = check.versions(in: pool).filter {
+                shard == nil || $0.key == chosen.first?.cluster?.identity
+            }
             enter(shard == nil ? .settling : .choosing, at: now)
             announce(.running)
             guard shard == nil, pool.firstDarkShard != nil else { return }
@@ -267,7 +272,10 @@ package struct Rollout: Sendable {
         guard let (pool, holder) = targets.first(where: { $1.shard == wanted }) ?? dark ?? targets.first
         else {
             if wanted == nil, awaitsDarkShards(in: pools, check) { return }
-            guard goal == .evacuate else { return end(.done, "Restarted \(shardCount)") }
+            guard goal == .evacuate else {
+                steps += pools.compactMap { Self.change(from: formerVersions, to: check.versions(in: $0)) }
+                return end(.done, "Restarted \(shardCount)")
+            }
             return enter(.voting(isAsked: false, mayStop: nil), at: now)
         }
         let emptied = goal == .evacuate ? check.own : nil

@@ -158,6 +158,8 @@ struct NodeClient: Sendable {
             throw .failed(
                 "This token can only read. Run this with sudo on the node's host, or set ROLLCALL_TOKEN_FILE to the operators' token."
             )
+        case 403 where response.text.contains("serves only the user"):
+            throw .failed("The node at \(endpoint) serves only the user who started it, and root.")
         case 401, 403:
             throw .failed(
                 "The node at \(endpoint) refused the token. Use sudo on its host, or set its read token or viewer token with ROLLCALL_TOKEN, "

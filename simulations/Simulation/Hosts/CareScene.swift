@@ -32,6 +32,7 @@ enum CareScene: CaseIterable {
         if scene == .fullHost {
             (world.hosted.execs[0].settings.limit, world.hosted.code.workSpan) = (.fixed(3), 50_000)
         }
+        world.hosted.code.version = "1"
         world.note("\(scene)")
         world.run(seconds: 20)
         for _ in 0..<2 where world.checker.violation == nil {
@@ -92,7 +93,11 @@ enum CareScene: CaseIterable {
                 ? nil : "the dark cluster was not repaired first"
         case .slowSetUp:
             world.hosted.code.startSpan = 150_000
-            return world.deploy() ? nil : "a slow version cannot be deployed"
+            let former = world.hosted.code.version
+            world.hosted.code.version += ".1"
+            guard world.deploy() else { return "a slow version cannot be deployed" }
+            return world.operations[0].rollout?.steps.last == "Version \(former).1 has replaced \(former)"
+                ? nil : "the versions are not named"
         case .fullHost:
             return world.deploy() && world.deploy() && world.facts.counts["handlers cut short"] == nil
                 ? nil : "a handler could not finish"
