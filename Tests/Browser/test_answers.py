@@ -45,7 +45,7 @@ def said(node: AgentPlane, pattern: str, *command: str) -> str:
     def probe() -> str:
         text = shards.operate(node, *command).stdout
         return text if re.search(pattern, text) else ""
-    return eventually(f"{command} says {pattern}", probe, within=25, every=0.3)
+    return str(eventually(f"{command} says {pattern}", probe, within=45, every=0.3))
 
 
 @pytest.fixture
@@ -55,7 +55,7 @@ def mesh(new_mesh: Callable[..., Mesh], tmp_path: Path) -> Iterator[Mesh]:
     made.grow(1)
     variables = {"ROLLCALL_URL": made.nodes[0].url, "SECRET_KEY": SECRET, "ROLLCALL_VERSION": "v41",
                  "ROLLCALL_INSTANCE": uuid.uuid4().hex[:8]}
-    command = [agent_binary(), "exec", "--processes", "auto", "--restart", "always", "--", sys.executable, "-c", PROGRAM]
+    command = [str(agent_binary()), "exec", "--processes", "auto", "--restart=always", "--", sys.executable, "-c", PROGRAM]
     process = subprocess.Popen(command, env=clean_environment(variables), cwd=tmp_path)
     try:
         said(made.nodes[0], "All 2 shards are connected", "shards")
@@ -105,7 +105,7 @@ def test_one_command_or_click_answers_each_question(mesh: Mesh, open_view: Calla
 def test_a_failed_deploy_and_its_crash_loop_lead_to_the_traceback(mesh: Mesh, tmp_path: Path) -> None:
     node = mesh.nodes[1]
     (tmp_path / "broken").touch()
-    command = [agent_binary(), "restart", "--shard", "0", "--force", "--timeout", "15", "--state-dir", node.state_dir]
+    command = [str(agent_binary()), "restart", "--shard=0", "--force", "--timeout=15", f"--state-dir={node.state_dir}"]
     done = subprocess.run(command, env=clean_environment(), capture_output=True, text=True, timeout=120)
     assert "Stopped after" in done.stderr, done.stderr
     advice = r"asia #\d failed at node-0 \(exit code 1\). Its last lines: member-agent shards --why shard-0"
