@@ -47,12 +47,24 @@ struct Call: Hashable, Sendable {
         }
     }
 
+    /// Each lane has its own limits, so that the calls of one cannot crowd out those of another.
+    enum Lane: UInt8, Sendable {
+        case plain
+        /// The handler of another call has made it.
+        case nested
+        /// It waits for a shard that switches.
+        case waiting
+    }
+
     var application: ApplicationID
     var target: Target
     var name: String
     /// Compact JSON.
     var arguments: [UInt8]
     var timeout: Instant.Span
+    var lane = Lane.plain
+    /// The shards that have had this call. No process with one of their guilds runs it.
+    var answered: [Shard] = []
 }
 
 /// What a process says of itself.

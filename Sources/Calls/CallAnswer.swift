@@ -22,6 +22,8 @@ package struct CallAnswer: Hashable, Sendable {
 
     private init(status: Int, members: [UInt8]) { (self.status, self.members) = (status, members) }
 
+    static let done = CallAnswer(status: 200, members: Array(#""complete":true"#.utf8))
+
     init(refusing fault: Fault) {
         status =
             switch fault.code {

@@ -19,6 +19,8 @@ package enum CallLimits {
     static let callsEachMax = 128
     static let callsMax = 1_024
     static let invocationsMax = 512
+    /// The other lanes take this many times more: every call to a process may make one of its own.
+    static func factor(of lane: Call.Lane) -> Int { lane == .plain ? 1 : invocationsMax / callsEachMax }
     /// Arguments, values and unsent bytes of a node. Beyond it, calls are refused.
     static let memoryBytesMax = 64 << 20
     /// A connection with more unsent bytes gets no further call.
@@ -27,6 +29,11 @@ package enum CallLimits {
     static let backlogBytesMax = 48 << 20
     /// So it is if it takes no byte for this long.
     static let stallSpan = Instant.Span.seconds(30)
+
+    /// A waiting call asks again after an eighth of its age, within this range.
+    static let retryPauses = Instant.Span.milliseconds(50)...Instant.Span.milliseconds(500)
+    /// How old another node's map may be. The signs of a switch count for this long after their end.
+    static let mapLag = Instant.Span.seconds(3)
 
     package static let timeoutUsual = Instant.Span.seconds(10)
     package static let timeoutMax = Instant.Span.seconds(100)

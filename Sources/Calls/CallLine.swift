@@ -8,6 +8,7 @@ enum CallLine: Hashable, Sendable {
     case call(id: UInt64, Result<Call, Fault>)
     case result(id: UInt64, CallResult)
     case totals(id: UInt64)
+    case restart(id: UInt64, session: String)
     /// A type of a later release.
     case unknown
 
@@ -21,7 +22,8 @@ enum CallLine: Hashable, Sendable {
         case ("call", let id?): self = .call(id: id, Call.read(fields, of: application))
         case ("result", let id?): self = .result(id: id, Self.result(fields))
         case ("totals", let id?): self = .totals(id: id)
-        case ("call", nil), ("result", nil), ("totals", nil): return nil
+        case ("restart", let id?): self = .restart(id: id, session: fields.text("session") ?? "")
+        case ("call", nil), ("restart", nil), ("result", nil), ("totals", nil): return nil
         default: self = .unknown
         }
     }
@@ -97,7 +99,7 @@ extension Call {
         return .success(
             Call(
                 application: application, target: target, name: name, arguments: arguments,
-                timeout: .seconds(seconds)))
+                timeout: .seconds(seconds), lane: fields.has("within") ? .nested : .plain))
     }
 
     /// The line that tells a process to run it.

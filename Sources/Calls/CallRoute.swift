@@ -44,10 +44,11 @@ struct CallRoute: Sendable {
     private(set) var shards: [NodeID: [Int]] = [:]
     /// The size of the pool.
     let count: Int
+    private let pool: ShardPool?
 
     /// - Returns: nil if the pool has no such shard.
     init?(_ call: Call, _ map: MeshMap) {
-        let pool = map.pool(of: call.application)
+        pool = map.pool(of: call.application)
         count = pool?.size?.shards ?? 0
         let counts = [count, pool?.resize?.formerShards ?? 0].filter { $0 > 0 }
         var holders = pool?.holders ?? []
@@ -70,6 +71,31 @@ struct CallRoute: Sendable {
             nodes += map.nodes.filter { $0.value.takesCalls && $0.key != map.own && shards[$0.key] == nil }
                 .keys.sorted()
         }
+    }
+
+    /// Whether a shard for which nobody has answered is between two processes, and not down.
+    /// - Parameter idle: the nodes with a process that serves no shard.
+    func isSwitching(_ shard: Int, for target: Call.Target, idle: Set<NodeID>) -> Bool {
+        holders(of: [shard], for: target).contains {
+            let canSwitch = $0.report.hasGate || $0.report.switching != nil && pool?.resize != nil
+            // The old lease ends a moment before the new one begins.
+            return canSwitch && idle.contains($0.home) && ($0.shardState == .connected || $0.state == .grace)
+        }
+    }
+
+    /// Keeps this node, and those that have one of these shards.
+    mutating func narrow(to wanted: [Int], for target: Call.Target, without barred: Set<NodeID>) {
+        let homes = Set(holders(of: wanted, for: target).map(\.home)).subtracting(barred)
+        nodes = nodes.prefix(1) + nodes.dropFirst().filter(homes.contains)
+    }
+
+    /// In a resize, the guilds of a shard may still be with one of the former count.
+    private func holders(of shards: [Int], for target: Call.Target) -> [ShardPool.Holder] {
+        var numbers = Set(shards)
+        if let former = pool?.resize?.formerShards, former > 0 {
+            numbers.formUnion(shards.filter { target != .shard($0) }.map { $0 % former })
+        }
+        return pool?.holders.filter { numbers.contains($0.shard) } ?? []
     }
 
     /// The shards of the pool whose guilds are not all among those of `answered`, and that are not `excused`.

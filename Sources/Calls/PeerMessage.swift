@@ -5,14 +5,17 @@ import Sharding
 /// What two nodes say about a call. The first number is the caller's name for it.
 /// ```
 /// 1 call    id | application 8 | target: 0, or 1 and a shard, or 2 and a guild 8 | timeout ms | name | arguments
-/// 2 taken   id | count, each: name | count, each: shard, shards
+///           | lane | count, each: shard, shards
+/// 2 taken   id | count, each: name | count, each: shard, shards | has an idle process
 /// 3 result  id | place | 0 and a value, or 1 and code, message, name
 /// ```
 /// Numbers are varints, and texts and JSON begin with their length. Other kinds, and bytes after the end, are skipped.
+/// Nodes of 0.5.0 end a call after its arguments, and `taken` after its processes.
 enum PeerMessage: Hashable, Sendable {
     case call(UInt64, Call)
     /// The processes of the node that are targets. A result follows for each, unless it takes too long.
-    case taken(UInt64, [ProcessCard])
+    /// `hasIdle` is as in `Processes`; nil from an older node, which ignores `Call.answered`.
+    case taken(UInt64, [ProcessCard], hasIdle: Bool?)
     case result(UInt64, place: Int, CallResult)
 
     var encoded: [UInt8] {
@@ -22,10 +25,11 @@ enum PeerMessage: Hashable, Sendable {
             writer.byte(1)
             writer.varint(id)
             call.write(to: &writer)
-        case .taken(let id, let cards):
+        case .taken(let id, let cards, let hasIdle):
             writer.byte(2)
             for number in [id, UInt64(cards.count)] { writer.varint(number) }
             for card in cards { card.write(to: &writer) }
+            if let hasIdle { writer.byte(hasIdle ? 1 : 0) }
         case .result(let id, let place, .success(let value)):
             writer.byte(3)
             for number in [id, UInt64(place), 0] { writer.varint(number) }
@@ -54,7 +58,7 @@ enum PeerMessage: Hashable, Sendable {
                 guard let card = ProcessCard(from: &reader) else { return nil }
                 cards.append(card)
             }
-            self = .taken(id, cards)
+            self = .taken(id, cards, hasIdle: reader.flag())
         case 3:
             guard let place = reader.varint(max: UInt64(CallLimits.processesMax)),
                 let result = reader.result()
@@ -67,7 +71,25 @@ enum PeerMessage: Hashable, Sendable {
     }
 }
 
+extension PayloadWriter {
+    fileprivate mutating func countedShards(_ shards: [Shard]) {
+        varint(UInt64(shards.count))
+        for number in shards.flatMap({ [$0.number, $0.count] }) { varint(UInt64(number)) }
+    }
+}
+
 extension PayloadReader {
+    fileprivate mutating func countedShards(max: Int) -> [Shard]? {
+        guard let length = varint(max: UInt64(max)) else { return nil }
+        var shards: [Shard] = []
+        for _ in 0..<length {
+            guard let number = varint(), let count = varint(), let shard = Shard(number: number, count: count)
+            else { return nil }
+            shards.append(shard)
+        }
+        return shards
+    }
+
     /// It is checked, because it becomes part of a line.
     fileprivate mutating func json() -> [UInt8]? {
         bytes(max: CallLimits.valueBytesMax).flatMap {
@@ -101,6 +123,8 @@ extension Call {
         writer.varint(UInt64(timeout.nanoseconds / 1_000_000))
         writer.text(name, max: CallLimits.nameBytesMax)
         writer.bytes(arguments)
+        writer.byte(lane.rawValue)
+        writer.countedShards(answered)
     }
 
     fileprivate init?(from reader: inout PayloadReader) {
@@ -119,26 +143,22 @@ extension Call {
         self.init(
             application: ApplicationID(number: application), target: target, name: name, arguments: arguments,
             timeout: .milliseconds(Int(milliseconds)))
+        guard let lane = reader.byte() else { return }
+        guard let answered = reader.countedShards(max: 2 * PoolSize.shardsMax) else { return nil }
+        (self.lane, self.answered) = (Lane(rawValue: lane) ?? .plain, answered)
     }
 }
 
 extension ProcessCard {
     fileprivate func write(to writer: inout PayloadWriter) {
         writer.text(name, max: CallLimits.nameBytesMax)
-        writer.varint(UInt64(shards.count))
-        for number in shards.flatMap({ [$0.number, $0.count] }) { writer.varint(UInt64(number)) }
+        writer.countedShards(shards)
     }
 
     fileprivate init?(from reader: inout PayloadReader) {
         guard let name = reader.text(max: CallLimits.nameBytesMax),
-            let count = reader.varint(max: UInt64(CallLimits.shardsEachMax))
+            let shards = reader.countedShards(max: CallLimits.shardsEachMax)
         else { return nil }
-        self.name = name
-        for _ in 0..<count {
-            guard let number = reader.varint(), let count = reader.varint(),
-                let shard = Shard(number: number, count: count)
-            else { return nil }
-            shards.append(shard)
-        }
+        self.init(name: name, shards: shards)
     }
 }

@@ -9,6 +9,7 @@ struct Processes: Sendable {
         var origin: CallConnection
         var call: UInt64
         var place: Int
+        var lane: Call.Lane
         var deadline: Instant
 
         func ending(_ result: CallResult) -> Message { (origin, .result(call, place: place, result)) }
@@ -18,10 +19,16 @@ struct Processes: Sendable {
         let application: ApplicationID
         var card = ProcessCard()
         var invocations: [UInt64: Invocation] = [:]
+
+        func hasRoom(in lane: Call.Lane) -> Bool {
+            let limit = CallLimits.invocationsMax * CallLimits.factor(of: lane)
+            return invocations.count < limit || invocations.values.count { $0.lane == lane } < limit
+        }
     }
 
     private var processes: [UInt64: Process] = [:]
     private var lastInvocation: UInt64 = 0
+    private var idleLeftAt: [ApplicationID: Instant] = [:]
 
     var count: Int { processes.count }
     var hasInvocations: Bool { processes.values.contains { !$0.invocations.isEmpty } }
@@ -32,7 +39,14 @@ struct Processes: Sendable {
         processes[process] = Process(application: application)
     }
 
-    mutating func remove(_ process: UInt64) -> [Message] {
+    /// Whether a process serves no shard, as both sides of a switch do, or such a process has just ended.
+    private func hasIdle(of application: ApplicationID, at now: Instant) -> Bool {
+        idleLeftAt[application].map { now - $0 < CallLimits.mapLag } == true
+            || processes.values.contains { $0.application == application && $0.card.shards.isEmpty }
+    }
+
+    mutating func remove(_ process: UInt64, at now: Instant) -> [Message] {
+        if let gone = processes[process], gone.card.shards.isEmpty { idleLeftAt[gone.application] = now }
         let fault = Fault(.lost, "The process ended, or lost its node, before it answered.")
         return processes.removeValue(forKey: process)?.invocations.values.map { $0.ending(.failure(fault)) }
             ?? []
@@ -57,13 +71,16 @@ struct Processes: Sendable {
         let targets = processes.filter {
             $0.value.application == call.application
                 && $0.value.card.shards.contains(where: call.target.includes)
+                && !$0.value.card.shards.contains { call.answered.contains(where: $0.shares) }
         }.keys.sorted()
         var (messages, running): ([Message], [UInt64]) = ([], [])
-        messages.append((origin, .taken(id, targets.compactMap { processes[$0]?.card })))
+        let cards = targets.compactMap { processes[$0]?.card }
+        messages.append((origin, .taken(id, cards, hasIdle: hasIdle(of: call.application, at: now))))
         lastInvocation += 1
         for (place, target) in targets.enumerated() {
-            let invocation = Invocation(origin: origin, call: id, place: place, deadline: now + call.timeout)
-            if hasRoom(target), processes[target]?.invocations.count ?? 0 < CallLimits.invocationsMax {
+            let invocation = Invocation(
+                origin: origin, call: id, place: place, lane: call.lane, deadline: now + call.timeout)
+            if hasRoom(target), processes[target]?.hasRoom(in: call.lane) == true {
                 processes[target]?.invocations[lastInvocation] = invocation
                 running.append(target)
             } else {

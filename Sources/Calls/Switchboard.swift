@@ -20,6 +20,8 @@ package struct Switchboard: Sendable {
         case pools(MeshMap)
         /// Due at `nextDeadline`.
         case wake(MeshMap)
+        /// It follows each `restart`.
+        case restartAnswered(process: UInt64, id: UInt64, refusal: String?)
     }
 
     package enum Output: Hashable, Sendable {
@@ -29,14 +31,30 @@ package struct Switchboard: Sendable {
         case reply(request: UInt64, CallAnswer)
         /// `HostReport.uncalled` has changed.
         case report([NodeID])
+        /// Begin what `restart --all` does.
+        case restart(application: String, process: UInt64, id: UInt64)
+    }
+
+    private enum Question: Sendable {
+        case call(Call)
+        case totals
+        case restart(session: String)
+
+        var lane: Call.Lane { if case .call(let call) = self { call.lane } else { .plain } }
+        var bytes: Int {
+            switch self {
+            case .call(let call): call.arguments.count
+            case .totals: 0
+            case .restart(let session): session.utf8.count
+            }
+        }
     }
 
     /// A question that waits for the pools.
     private struct Waiting: Sendable {
         var caller: OpenCalls.Caller
         var application: ApplicationID
-        /// nil for the totals.
-        var call: Call?
+        var question: Question
         var since: Instant
     }
 
@@ -46,6 +64,7 @@ package struct Switchboard: Sendable {
     private var calls = OpenCalls()
     private var waiting: [Waiting] = []
     private var peers = Peers()
+    private var restarts = RestartGuard()
     private var backlogs: [CallConnection: (bytes: Int, movedAt: Instant)] = [:]
     /// Those of `backlogs`, `waiting` and `cutters`.
     private var queuedBytes = 0
@@ -71,13 +90,14 @@ package struct Switchboard: Sendable {
             guard processes.count < CallLimits.processesMax else { return [.close(.process(process))] }
             processes.add(process, of: application)
             cutters[process] = LineCutter()
-            write(Array("{\"type\":\"welcome\"}\n".utf8), to: .process(process))
+            write(Array("{\"type\":\"welcome\",\"restart\":true}\n".utf8), to: .process(process))
         case .received(.process(let process), let bytes): read(bytes, from: process)
         case .received(let connection, let bytes):
             if case .dialled(let node) = connection { peers.onMessage(from: node) }
             if let message = PeerMessage(bytes) { take(message, from: connection) }
         case .request(let id, let application, let body):
-            admit(body.map { Call.read(body: $0, of: application) }, of: application, for: .request(id))
+            let call = body.map { Call.read(body: $0, of: application).map(Question.call) }
+            admit(call ?? .success(.totals), of: application, for: .request(id))
         case .connected(let node):
             for case .call(let id, let call) in peers.onOpen(node) where calls.isOpen(id) {
                 send(.call(id, call), to: node)
@@ -92,8 +112,11 @@ package struct Switchboard: Sendable {
             for question in exchange(&waiting, with: []) { start(question) }
         case .wake(let map):
             self.map = map
-            carryOut(calls.expire(at: now))
+            carryOut(calls.wake(map, at: now))
             if reviewAt.map({ $0 <= now }) == true { review() }
+        case .restartAnswered(let process, let id, let refusal):
+            let answer = refusal.map { CallAnswer(refusing: Fault(.failed, $0)) } ?? .done
+            carryOut([.answer(.line(process: process, id: id), answer)])
         }
         return exchange(&outputs, with: [])
     }
@@ -110,8 +133,14 @@ package struct Switchboard: Sendable {
         for line in lines where cutters[process] != nil {
             switch CallLine(line, of: application) {
             case .serve(let card): processes.serve(card, as: process)
-            case .call(let id, let call): admit(call, of: application, for: .line(process: process, id: id))
-            case .totals(let id): admit(nil, of: application, for: .line(process: process, id: id))
+            case .call(let id, let call):
+                admit(call.map(Question.call), of: application, for: .line(process: process, id: id))
+            case .restart(let id, let session):
+                admit(
+                    .success(.restart(session: session)), of: application,
+                    for: .line(process: process, id: id))
+            case .totals(let id):
+                admit(.success(.totals), of: application, for: .line(process: process, id: id))
             case .result(let id, let result):
                 if let message = processes.take(result, id: id, from: process) { reply([message]) }
             case .unknown: break
@@ -125,31 +154,38 @@ package struct Switchboard: Sendable {
     }
 
     private mutating func admit(
-        _ call: Result<Call, Fault>?, of application: ApplicationID, for caller: OpenCalls.Caller
+        _ question: Result<Question, Fault>, of application: ApplicationID, for caller: OpenCalls.Caller
     ) {
         do throws(Fault) {
-            let call = try call?.get()
-            let bytes = call?.arguments.count ?? 0
-            guard calls.count + waiting.count < CallLimits.callsMax, bytes < room else { throw .busy }
-            if let process = caller.process {
-                let open = calls.count(of: process) + waiting.count { $0.caller.process == process }
-                guard open < CallLimits.callsEachMax, hasRoom(.process(process)) else { throw .busy }
-            }
-            queuedBytes += bytes
-            waiting.append(Waiting(caller: caller, application: application, call: call, since: now))
+            let question = try question.get()
+            let queued = waiting.filter { $0.question.lane == question.lane }.map(\.caller)
+            guard calls.hasRoom(for: caller, in: question.lane, queued: queued), question.bytes < room,
+                caller.process.map({ hasRoom(.process($0)) }) ?? true
+            else { throw .busy }
+            queuedBytes += question.bytes
+            waiting.append(Waiting(caller: caller, application: application, question: question, since: now))
         } catch {
             carryOut([.answer(caller, CallAnswer(refusing: error))])
         }
     }
 
-    private mutating func start(_ question: Waiting) {
-        guard let call = question.call else {
-            return carryOut([
-                .answer(question.caller, CallAnswer(totalsOf: map.pool(of: question.application)))
-            ])
+    private mutating func start(_ asked: Waiting) {
+        queuedBytes -= asked.question.bytes
+        switch asked.question {
+        case .call(let call):
+            carryOut(calls.start(call, for: asked.caller, until: asked.since + call.timeout, map, at: now))
+        case .totals: carryOut([.answer(asked.caller, CallAnswer(totalsOf: map.pool(of: asked.application)))])
+        case .restart(let session):
+            guard case .line(let process, let id) = asked.caller else {
+                preconditionFailure("Only a line can ask for a restart")
+            }
+            do {
+                let name = try restarts.check(session, in: map.pool(of: asked.application), at: now)
+                outputs.append(.restart(application: name, process: process, id: id))
+            } catch {
+                carryOut([.answer(asked.caller, CallAnswer(refusing: error))])
+            }
         }
-        queuedBytes -= call.arguments.count
-        carryOut(calls.start(call, for: question.caller, until: question.since + call.timeout, map))
     }
 
     private mutating func take(_ message: PeerMessage, from connection: CallConnection) {
@@ -164,7 +200,7 @@ package struct Switchboard: Sendable {
             }
             reply(messages)
             for target in targets { write(line, to: .process(target)) }
-        case (_, .dialled(let node)): carryOut(calls.take(message, from: node, room: room))
+        case (_, .dialled(let node)): carryOut(calls.take(message, from: node, room: room, at: now))
         default: break
         }
     }
@@ -195,14 +231,14 @@ package struct Switchboard: Sendable {
     private mutating func send(_ message: PeerMessage, to node: NodeID) {
         guard case .call(let id, let call) = message else { return }
         guard call.arguments.count < room, hasRoom(.dialled(node)) else {
-            return carryOut(calls.fail(node, .busy, only: id))
+            return carryOut(calls.fail(node, .busy, only: id, at: now))
         }
         let isNew = peers.status(of: node) == nil
         peers.want(node, message, isTooOld: map.nodes[node]?.takesCalls == false, at: now)
         switch peers.status(of: node) {
         case .open: write(message.encoded, to: .dialled(node))
         case .dialling: if isNew { outputs.append(.dial(node)) }
-        case .failing, nil: carryOut(calls.fail(node, unreachable(node), only: id))
+        case .failing, nil: carryOut(calls.fail(node, unreachable(node), only: id, at: now))
         }
     }
 
@@ -242,11 +278,11 @@ package struct Switchboard: Sendable {
         switch connection {
         case .process(let process):
             queuedBytes -= cutters.removeValue(forKey: process)?.keptBytes ?? 0
-            reply(processes.remove(process))
+            reply(processes.remove(process, at: now))
         case .dialled(let node):
             let lost = Fault(.lost, "The connection to its node ended before it answered.")
             let wasOpen = peers.onEnd(node, at: now)
-            carryOut(calls.fail(node, wasOpen ? lost : unreachable(node)))
+            carryOut(calls.fail(node, wasOpen ? lost : unreachable(node), at: now))
         case .accepted: break
         }
     }

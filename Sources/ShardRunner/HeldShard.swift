@@ -8,6 +8,7 @@ struct HeldShard: Sendable {
         var health: ProgramHealth.State?
         var isStandby: Bool
         var isReady: Bool
+        var wantsMoreRest: Bool
     }
 
     private enum Phase: Equatable {
@@ -113,7 +114,9 @@ struct HeldShard: Sendable {
     }
 
     private var news: News {
-        News(health: health, isStandby: grant.isStandby, isReady: hasGate && loadingGuilds == 0)
+        News(
+            health: health, isStandby: grant.isStandby, isReady: hasGate && loadingGuilds == 0,
+            wantsMoreRest: wantsMoreRest)
     }
 
     /// Whether the program reports, and is not connected.

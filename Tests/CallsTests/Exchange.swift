@@ -30,7 +30,10 @@ struct Exchange {
     var old: Set<Int> = []
     var frozen: Set<Int> = []
     private(set) var reports: [Int: [NodeID]] = [:]
+    private(set) var restarts: [String] = []
     private(set) var peakBytes = 0
+    /// Whether the shards that are listed from now on are connected, and can switch.
+    var hasGates = false
     private var mail: [(node: Int, input: Switchboard.Input)] = []
     private var lastID: UInt64 = 0
 
@@ -50,18 +53,26 @@ struct Exchange {
             ShardPool.Holder(
                 shard: shard, state: .held, home: node, since: time, lastBeat: time, endsAt: time,
                 freeAt: time))
+        if hasGates {
+            pool.holders[pool.holders.count - 1].report.hasGate = true
+            pool.holders[pool.holders.count - 1].shardState = .connected
+        }
         pool.holders.sort { $0.shard < $1.shard }
     }
 
     @discardableResult
     mutating func start(_ bot: Bot, on shards: [Int], of count: Int? = nil, isListed: Bool = true) -> Int {
         bots.append(bot)
-        let (number, count) = (bots.count - 1, count ?? pool.size?.shards ?? 1)
+        let number = bots.count - 1
         mail.append((bot.node, .joined(process: UInt64(number), bot.application)))
-        let list = shards.map { "[\($0),\(count)]" }.joined(separator: ",")
-        say(#"{"type":"serve","process":"p\#(number)","shards":[\#(list)]}"#, as: number)
+        serve(shards, of: count, as: number)
         for shard in shards where isListed { self.list(shard, at: Self.id(bot.node)) }
         return number
+    }
+
+    mutating func serve(_ shards: [Int], of count: Int? = nil, as bot: Int) {
+        let list = shards.map { "[\($0),\(count ?? pool.size?.shards ?? 1)]" }.joined(separator: ",")
+        say(#"{"type":"serve","process":"p\#(bot)","shards":[\#(list)]}"#, as: bot)
     }
 
     mutating func kill(_ bot: Int) {
@@ -150,6 +161,9 @@ struct Exchange {
             mail.insert((node, .written(connection, bytes.count)), at: 0)
         case .close(.process(let bot)): bots[Int(bot)].isConnected = false
         case .report(let nodes): reports[node] = nodes
+        case .restart(let application, let process, let id):
+            restarts.append(application)
+            mail.append((node, .restartAnswered(process: process, id: id, refusal: nil)))
         case .close, .reply: break
         }
     }

@@ -5,6 +5,7 @@ import Logging
 import Membership
 import NIOCore
 import NIOPosix
+import Operations
 import Sharding
 import Synchronization
 import ViewerHTTP
@@ -18,6 +19,7 @@ final class CallDriver: CallService, @unchecked Sendable {
     private let loop: any EventLoop
     private let gossip: GossipLoop
     private let node: AgentNodeService
+    private let operations: AgentOperations
     private let own: NodeID
     private let lastName = Atomic<UInt64>(0)
     private var board: Switchboard
@@ -34,7 +36,8 @@ final class CallDriver: CallService, @unchecked Sendable {
     private static let strangersMax = 256
     private static let unconfirmedBytesMax = 65_536
 
-    init(_ gossip: GossipLoop, on loop: any EventLoop) {
+    init(_ gossip: GossipLoop, _ operations: AgentOperations, on loop: any EventLoop) {
+        self.operations = operations
         let picture = gossip.pictures.current
         (self.loop, self.gossip, own) = (loop, gossip, picture.status.own.id)
         node = AgentNodeService(gossip: gossip, beginLeave: {})
@@ -149,6 +152,18 @@ final class CallDriver: CallService, @unchecked Sendable {
         case .reply(let id, let answer):
             requests.removeValue(forKey: id)?.succeed((answer.status, answer.document))
         case .report(let nodes): gossip.mailbox.tell(.uncalled(nodes))
+        case .restart(let application, let process, let id):
+            Task { [self] in
+                var refusal: String?
+                do throws(Rollout.Refusal) {
+                    _ = try await operations.start(.restart(application: application, shard: nil), .init())
+                } catch {
+                    refusal = "The restart was refused: \(error.reason)."
+                }
+                loop.execute { [self, refusal] in
+                    handle(.restartAnswered(process: process, id: id, refusal: refusal))
+                }
+            }
         }
     }
 

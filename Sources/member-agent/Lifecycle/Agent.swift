@@ -87,11 +87,12 @@ struct Agent: Sendable {
                     "name": "\(settings.name)", "node": "\(identity.id)", "address": "\(plan.bound)",
                     "advertised": "\(advertised)", "incarnation": "\(identity.incarnation.number)",
                 ])
+            let operations = AgentOperations(gossip: gossip, directory: directory.path, log: log)
             return Agent(
                 settings: settings, id: identity.id, gossipAddress: plan.bound, httpAddress: httpAddress,
                 gossip: gossip,
-                operations: AgentOperations(gossip: gossip, directory: directory.path, log: log),
-                calls: CallDriver(gossip, on: loops.calls.next()), web: web,
+                operations: operations,
+                calls: CallDriver(gossip, operations, on: loops.calls.next()), web: web,
                 exposure: exposure, certificate: certificate,
                 localAccess: localAccess, store: writer,
                 directory: directory, log: log)
