@@ -11,7 +11,7 @@ import time
 import pytest
 import requests
 from library_pool import ADAPTER_VARIABLES, PYTHON_LIBRARIES, TOKEN, bot_command
-from rollcall_adapters.gate import Gate
+from rollcall_adapters.delivery import Delivery
 from rollcall_adapters.program import bot_id_in
 from stage import Stage
 
@@ -90,7 +90,7 @@ def test_a_bot_sends_its_id_and_ends_with_its_channel(start, stage, library):
 
 
 def test_a_late_lease_does_not_open_a_revoked_gate():
-    gate, handled = Gate([0], is_standby=False), []
+    gate, handled = Delivery([0], is_standby=False), []
     gate.revoke()
     gate.receive(0, "TYPING_START", {}, lambda: handled.append(True))
     gate.renew(time.time() + 60, time.monotonic() + 60)

@@ -10,9 +10,9 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
+from . import handlers
 from .figures import Cache, Figures
-from .gate import is_muted
-from .gateway import Shard, shards_of
+from .gateway import HEARTBEAT, Shard, claim_ack, shards_of
 from .program import Program, require_unstarted
 from .stopping import Stopping
 
@@ -35,7 +35,10 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     shards = shards_of(program, _watch_close(bot))
     _close_on_signal(bot, base, program.stopping)
     _watch_sockets(bot._connection, shards)
+    _watch_acks(library.gateway.KeepAliveHandler)
     _keep_member_requests(bot._connection, shards)
+    _load_joined_guilds(bot._connection)
+    _confirm_held_farewells(bot._connection, shards)
     _watch_events(bot, shards, program.figures)
     program.figures.watch(
         lambda: Cache(bot._connection._guilds, len(bot._connection._users),
@@ -137,9 +140,10 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
 
     def watching(dispatch: Callable[..., None]) -> Callable[..., None]:
         def watching_dispatch(event: str, /, *arguments: Any, **options: Any) -> None:
-            if is_muted.get():
+            if handlers.is_muted():
                 return
-            dispatch(event, *arguments, **options)
+            with handlers.collecting():
+                dispatch(event, *arguments, **options)
             if event in ("ready", "shard_ready"):
                 for shard in [shards[arguments[0]]] if arguments else shards.values():
                     shard.on_ready()
@@ -184,6 +188,47 @@ def _keep_member_requests(state: Any, shards: dict[int, Shard]) -> None:
         state.clear_chunk_requests = clear_others
 
 
+def _load_joined_guilds(state: Any) -> None:
+    """While the library gets ready, it puts a joined guild in the queue of READY's guilds.
+
+    The task that reads the queue is not muted. Once it waits for members it reads no more, and the guild would get none.
+    """
+    parse = state.parsers["GUILD_CREATE"]
+
+    def parse_past_queue(data: Any) -> None:
+        is_joined = handlers.is_own.get() is not None
+        queues = {name: vars(state).pop(name) for name in ("_ready_state", "_ready_states")
+                  if is_joined and name in vars(state)}
+        if "_ready_states" in queues:
+            state._ready_states = {}
+        try:
+            parse(data)
+        finally:
+            vars(state).update(queues)
+
+    state.parsers["GUILD_CREATE"] = parse_past_queue
+
+
+def _confirm_held_farewells(state: Any, shards: dict[int, Shard]) -> None:
+    """discord.py's own voice client would wait 30 s in each guild for Discord to confirm that it has left."""
+    def confirm(guild_id: int) -> None:
+        with contextlib.suppress(AttributeError):
+            asyncio.get_running_loop().call_soon(state._get_voice_client(guild_id)._connection._disconnected.set)
+
+    for shard in shards.values():
+        shard.on_voice_held = confirm
+
+
+def _watch_acks(keep_alive: Any) -> None:
+    ack = keep_alive.ack
+
+    def ack_unless_claimed(self: Any) -> None:
+        if not claim_ack(getattr(self.ws, "socket", None)):
+            ack(self)
+
+    keep_alive.ack = ack_unless_claimed
+
+
 class GatedParsers:
     """Stands in for the library's table of parsers."""
 
@@ -220,6 +265,7 @@ def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
 
         websocket._discord_parsers, shard.loading.send = GatedParsers(state.parsers, shard), request_members
         websocket.socket, websocket._dispatch = shard.wrap(websocket.socket), reporting_dispatch
+        shard.send_heartbeat = lambda: websocket.send_heartbeat({"op": HEARTBEAT, "d": websocket.sequence})
         update_references(websocket)
 
     async def wait_for_all_shards() -> None:

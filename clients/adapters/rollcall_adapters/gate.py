@@ -1,139 +1,144 @@
-"""Decides which gateway events are this process's own (docs/standbys.md). The others only update the cache.
+"""Decides which events of one shard are this process's own (docs/channel.md, The gate). The others only update the cache.
 
-Times are Discord's milliseconds, which the ids of messages and interactions contain.
+It must agree with EventGate.swift, which Tests/Gates checks. Times are milliseconds.
 """
 
 from __future__ import annotations
 
-import asyncio
-import contextvars
-import logging
+import enum
 import math
-import time
-from collections import deque
-from collections.abc import Callable, Iterable
-from typing import Any, NamedTuple
+from collections import Counter, deque
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from typing import Any
 
-DISCORD_EPOCH = 1_420_070_400_000
-TIMED = ("MESSAGE_CREATE", "INTERACTION_CREATE")
-LATE = 5_000
-"""An event that comes later than this counts from its arrival."""
 HOLD = 60_000
+MEMORY = 120_000
+SKEW = 15_000
+"""How much later than its holder a standby may read an event."""
 HELD_EVENTS_MAX = 25_000
-"""Of one shard. Older ones only update the cache."""
-BATCH_EVENTS = 100
-
-is_muted = contextvars.ContextVar("is_muted", default=False)
-"""While it is set, the library must start no handler. Tasks that it starts meanwhile inherit it."""
-
-log = logging.getLogger("rollcall_adapters")
+"""Older ones only update the cache."""
 
 
-class Event(NamedTuple):
-    name: str
-    at: float
-    arrived_at: float
-    deliver: Callable[[], object]
-    context: contextvars.Context
+@dataclass(slots=True)
+class Event:
+    content: Any
+    guild: int
+    """The part of the guild's id that chooses its shard."""
+    time: int | None = None
+    key: int | None = None
+    guessed_time: float = 0
+    """For a switch without steps."""
+    arrival: float = 0
+    is_handled: bool = False
 
 
-class Window:
-    """The events of one shard. The process handles those from `begin` on, which is None while it stands by."""
-
-    def __init__(self, is_standby: bool) -> None:
-        self.begin = None if is_standby else -math.inf
-        self.held: deque[Event] = deque()
+class Phase(enum.Enum):
+    STANDBY = enum.auto()
+    OPEN = enum.auto()
+    CLOSED = enum.auto()
+    FINISHED = enum.auto()
 
 
 class Gate:
-    def __init__(self, shard_ids: Iterable[int], is_standby: bool) -> None:
-        self._windows = {shard_id: Window(is_standby) for shard_id in shard_ids}
-        self._end = math.inf
-        self._lease = (math.inf, math.inf)
-        self._is_revoked = False
-        self._guild_times: dict[str | None, int] = {}
-        self._offset: tuple[float, float] | None = None
-        """Discord's time at the zero of the monotonic clock, and when that was measured."""
+    """Call `drain` after each other method."""
+
+    def __init__(self, is_standby: bool, clock: Callable[[], float]) -> None:
+        self.phase = Phase.STANDBY if is_standby else Phase.OPEN
         self.is_armed = False
         """Whether a switch may come, so that a standby has to keep its events."""
+        self._clock = clock
+        self._held: deque[Event] = deque()
+        self._passed: deque[tuple[float, int, int]] = deque()
+        """The moment, guild and key of recent events."""
+        self._own_from, self._own_until = 0, 1
+        self._facts: tuple[list[int], bool] | None = None
+        self._owed: Counter[int] = Counter()
+        """The keys that the former holder has handled, and that have not come here yet."""
+        self._owed_until = 0.0
+        self._is_guessing = False
 
-    def has_lease(self) -> bool:
-        """One clock counts a suspend, and the other cannot be set back."""
-        return not self._is_revoked and time.time() < self._lease[0] and time.monotonic() < self._lease[1]
+    @property
+    def is_empty(self) -> bool:
+        return not self._held
 
-    def is_open(self, shard_id: int) -> bool:
-        return self._windows[shard_id].begin is not None and self._end == math.inf and self.has_lease()
+    def receive(self, event: Event) -> None:
+        event.arrival = self._clock()
+        self._held.append(event)
 
-    def renew(self, until: float, monotonic: float) -> None:
-        self._lease = (until, monotonic)
-        self._drain()
+    def close(self, shards: Iterable[int], count: int, limit: int) -> list[dict[str, Any]]:
+        """Returns the fields of `closed` for these shards of the standbys."""
+        self.phase = Phase.CLOSED
+        self._forget()
+        lists = {shard: [key for _, guild, key in self._passed if guild % count == shard] for shard in shards}
+        return [{"shard": shard, "from": self._own_until, "keys": keys[max(len(keys) - limit, 0):],
+                 "is_partial": len(keys) > limit} for shard, keys in lists.items()]
 
-    def revoke(self) -> None:
-        """Ends the lease for good. Any thread may call this."""
-        self._is_revoked = True
+    def reopen(self) -> None:
+        self.phase = Phase.OPEN
 
-    def begin(self, shard_id: int, at: int) -> None:
-        """Without a time, nobody knows which of the held events were handled."""
-        if (window := self._windows[shard_id]).begin is None:
-            while window.held and not at:
-                self._deliver(window.held.popleft(), is_own=False)
-            window.begin = at
-            self._drain()
+    def finish(self, before: int | None = None) -> None:
+        """A switch without steps gives the standby's first moment."""
+        self.phase, self._own_until, self._is_guessing = Phase.FINISHED, before or self._own_until, before is not None
 
-    def close(self) -> int:
-        """Returns the time from which the events are the next process's."""
-        self._end = end = max(round(self._clock()), *self._guild_times.values(), 0) + 1
-        return end
+    def restore(self, keys: list[int], is_partial: bool) -> None:
+        self._facts = (keys, is_partial)
 
-    def receive(self, shard_id: int, name: str, data: Any, deliver: Callable[[], object]) -> None:
-        """`deliver` hands the event to the library."""
-        guild_id = data.get("guild_id") if isinstance(data, dict) else None
-        if name in TIMED:
-            self._guild_times[guild_id] = max(at := self._measure(data["id"]), self._guild_times.get(guild_id, 0))
-        else:  # Both processes get the events of a guild in the same order.
-            at = self._guild_times.get(guild_id, 0)
-        window, now = self._windows[shard_id], self._clock()
-        if not window.held and self.is_open(shard_id) and max(at, now - LATE) >= (window.begin or 0):
-            deliver()
-            return
-        window.held.append(Event(name, max(at, now - LATE), now, deliver, contextvars.copy_context()))
-        while window.held and (len(window.held) > HELD_EVENTS_MAX or window.begin is None and (
-                not self.is_armed or now - window.held[0].arrived_at > HOLD)):
-            self._deliver(window.held.popleft(), is_own=False)
-        if len(window.held) == 1:
-            self._drain()
+    def begin(self, time: int) -> None:
+        """The time is 0 if the holder has died, so that nobody knows what it has handled."""
+        self.phase, self._own_from, self._own_until = Phase.OPEN, time, max(time, 1)
+        if time == 0:
+            for event in self._held:
+                event.is_handled = True
+        elif self._facts is None:
+            self._is_guessing = True
+        else:
+            self._mark_handled(*self._facts)
 
-    def _drain(self) -> None:
-        has_more = False
-        for window in self._windows.values():
-            for _ in range(BATCH_EVENTS):
-                if not window.held or window.begin is None or not self.has_lease():
-                    break
-                event = window.held.popleft()
-                self._deliver(event, is_own=window.begin <= event.at < self._end)
+    def drain(self, has_lease: bool) -> Iterator[tuple[Any, bool]]:
+        """Yields the content of each event for the library, and whether it is the process's own."""
+        while self._held and ((is_due := self._is_due(self._held[0], has_lease)) or len(self._held) > HELD_EVENTS_MAX):
+            event = self._held.popleft()
+            if event.key is not None:
+                self._passed.append((self._clock(), event.guild, event.key))
+                self._forget()
+            yield event.content, is_due and not event.is_handled and self._owns(event)
+
+    def _mark_handled(self, keys: list[int], is_partial: bool) -> None:
+        self._owed, self._owed_until = Counter(keys), self._clock() + SKEW
+        self._forget()
+        for _, _, key in () if is_partial else self._passed:
+            self._settle(key)
+        # Only the newer half of a partial list shows where it lies in the stream. The rest allows for another order.
+        needed = (len(keys) + 1) // 2 if is_partial else math.inf
+        for event in reversed(self._held):
+            if event.key is None:
+                event.is_handled = event.time is None
             else:
-                has_more = True
-        if has_more:
-            asyncio.get_running_loop().call_soon(self._drain)
+                is_named = self._settle(event.key)
+                event.is_handled = is_named or needed <= 0
+                needed -= is_named
 
-    def _deliver(self, event: Event, *, is_own: bool) -> None:
-        if is_own or event.name != "INTERACTION_CREATE":  # Libraries answer these without dispatching them.
-            try:
-                event.context.run(is_muted.set, not is_own)
-                event.context.run(event.deliver)
-            except Exception:
-                log.exception("Cannot handle the event %s", event.name)
+    def _is_due(self, event: Event, has_lease: bool) -> bool:
+        if self.phase is Phase.STANDBY:
+            return self._facts is None and (not self.is_armed or self._clock() - event.arrival > HOLD)
+        return has_lease if self.phase is Phase.OPEN else self.phase is Phase.FINISHED
 
-    def _measure(self, snowflake: str) -> int:
-        """The event that came fastest in a minute shows Discord's clock best."""
-        at, now = (int(snowflake) >> 22) + DISCORD_EPOCH, time.monotonic() * 1000
-        if self._offset is None or at - now > self._offset[0] or now - self._offset[1] > 60_000:
-            self._offset = (at - now, now)
-        return at
+    def _owns(self, event: Event) -> bool:
+        time = event.guessed_time if event.time is None and self._is_guessing else event.time
+        if self.phase is not Phase.OPEN:
+            return self.phase is Phase.FINISHED and time is not None and self._own_from <= time < self._own_until
+        if event.time is not None:
+            self._own_until = max(self._own_until, event.time + 1)
+        if time is not None:
+            return time >= self._own_from
+        return event.key is None or event.arrival >= self._owed_until or not self._settle(event.key)
 
-    def _clock(self) -> float:
-        """The host's clock, unless the last events show that it is wrong."""
-        if self._offset is None:
-            return time.time() * 1000
-        by_events = time.monotonic() * 1000 + self._offset[0]
-        return min(max(time.time() * 1000, by_events), by_events + 1000)
+    def _settle(self, key: int) -> bool:
+        if is_owed := self._owed[key] > 0:
+            self._owed[key] -= 1
+        return is_owed
+
+    def _forget(self) -> None:
+        while self._passed and self._clock() - self._passed[0][0] > MEMORY:
+            self._passed.popleft()

@@ -10,16 +10,21 @@ import asyncio
 import contextlib
 import json
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
+from contextvars import ContextVar
 from typing import Any
 
+from .gate import Phase
 from .probe import Probe
 from .program import Program
 
-HEARTBEAT, IDENTIFY, RESUME = 1, 2, 6
+HEARTBEAT, IDENTIFY, VOICE_STATE, RESUME, HEARTBEAT_ACK = 1, 2, 4, 6, 11
 STOPPING_SECONDS = 3
 HELD_COMMANDS_MAX = 30
 """They are sent at once after the identify, and Discord allows 120 payloads a minute."""
+
+_awaited_ack: ContextVar[asyncio.Event | None] = ContextVar("awaited_ack", default=None)
+"""Tells the adapter's heartbeats from the library's."""
 
 
 class Shard:
@@ -33,6 +38,10 @@ class Shard:
         self._identify: str | bytes | None = None
         self._commands: deque[str | bytes] = deque(maxlen=HELD_COMMANDS_MAX)
         self._waiting: asyncio.Task[None] | None = None
+        self._user_id = ""
+        self._held_voice: dict[int, str | bytes] = {}
+        self.send_heartbeat: Callable[[], Awaitable[object]] | None = None
+        self.on_voice_held: Callable[[int], None] = lambda guild_id: None
 
     @property
     def is_open(self) -> bool:
@@ -50,16 +59,33 @@ class Shard:
 
     @property
     def handles_events(self) -> bool:
-        return self._program.gate.is_open(self._id)
+        return self._program.delivery.is_open(self._id)
 
     def receive(self, name: str, data: Any, deliver: Callable[[], object]) -> None:
         """Takes a gateway event before the library does. `deliver` hands it on."""
         if name == "READY":
-            self._program.on_bot_id(str(data["user"]["id"]))
+            self._user_id = str(data["user"]["id"])
+            self._program.on_bot_id(self._user_id)
         if self.loading.take(name, data):
             deliver()
+        elif name == "VOICE_SERVER_UPDATE" or name == "VOICE_STATE_UPDATE" and data.get("user_id") == self._user_id:
+            self._program.delivery.receive_own_voice(self._id, name, deliver)
         else:
-            self._program.gate.receive(self._id, name, data, deliver)
+            self._program.delivery.receive(self._id, name, data, deliver)
+
+    async def catch_up(self) -> None:
+        """Returns when the library has read all that Discord has sent so far. The caller sets a deadline."""
+        if self._has_session and self.send_heartbeat is not None:
+            _awaited_ack.set(ack := asyncio.Event())
+            with contextlib.suppress(Exception):  # Each library has its own error for a closed connection.
+                await self.send_heartbeat()
+                await ack.wait()
+
+    async def send_held_voice(self) -> None:
+        with contextlib.suppress(OSError):
+            for guild_id in list(self._held_voice):
+                if (payload := self._held_voice.pop(guild_id, None)) and self._socket is not None:
+                    await self.send(self._socket, payload)
 
     def on_event(self, name: str) -> None:
         """Takes the name of a gateway event."""
@@ -122,6 +148,14 @@ class Shard:
         if (op := command["op"]) == IDENTIFY:
             self._identify = payload
             self._program.on_token(command["d"].get("token"))  # The bot may have been attached after its login.
+        elif op == HEARTBEAT:
+            socket.heartbeats.append(_awaited_ack.get())
+        elif op == VOICE_STATE:
+            self._held_voice.pop(guild := int(command["d"]["guild_id"]), None)
+            if self._program.delivery.gates[self._id].phase in (Phase.CLOSED, Phase.FINISHED):
+                self._held_voice[guild] = payload  # A farewell would disconnect the standby's player.
+                self.on_voice_held(guild)
+                return
         if self._identify is None or op == HEARTBEAT:
             await socket.write(payload)
         elif op not in (IDENTIFY, RESUME):
@@ -148,7 +182,16 @@ class Shard:
 
 
 def shards_of(program: Program, is_stopping: Callable[[], bool]) -> dict[int, Shard]:
-    return {shard_id: Shard(shard_id, program, is_stopping) for shard_id in program.shard_ids}
+    program.switching.shards = {shard_id: Shard(shard_id, program, is_stopping) for shard_id in program.shard_ids}
+    return program.switching.shards
+
+
+def claim_ack(socket: object) -> bool:
+    """Call it for each HEARTBEAT_ACK. If it returns True, hide it from the library, which would measure a wrong latency."""
+    if isinstance(socket, GatedSocket) and socket.heartbeats and (ack := socket.heartbeats.popleft()):
+        ack.set()
+        return True
+    return False
 
 
 class GatedSocket:
@@ -156,6 +199,8 @@ class GatedSocket:
 
     def __init__(self, socket: Any, shard: Shard, probe: Probe) -> None:
         self._socket, self._shard, self.probe = socket, shard, probe
+        self.heartbeats: deque[asyncio.Event | None] = deque()
+        """Those without an answer yet. The library's are None."""
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("send"):  # It could identify without a turn.

@@ -9,9 +9,9 @@ import signal
 from importlib import import_module
 from typing import Any
 
+from . import handlers
 from .figures import Cache
-from .gate import is_muted
-from .gateway import Shard, shards_of
+from .gateway import HEARTBEAT, HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .program import Program, require_unstarted
 from .stopping import Stopping
 
@@ -24,6 +24,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     shards = shards_of(program, lambda: not bot.is_alive or bot._closing_event.is_set())
 
     _gate_events(bot.event_manager, shards)
+    _watch_acks(hikari.impl.shard._GatewayTransport)
     has_started = False
 
     async def on_started(_: Any) -> None:
@@ -74,6 +75,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
             # hikari does not wait for members, and its requests may wait here for minutes.
             shards[self.id].loading.on_command(data)
             shards[self.id].loading.send = self._send_json
+            shards[self.id].send_heartbeat = lambda: self._send_json({"op": HEARTBEAT, "d": self._seq}, priority=True)
         return await send_json(self, data, *arguments, **options)
 
     base.start, shard_class._connect, shard_class._send_json = start_given_shards, reporting_connect, gated_send_json
@@ -107,6 +109,17 @@ def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:
     base.run, base.start, base.join = noting_run, lasting(base.start), lasting(base.join)
 
 
+def _watch_acks(transport: Any) -> None:
+    receive_json = transport.receive_json
+
+    async def receive_unclaimed(self: Any) -> Any:
+        while True:
+            if (payload := await receive_json(self)).get("op") != HEARTBEAT_ACK or not claim_ack(self._ws):
+                return payload
+
+    transport.receive_json = receive_unclaimed
+
+
 def _gate_events(manager: Any, shards: dict[int, Shard]) -> None:
     manager_class = type(manager)
     consume, dispatch = manager_class.consume_raw_event, manager_class.dispatch
@@ -122,7 +135,8 @@ def _gate_events(manager: Any, shards: dict[int, Shard]) -> None:
             consume(self, name, shard, payload)
 
     def gated_dispatch(self: Any, *arguments: Any, **options: Any) -> Any:
-        # Older versions await the result.
-        return asyncio.gather() if is_muted.get() else dispatch(self, *arguments, **options)
+        with handlers.collecting():
+            # Older versions await the result.
+            return asyncio.gather() if handlers.is_muted() else dispatch(self, *arguments, **options)
 
     manager_class.consume_raw_event, manager_class.dispatch = gated_consume, gated_dispatch

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from importlib import import_module
 from typing import Any
 
+from . import handlers
 from .figures import Cache, Figures
-from .gate import is_muted
-from .gateway import Shard, shards_of
+from .gateway import HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .program import Program, require_unstarted
 from .stopping import Stopping
 
@@ -72,9 +72,10 @@ def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figu
     dispatch = bot.dispatch
 
     def watching_dispatch(event: Any, *arguments: Any, **options: Any) -> None:
-        if is_muted.get():
+        if handlers.is_muted():
             return
-        dispatch(event, *arguments, **options)
+        with handlers.collecting():
+            dispatch(event, *arguments, **options)
         if isinstance(event, events.Ready):
             for shard in shards.values():
                 shard.on_ready()
@@ -100,16 +101,23 @@ def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
                 # The library notices `stop()` only while a read is pending, and then cancels it. Otherwise it would read
                 # the closed socket for ever, and the process would keep its shards.
                 await asyncio.Event().wait()
-        return await receive(self, force)
+        payload = await receive(self, force)
+        if payload and payload.get("op") == HEARTBEAT_ACK and claim_ack(self.ws):
+            return await gated_receive(self, force)
+        return payload
+
+    async def collecting_dispatch_event(*arguments: Any) -> None:
+        with handlers.collecting():
+            await dispatch_event(*arguments)
 
     async def reporting_dispatch_event(self: Any, data: Any, sequence: int, event: str) -> None:
         if self.state.client is not bot:
             await dispatch_event(self, data, sequence, event)
             return
         shard = shards[self.shard[0]]
-        shard.loading.send = self.send_json
+        shard.loading.send, shard.send_heartbeat = self.send_json, self.send_heartbeat
         shard.on_event(event)
-        shard.receive(event, data, lambda: asyncio.create_task(dispatch_event(self, data, sequence, event)))
+        shard.receive(event, data, lambda: asyncio.create_task(collecting_dispatch_event(self, data, sequence, event)))
 
     gateway.receive, gateway.dispatch_event = gated_receive, reporting_dispatch_event
 

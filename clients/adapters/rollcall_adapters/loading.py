@@ -28,6 +28,8 @@ class Loading:
         self.is_over = False
         self._missing: set[str] = set()
         self._without_members: set[str] = set()
+        self._initial: set[str] = set()
+        """The guilds of READY. A large bot joins others so often that a wait for their members might never end."""
         self._requests: dict[str, dict[str, Any]] = {}
         self._answered: dict[str, dict[str, Any]] = {}
         self._has_asked = False
@@ -37,8 +39,9 @@ class Loading:
     def guilds_left(self) -> int:
         """Zero once the library is ready, and has all that it has asked for."""
         silence = time.monotonic() - self._progress_at if self.is_connected else 0
+        lacks_members = not self._initial.isdisjoint(self._requests)
         if self.is_over or self.is_library_ready and not (
-                self._missing and silence < GUILD_SECONDS or self._requests and silence < MEMBERS_SECONDS):
+                self._missing and silence < GUILD_SECONDS or lacks_members and silence < MEMBERS_SECONDS):
             return 0
         return max(len(self._without_members if self._has_asked else self._missing), 1)
 
@@ -47,13 +50,13 @@ class Loading:
 
     def on_command(self, command: dict[str, Any]) -> str | None:
         """Returns the guild's id if this is a request that will be repeated until its members have come."""
-        if command["op"] == REQUEST_MEMBERS and not self.is_over:
+        if command["op"] == REQUEST_MEMBERS:
             request = command["d"]
             if not (any(map(request.get, ("query", "user_ids", "limit"))) or isinstance(request["guild_id"], list)):
                 guild_id = str(request["guild_id"])
                 self._requests[guild_id] = command
                 self._has_asked, self._progress_at = True, time.monotonic()
-                return guild_id
+                return None if self.is_over else guild_id  # After the load, only a refusal repeats it.
         return None
 
     def take(self, name: str, data: Any) -> bool:
@@ -63,7 +66,7 @@ class Loading:
             # The guilds of a new session replace the cached ones, with their members.
             asked = {} if self.is_over else self._answered | self._requests
             self._requests = {guild_id: asked[guild_id] for guild_id in self._missing & asked.keys()}
-            self._without_members, self._answered = set(self._missing), {}
+            self._initial, self._without_members, self._answered = set(self._missing), set(self._missing), {}
             self.is_connected, self.is_over = True, False
             for retry in self._retries:
                 retry.cancel()

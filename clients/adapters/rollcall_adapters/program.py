@@ -17,10 +17,11 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from .answers import watch_answers
+from .delivery import Delivery
 from .figures import Figures
-from .gate import Gate
 from .loading import Loading
 from .stopping import Stopping
+from .switching import STEPS, Switching
 from .together import Peers, RestShare
 
 FIGURES_SECONDS = 5
@@ -72,7 +73,8 @@ class Program:
         self._watched: asyncio.AbstractEventLoop | None = None
         self.name = self._environment.get("ROLLCALL_PROCESS_NAME", "")
         self._peers, self._is_leader, self._unready = peers, False, set(self.shard_ids)
-        self.gate = Gate(self.shard_ids, peers.is_standby)
+        self.delivery = Delivery(self.shard_ids, peers.is_standby)
+        self.switching = Switching(self.delivery, peers, self.shard_count, self.send)
         self.loading = {shard_id: Loading() for shard_id in self.shard_ids}
         self._guilds_left, self._loaded_at = 1, math.inf
         self._rest = RestShare()
@@ -92,7 +94,7 @@ class Program:
         if self._socket is None:
             self._socket = socket.socket(socket.AF_UNIX)
             self._socket.connect(self._environment["ROLLCALL_CHANNEL"])
-            self.send("hello", gate=True)
+            self.send("hello", gate=True, steps=True)
             lines = self._socket.makefile("rb")
             if (answer := json.loads(lines.readline() or "{}")).get("type") != "welcome":
                 self._socket = None
@@ -121,10 +123,10 @@ class Program:
         return self._environment["ROLLCALL_CHANNEL"]
 
     def shards(self) -> list[tuple[int, int]]:
-        return [(shard, self.shard_count) for shard in self.shard_ids if not self._unready and self.gate.is_open(shard)]
+        return [(shard, self.shard_count) for shard in self.shard_ids if not self._unready and self.delivery.is_open(shard)]
 
     def is_leader(self) -> bool:
-        return self._is_leader and not self._unready and self.gate.has_lease()
+        return self._is_leader and not self._unready and self.delivery.has_lease()
 
     def on_ready(self, shard_id: int) -> None:
         self._unready.discard(shard_id)
@@ -168,8 +170,7 @@ class Program:
 
     def _send_loading(self) -> None:
         left = sum(each.guilds_left() for each in self.loading.values())
-        self._loaded_at = math.inf if left else min(self._loaded_at, time.monotonic())
-        self.gate.is_armed |= not left
+        self._loaded_at = min(self._loaded_at, time.monotonic()) if self.switching.prepare(not left) else math.inf
         if time.monotonic() - self._loaded_at < CALM_SECONDS:
             left = max(left, 1)
         for each in self.loading.values():
@@ -178,20 +179,13 @@ class Program:
             self._guilds_left = left
             self.send("loading", guilds=left)
 
-    def _begin(self, shard_id: int, at: int) -> None:
-        self.gate.begin(shard_id, at)
-        self._peers._on_active()
-
-    def _switch(self) -> None:
-        self._peers._before_switch(then=lambda: self.send("switched", **{"from": self.gate.close()}))
-
     def _send_rest(self) -> None:
         self._rest.end_second()
         if (state := (self._rest.demand, self._rest.is_banned)) != self._told_rest:
             self._told_rest = state
             self.send("rest", demand=state[0], banned=state[1])
 
-    def _in_loop(self, work: Callable[..., None], *arguments: Any) -> None:
+    def _in_loop(self, work: Callable[..., object], *arguments: Any) -> None:
         with contextlib.suppress(RuntimeError):  # The loop is closed.
             if self._loop is not None:
                 self._loop.call_soon_threadsafe(work, *arguments)
@@ -210,16 +204,14 @@ class Program:
                     self._in_loop(self._peers._notice)
                 elif message["type"] == "lease":
                     latest = time.monotonic() + message["milliseconds"] / 1000
-                    self._in_loop(self.gate.renew, message["until"] / 1000, latest)
-                elif message["type"] == "begin":
-                    self._in_loop(self._begin, message["shard"], message["from"])
-                elif message["type"] == "switch":
-                    self._in_loop(self._switch)
+                    self._in_loop(self.delivery.renew, message["until"] / 1000, latest)
+                elif message["type"] in STEPS:
+                    self._in_loop(self._peers._spawn, self.switching.on_step, message)
                 elif message["type"] == "rest":
                     self._in_loop(self._rest.set_share, message["share"])
                 elif message["type"] == "error":
                     log.warning("member-agent exec: %s", message["message"])
-        self.gate.revoke()
+        self.delivery.revoke()
         self._in_loop(log.error, "member-agent exec has closed the channel.")
         self._in_loop(self._peers._notice)
         self.stopping.on_channel_ended()

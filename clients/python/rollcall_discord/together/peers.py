@@ -12,6 +12,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
+from .jobs import Jobs
 from .line import CallError, Host, Line, Result
 
 Function = TypeVar("Function", bound=Callable[..., Any])
@@ -35,15 +36,10 @@ class Totals:
     complete: bool
 
 
-@dataclass(eq=False)
-class Job:
-    seconds: float
-    function: Callable[[], Any]
-    due: float = 0.0
-    task: asyncio.Task[None] | None = None
-
-    def plan(self) -> None:
-        self.due = (math.floor(time.time() / self.seconds) + 1) * self.seconds
+def _add_current_task(tasks: set[asyncio.Future[Any]]) -> None:
+    if (task := asyncio.current_task()) is not None:
+        tasks.add(task)
+        task.add_done_callback(tasks.discard)
 
 
 class Peers:
@@ -52,13 +48,17 @@ class Peers:
     def __init__(self) -> None:
         self._handlers: dict[str, Callable[[Any], Any]] = {}
         self._listeners: list[Callable[[bool], Any]] = []
-        self._jobs: dict[str, Job] = {}
+        self._jobs = Jobs()
         self._host: Host | None = None
         self._line: Line | None = None
         self._timer: asyncio.TimerHandle | None = None
         self._was_leader = False
         self._tasks: set[asyncio.Task[None]] = set()
-        self._switch_hooks: list[Callable[[], Any]] = []
+        self._save_hooks: list[Callable[[], Any]] = []
+        self._restore_hooks: list[Callable[[], Any]] = []
+        self._waiters: set[asyncio.Future[Any]] = set()
+        """The running tasks that wait to become active, or have done so."""
+        self._served_calls: set[asyncio.Future[Any]] = set()
         self._is_active = asyncio.Event()
         if not os.environ.get("ROLLCALL_STANDBY"):
             self._is_active.set()
@@ -69,12 +69,22 @@ class Peers:
         return not self._is_active.is_set()
 
     async def wait_until_active(self) -> None:
-        """Returns when a standby has taken over, and at once in any other process."""
+        """Returns when a standby takes over, and at once in any other process.
+
+        Events are held until the calling task ends, for up to 1 s. Use `after_switch` for work that may take longer.
+        """
+        if self.is_standby:
+            _add_current_task(self._waiters)
         await self._is_active.wait()
 
     def before_switch(self, function: Function) -> Function:
         """A decorator for a function that runs before this process leaves its shards to a standby. It has 5 s."""
-        self._switch_hooks.append(function)
+        self._save_hooks.append(function)
+        return function
+
+    def after_switch(self, function: Function) -> Function:
+        """A decorator for a function that runs when this standby takes over, before its first event. It has 5 s."""
+        self._restore_hooks.append(function)
         return function
 
     @property
@@ -91,7 +101,11 @@ class Peers:
             raise TypeError('Give the handler a name: @peers(bot).handle("name").')
 
         def register(function: Function) -> Function:
-            self._handlers[name] = function
+            def serve(arguments: Any) -> Any:
+                _add_current_task(self._served_calls)
+                return function(arguments)
+
+            self._handlers[name] = serve
             self._begin()
             return function
         return register
@@ -107,17 +121,14 @@ class Peers:
     def every(self, seconds: float) -> Callable[[Function], Function]:
         """A decorator for a job that the leader runs at each multiple of `seconds` since 1970, unless it is still running.
 
-        It is cancelled when the process stops being the leader. It replaces a job whose function has the same name.
+        It is cancelled when the process stops being the leader. It replaces a job whose function has the same name,
+        if that has the same bound values, or is from an earlier load of its module.
         """
         if not (isinstance(seconds, int | float) and 0 < seconds < math.inf):
             raise ValueError("Give the job its interval in seconds: @peers(bot).every(60).")
 
         def register(function: Function) -> Function:
-            name = getattr(function, "__qualname__", "<unnamed>")
-            key = repr(function) if "<lambda>" in name or name == "<unnamed>" else f"{function.__module__}.{name}"
-            job = self._jobs.setdefault(key, Job(seconds, function))
-            job.seconds, job.function = seconds, function
-            job.plan()
+            self._jobs.add(seconds, function)
             self._begin()
             return function
         return register
@@ -175,21 +186,20 @@ class Peers:
         if not self._was_leader and self._tasks:
             await asyncio.wait(self._tasks, timeout=JOB_END_SECONDS)
 
-    def _on_active(self) -> None:
+    async def _activate(self) -> None:
         self._is_active.set()
-        self._notice()
+        await self._run_hooks(self._restore_hooks, set())
 
-    def _before_switch(self, then: Callable[[], None]) -> None:
+    async def _save(self) -> None:
         """Runs the bot's hooks, and gives cancelled jobs the same time to end."""
-        async def wait(tasks: set[asyncio.Task[None]]) -> None:
-            if tasks:
-                await asyncio.wait(tasks, timeout=SWITCH_SECONDS)
-            then()
-            self._notice()
-
         self._notice()
-        jobs = {job.task for job in self._jobs.values() if job.task is not None}
-        self._spawn(wait, jobs | {self._spawn(hook) for hook in self._switch_hooks})
+        await self._run_hooks(self._save_hooks, {job.task for job in self._jobs if job.task is not None})
+
+    async def _run_hooks(self, hooks: list[Callable[[], Any]], others: set[asyncio.Task[None]]) -> None:
+        if tasks := others | {self._spawn(hook) for hook in hooks}:
+            _, running = await asyncio.wait(tasks, timeout=SWITCH_SECONDS)
+            if running:
+                log.warning("A hook or job still runs after %d s. The switch no longer waits for it.", SWITCH_SECONDS)
 
     def _begin(self) -> None:
         if self._host is not None and self._handlers:
@@ -200,14 +210,14 @@ class Peers:
     def _watch(self) -> None:
         self._notice()
         if self._host is not None:
-            pause = min([WATCH_SECONDS, *(job.due - time.time() for job in self._jobs.values())])
+            pause = min([WATCH_SECONDS, *(job.due - time.time() for job in self._jobs)])
             self._timer = asyncio.get_running_loop().call_later(max(pause, 0), self._watch)
 
     def _notice(self) -> None:
         if self._line is not None:
             self._line.refresh()
         is_leader = self.is_leader
-        for job in self._jobs.values():
+        for job in self._jobs:
             if self._was_leader and not is_leader and job.task is not None:
                 job.task.cancel()
             if time.time() >= job.due:

@@ -1,0 +1,87 @@
+"""Takes gateway events through the gates to the library, for as long as the lease lasts."""
+
+from __future__ import annotations
+
+import asyncio
+import contextvars
+import logging
+import math
+import time
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from . import handlers
+from .gate import Event, Gate, Phase
+from .marks import Guesses, guild_of, key_of, time_of
+
+BATCH_EVENTS = 100
+
+log = logging.getLogger("rollcall_adapters")
+
+
+class Delivery:
+    def __init__(self, shard_ids: Iterable[int], is_standby: bool) -> None:
+        self.gates = {shard_id: Gate(is_standby, lambda: time.monotonic() * 1000) for shard_id in shard_ids}
+        self.guesses = Guesses()
+        self.restoring: set[int] = set()
+        """The shards whose events wait for the bot to restore its state."""
+        self._lease = (math.inf, math.inf)
+        self._is_revoked = False
+
+    def has_lease(self) -> bool:
+        """One clock counts a suspend, and the other cannot be set back."""
+        return not self._is_revoked and time.time() < self._lease[0] and time.monotonic() < self._lease[1]
+
+    def is_open(self, shard_id: int) -> bool:
+        return self.gates[shard_id].phase is Phase.OPEN and shard_id not in self.restoring and self.has_lease()
+
+    def renew(self, until: float, monotonic: float) -> None:
+        self._lease = (until, monotonic)
+        self.drain()
+
+    def revoke(self) -> None:
+        """Ends the lease for good. Any thread may call this."""
+        self._is_revoked = True
+
+    def receive(self, shard_id: int, name: str, data: Any, deliver: Callable[[], object]) -> None:
+        """`deliver` hands the event to the library."""
+        data = data if isinstance(data, dict) else {}
+        guild, at = guild_of(name, data), time_of(name, data)
+        content = (contextvars.copy_context(), name, deliver)
+        self.gates[shard_id].receive(Event(content, guild, at, key_of(name, data), self.guesses.time_for(guild, at)))
+        self._drain(shard_id)
+
+    def receive_own_voice(self, shard_id: int, name: str, deliver: Callable[[], object]) -> None:
+        """These events answer one process's command. They get no key, because a standby's join looks like the former one."""
+        def deliver_unless_finished() -> None:
+            # Libraries tell their voice clients even if muted, and those would fight the standby for the channel.
+            if gate.phase is not Phase.FINISHED:
+                deliver()
+
+        gate, context = self.gates[shard_id], contextvars.copy_context()
+        if gate.phase is Phase.STANDBY or shard_id in self.restoring:
+            context.run(_deliver, name, deliver, shard_id in self.restoring)
+        else:
+            gate.receive(Event((context, name, deliver_unless_finished), guild=0, guessed_time=math.inf))
+            self._drain(shard_id)
+
+    def drain(self) -> None:
+        for shard_id in self.gates:
+            self._drain(shard_id)
+
+    def _drain(self, shard_id: int) -> None:
+        for count, ((context, name, deliver), is_own) in enumerate(self.gates[shard_id].drain(self.is_open(shard_id)), 1):
+            context.run(_deliver, name, deliver, is_own)
+            if count == BATCH_EVENTS:
+                asyncio.get_running_loop().call_soon(self._drain, shard_id)
+                return
+
+
+def _deliver(name: str, deliver: Callable[[], object], is_own: bool) -> None:
+    if is_own or name != "INTERACTION_CREATE":  # Libraries answer these without dispatching them.
+        handlers.is_own.set(is_own)
+        try:
+            with handlers.collecting():
+                deliver()
+        except Exception:
+            log.exception("Cannot handle the event %s", name)

@@ -1,0 +1,148 @@
+"""This process's steps in a switch, as the old program or as the standby (docs/channel.md, A switch)."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import math
+import time
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
+
+from . import handlers
+from .delivery import Delivery
+from .gate import Phase
+from .marks import LATE_SECONDS
+from .together import Peers
+
+if TYPE_CHECKING:
+    from .gateway import Shard
+
+STEPS = ("close", "reopen", "finish", "switch", "restore", "begin")
+READY_SECONDS = 30
+CATCH_UP_SECONDS = 3
+HANDLER_SECONDS = 0.25
+"""For running handlers, before the hooks save."""
+WAITER_SECONDS = 1
+"""For tasks that waited to become active. They may never end, and the held interactions expire after 3 s."""
+REORDER_SECONDS = 1
+"""A message can arrive after one with a later id."""
+TICK_SECONDS, TICK_SECONDS_MAX = 0.01, 0.2
+
+log = logging.getLogger("rollcall_adapters")
+
+
+async def until(is_done: Callable[[], bool], seconds: float) -> bool:
+    """A blocked event loop or a paused process costs only a moment of these seconds."""
+    while not is_done() and seconds > 0:
+        before = time.monotonic()
+        await asyncio.sleep(TICK_SECONDS)
+        seconds -= min(time.monotonic() - before, TICK_SECONDS_MAX)
+    return is_done()
+
+
+class Switching:
+    def __init__(self, delivery: Delivery, peers: Peers, shard_count: int, send: Callable[..., None]) -> None:
+        self._delivery, self._gates, self._peers = delivery, delivery.gates, peers
+        self._shard_count, self._send = shard_count, send
+        self.shards: dict[int, Shard] = {}
+        self._arming: asyncio.Task[None] | None = None
+        self._restoring: asyncio.Task[None] | None = None
+
+    def prepare(self, is_loaded: bool) -> bool:
+        """Call it regularly. Returns whether the process has loaded and, as a standby, holds its events."""
+        self._delivery.drain()  # On a quiet shard, an event would be held for longer than its holder remembers it.
+        if all(gate.is_armed or gate.phase is not Phase.STANDBY for gate in self._gates.values()):
+            return is_loaded
+        if is_loaded:
+            self._arming = self._arming or self._peers._spawn(self._arm)
+        elif self._arming is not None:
+            self._arming.cancel()
+            self._arming = None
+        return False
+
+    async def on_step(self, message: dict[str, Any]) -> None:
+        match message["type"]:
+            case "close":
+                await self._close(message["shards"], message["limit"])
+            case "reopen":
+                await self._reopen()
+            case "finish":
+                await self._finish(None, REORDER_SECONDS)
+            case "switch":
+                await self._peers._save()
+                self._send("switched", **{"from": (end := self._delivery.guesses.after_all())})
+                await self._finish(end, LATE_SECONDS)
+            case "restore":
+                self._gates[message["shard"]].restore(message["keys"], message["is_partial"])
+                await asyncio.gather(self._catch_up(message["shard"]), self._restore())
+                self._send("restored", shard=message["shard"])
+            case "begin":
+                await self._begin(message["shard"], message["from"])
+
+    async def _close(self, count: int, limit: int) -> None:
+        await self._catch_up(*self._gates)
+        for shard_id, gate in self._gates.items():
+            for fields in gate.close(range(shard_id, count, self._shard_count), count, limit):
+                self._send("closed", **fields)
+        self._peers._notice()
+        await until(self._is_idle, HANDLER_SECONDS)
+        await self._peers._save()
+        self._send("saved")
+
+    async def _reopen(self) -> None:
+        for gate in self._gates.values():
+            gate.reopen()
+        self._on_gates_changed()
+        await asyncio.gather(*(shard.send_held_voice() for shard in self.shards.values()))
+
+    async def _finish(self, before: int | None, late_seconds: float) -> None:
+        for gate in self._gates.values():
+            gate.finish(before)
+        self._on_gates_changed()
+        await asyncio.sleep(late_seconds)
+        await self._catch_up(*self._gates)
+        # `exec` has the deadline.
+        await until(lambda: self._is_idle() and all(gate.is_empty for gate in self._gates.values()), math.inf)
+        self._send("finished")
+
+    async def _arm(self) -> None:
+        end = time.monotonic() + READY_SECONDS
+        await until(lambda: handlers.of_start <= self._peers._waiters or time.monotonic() > end, READY_SECONDS)
+        if not handlers.of_start <= self._peers._waiters:
+            log.warning("A ready handler still runs after %d s. The standby no longer waits for it.", READY_SECONDS)
+        await self._catch_up(*self._gates)
+        for gate in self._gates.values():
+            gate.is_armed = True
+
+    def _restore(self) -> asyncio.Task[None]:
+        """The bot restores once, for all shards."""
+        async def restore() -> None:
+            await asyncio.gather(self._peers._activate(), until(lambda: not self._peers._waiters, WAITER_SECONDS))
+
+        if self._restoring is None:
+            self._delivery.restoring = set(self._gates)
+            self._restoring = self._peers._spawn(restore)
+        return self._restoring
+
+    async def _begin(self, shard_id: int, at: int) -> None:
+        if at == 0:  # The holder may have handled unread events before it died.
+            await self._catch_up(shard_id)
+        if self._gates[shard_id].phase is Phase.STANDBY:
+            self._gates[shard_id].begin(at)
+            await self._restore()
+            self._delivery.restoring.discard(shard_id)
+            self._on_gates_changed()
+
+    async def _catch_up(self, *shard_ids: int) -> None:
+        answers = [asyncio.create_task(self.shards[shard_id].catch_up()) for shard_id in shard_ids]
+        await until(lambda: all(answer.done() for answer in answers), CATCH_UP_SECONDS)
+        for answer in answers:
+            answer.cancel()
+
+    def _is_idle(self) -> bool:
+        return not handlers.of_events and not self._peers._served_calls
+
+    def _on_gates_changed(self) -> None:
+        self._delivery.drain()
+        self._peers._notice()
