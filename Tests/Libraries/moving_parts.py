@@ -15,6 +15,7 @@ def add(peers, count_members):
     note(f"started {'standby' if peers.is_standby else 'active'}")
     peers.before_switch(lambda: note("leaving"))
     peers.handle("standby")(lambda _: peers.is_standby)
+    peers.handle("members")(lambda _: count_members())
 
 
 async def check_members(peers):

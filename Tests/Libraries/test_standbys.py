@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import signal
 import time
+from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 from library_pool import PYTHON_LIBRARIES
-from moving import Moving
+from moving import MEMBERS, Moving
 from waiting import eventually
 
 long = pytest.mark.long
@@ -26,6 +27,7 @@ def new_bots(own, tmp_path):
 def check_exact(bots: Moving) -> None:
     print(bots.library, tally := bots.tally())
     assert tally.events > 100 and (tally.lost, tally.doubled) == (0, 0)
+    assert (tally.reactions_lost, tally.reactions_doubled) == (0, 0)
 
 
 @pytest.mark.parametrize("library", ["discord.py", pytest.param("discord.js", marks=long)])
@@ -90,3 +92,18 @@ def test_events_are_held_while_a_short_lease_lapses(new_bots, library):
             event["event"] == "reply" for event in bots.fake.events(since)), within=20)
     check_exact(bots)
     assert bots.noted("started") == ["active"]
+
+
+@long
+@pytest.mark.parametrize("library", PYTHON_LIBRARIES)
+def test_guilds_that_join_while_a_standby_loads_get_their_members(new_bots, library):
+    bots = new_bots(library, 1, 1, 1)
+    # The old process has asked for all members, so Discord makes the standby wait for them.
+    with ThreadPoolExecutor() as threads:
+        restart, guilds = threads.submit(bots.command, "restart", "--all", "--soak", "1s"), 8
+        while guilds < 40 and not wait([restart], timeout=3).done:
+            bots.fake.control("join")
+            guilds += 1
+        assert "Standbys will take over" in restart.result() and guilds < 40
+    eventually("each guild has its members", within=70, every=1,
+               probe=lambda: sum(count >= MEMBERS for count in bots.value("members")) == guilds)

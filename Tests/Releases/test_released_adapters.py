@@ -27,8 +27,7 @@ def checkout(request, tmp_path) -> Path:
     return tmp_path
 
 
-@pytest.mark.parametrize("library", ["discord.py", pytest.param("discord.js", marks=pytest.mark.long)])
-def test_a_bot_starts_and_a_standby_takes_over(own, tmp_path, checkout, library):
+def start(own, tmp_path: Path, checkout: Path, library: str) -> Moving:
     # The bot in JavaScript finds its adapter by a relative path.
     program = checkout / "Tests/Libraries" / ("echo_bot.js" if library == "discord.js" else "echo_bot.py")
     command = ["exec", "env", f"PYTHONPATH={checkout}/clients/adapters", *bot_command(library, "sharded", program)]
@@ -36,7 +35,12 @@ def test_a_bot_starts_and_a_standby_takes_over(own, tmp_path, checkout, library)
     bots.fake.control("set", json={"members_window_ms": 1})  # Else the standby waits 30 s for its members.
     bots.wait_calm(1)
     bots.talk(20, "mixed")
+    return bots
 
+
+@pytest.mark.parametrize("library", ["discord.py", pytest.param("discord.js", marks=pytest.mark.long)])
+def test_a_bot_starts_and_a_standby_takes_over(own, tmp_path, checkout, library):
+    bots = start(own, tmp_path, checkout, library)
     assert "Standbys will take over without a gap" in bots.command("restart", "--shard", "0", "--soak", "1s")
     assert bots.noted("started") == ["active", "standby"] and len(bots.noted("leaving")) == 1
     assert bots.value("standby") is False
@@ -44,3 +48,18 @@ def test_a_bot_starts_and_a_standby_takes_over(own, tmp_path, checkout, library)
     assert tally.events > 20 and (tally.lost, tally.doubled) == (0, 0), tally
     bots.wait_calm(1)
     bots.check_members()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("library", ["discord.py", "discord.js"])
+def test_a_deploy_leads_to_todays_adapter_and_back(own, tmp_path, checkout, library):
+    bots = start(own, tmp_path, checkout, library)
+    released = bots.version.read_text()
+    bots.deploy()
+    for version in bots.version.read_text(), released:
+        bots.version.write_text(version)
+        assert "Standbys will take over without a gap" in bots.command("restart", "--all", "--soak", "1s")
+        bots.wait_calm(1)
+    assert bots.noted("started") == ["active", "standby", "standby"] and len(bots.noted("leaving")) == 2
+    tally = bots.tally()
+    assert tally.events > 20 and tally.lost == tally.doubled == tally.reactions_lost == tally.reactions_doubled == 0, tally

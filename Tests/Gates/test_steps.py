@@ -1,0 +1,183 @@
+"""The Python adapter's steps in a switch. The tests take the place of `exec`, of Discord and of the library."""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import itertools
+import json
+
+import pytest
+from rollcall_adapters import Peers, handlers, switching
+from rollcall_adapters.gateway import claim_ack, shards_of
+from rollcall_adapters.program import Program
+
+OWN_VOICE = {"guild_id": "1", "user_id": "123", "channel_id": "2"}
+
+
+class Bot:
+    def __init__(self, monkeypatch: pytest.MonkeyPatch, is_standby: bool) -> None:
+        for name, value in {"ROLLCALL_EXEC": "1", "SHARDS": "[0]", "SHARD_COUNT": "1", "ROLLCALL_CHANNEL": "unused",
+                            "ROLLCALL_STANDBY": "1" if is_standby else ""}.items():
+            monkeypatch.setenv(name, value)
+        monkeypatch.setattr(Program, "open", lambda _: None)
+        monkeypatch.setattr(Program, "send", lambda _, kind, **fields: self.told.update({kind: fields}))
+        monkeypatch.setattr(switching, "REORDER_SECONDS", 0)
+        self.told, self.handled, self.commands, self.ids = {}, [], [], itertools.count(1)
+        self.answers_heartbeats = True
+        self.peers = Peers()
+        self.program = Program(self.peers)
+        self.shard = shards_of(self.program, lambda: False)[0]
+        self.socket = self.shard.wrap(self)
+        self.shard.send_heartbeat = lambda: self.command(1, None)
+        self.shard.on_event("READY")
+        self.shard.receive("READY", {"user": {"id": "123"}, "guilds": []}, lambda: None)
+        self.shard.on_ready()
+
+    async def ping(self) -> None:
+        pass
+
+    async def send_str(self, text: str) -> None:
+        if (command := json.loads(text))["op"] != 1:
+            self.commands.append(command["d"])
+        elif self.answers_heartbeats:
+            claim_ack(self.socket)
+
+    async def command(self, op: int, data: object) -> None:
+        await self.socket.send_str(json.dumps({"op": op, "d": data}))
+
+    def event(self, name: str = "MESSAGE_CREATE", data: dict | None = None, handler=None) -> None:
+        def deliver() -> None:
+            if not handlers.is_muted():
+                self.handled.append(name)
+                if handler:
+                    asyncio.create_task(handler())
+        self.shard.receive(name, data or {"id": str(next(self.ids) << 22)}, deliver)
+
+    def step(self, kind: str) -> asyncio.Task[None]:
+        return asyncio.create_task(self.program.switching.on_step(
+            {"type": kind, "shard": 0, "shards": 1, "limit": 100, "keys": [], "is_partial": False, "from": 1}))
+
+    def get_ready(self) -> asyncio.Task[bool]:
+        return asyncio.create_task(switching.until(lambda: self.program.switching.prepare(is_loaded=True), 60))
+
+
+@pytest.fixture
+def new_bot(monkeypatch):
+    return lambda is_standby=False: Bot(monkeypatch, is_standby)
+
+
+def in_loop(test):
+    return functools.wraps(test)(lambda **fixtures: asyncio.run(asyncio.wait_for(test(**fixtures), 20)))
+
+
+async def still_runs(task: asyncio.Task) -> bool:
+    await asyncio.wait([task], timeout=0.1)
+    return not task.done()
+
+
+@in_loop
+async def test_the_gate_closes_after_the_answer_to_its_own_heartbeat(new_bot):
+    (bot := new_bot()).answers_heartbeats = False
+    await bot.command(1, None)
+    assert await still_runs(closing := bot.step("close"))
+    assert not claim_ack(bot.socket) and await still_runs(closing)
+    bot.event()
+    assert claim_ack(bot.socket)
+    await closing
+    bot.event()
+    assert len(bot.handled) == 1 and bot.program.shards() == []
+    await bot.step("reopen")
+    assert len(bot.handled) == 2 and bot.program.shards() == [(0, 1)]
+
+
+@in_loop
+async def test_a_silent_gateway_and_an_endless_hook_do_not_stop_a_switch(new_bot, monkeypatch):
+    monkeypatch.setattr(switching, "CATCH_UP_SECONDS", 0.05)
+    monkeypatch.setattr("rollcall_adapters.together.peers.SWITCH_SECONDS", 0.05)
+    (bot := new_bot()).answers_heartbeats = False
+    bot.peers.before_switch(asyncio.Event().wait)
+    await bot.step("close")
+    assert list(bot.told)[-2:] == ["closed", "saved"]
+
+
+@pytest.mark.parametrize("work", ["event", "call"])
+@in_loop
+async def test_finishing_waits_for_handlers_but_not_for_their_background_tasks(new_bot, work):
+    bot, end, tasks = new_bot(), asyncio.Event(), []
+
+    @bot.peers.handle("work")
+    async def handler(_=None):
+        tasks.append(asyncio.create_task(asyncio.Event().wait()))
+        await end.wait()
+
+    async def serve():
+        await bot.peers._handlers["work"](None)
+
+    if work == "event":
+        bot.event(handler=handler)
+    else:
+        tasks.append(asyncio.create_task(serve()))
+    await bot.step("close")
+    assert await still_runs(finishing := bot.step("finish"))
+    end.set()
+    await finishing
+    assert "finished" in bot.told
+
+
+@pytest.mark.parametrize(("step", "count"), [("reopen", 1), ("finish", 0)])
+@in_loop
+async def test_voice_waits_for_the_outcome_of_a_switch(new_bot, step, count):
+    (bot := new_bot()).event("VOICE_STATE_UPDATE", OWN_VOICE)
+    await bot.step("close")
+    await bot.command(4, {"guild_id": 1, "channel_id": None})
+    bot.shard.receive("VOICE_STATE_UPDATE", OWN_VOICE, functools.partial((parsed := []).append, True))
+    assert bot.commands == parsed == bot.told["closed"]["keys"] == []
+    await bot.step(step)
+    assert len(bot.commands) == len(parsed) == count
+
+
+@pytest.mark.parametrize("steps", [["restore", "begin"], ["begin"]])
+@in_loop
+async def test_a_restoring_standby_gets_only_its_own_voice_events(new_bot, steps):
+    bot, end = new_bot(is_standby=True), asyncio.Event()
+    bot.peers.after_switch(end.wait)
+    await bot.get_ready()
+    bot.event("VOICE_STATE_UPDATE", OWN_VOICE)
+    assert await still_runs(restoring := bot.step(steps[0]))
+    bot.event()
+    bot.event("VOICE_STATE_UPDATE", OWN_VOICE | {"user_id": "7"})
+    bot.event("VOICE_STATE_UPDATE", OWN_VOICE)
+    bot.event("VOICE_SERVER_UPDATE", {"guild_id": "1"})
+    assert bot.handled == ["VOICE_STATE_UPDATE", "VOICE_SERVER_UPDATE"]
+    end.set()
+    await restoring
+    for step in steps[1:]:
+        await bot.step(step)
+    assert bot.handled[2:] == ["MESSAGE_CREATE", "VOICE_STATE_UPDATE"]
+
+
+@in_loop
+async def test_a_ready_handler_may_load_then_wait_then_loop(new_bot):
+    bot, loaded = new_bot(is_standby=True), asyncio.Event()
+
+    async def on_ready():
+        await loaded.wait()
+        await bot.peers.wait_until_active()
+        await asyncio.Event().wait()
+
+    with handlers.collecting():
+        asyncio.create_task(on_ready())
+    assert await still_runs(ready := bot.get_ready())
+    loaded.set()
+    assert await ready and await still_runs(restoring := bot.step("restore"))
+    await restoring
+    assert bot.told["restored"] == {"shard": 0}
+
+
+@in_loop
+async def test_an_endless_ready_handler_only_delays_a_standby(new_bot, monkeypatch, caplog):
+    monkeypatch.setattr(switching, "READY_SECONDS", 0.1)
+    with handlers.collecting():
+        asyncio.create_task(asyncio.Event().wait())
+    assert await new_bot(is_standby=True).get_ready() and "A ready handler still runs" in caplog.text

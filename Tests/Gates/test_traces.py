@@ -1,0 +1,78 @@
+"""Each adapter's gate releases the same events as EventGate.swift."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+from planes import ROOT
+from rollcall_adapters.gate import Event, Gate
+
+SEEDS = range(1, 25)
+
+
+@pytest.fixture(scope="module")
+def traces(tmp_path_factory) -> list[Path]:
+    simulator = Path(os.environ.get("ROLLCALL_SIMULATE", ROOT / ".build/release/simulate"))
+    assert simulator.is_file(), "Build the simulator with scripts/build, or set ROLLCALL_SIMULATE."
+    folder = tmp_path_factory.mktemp("traces")
+    for seed in map(str, SEEDS):
+        subprocess.run([simulator, "--shards", "--story", "gates", "--seed", seed, "--trace", folder / seed],
+                       check=True, timeout=120)
+    return sorted(folder.iterdir())
+
+
+class Replay:
+    """One gate of a trace."""
+
+    def __init__(self, start: dict) -> None:
+        self.start, self.now, self.has_lease = start, 0, True
+        self.gate = Gate(start["is_standby"], lambda: self.now)
+
+    def check(self, line: dict, place: str) -> None:
+        self.now, gate = line["at"], self.gate
+        match line["step"]:
+            case "event":
+                gate.receive(Event(line["number"], line["guild"], line.get("time"), line.get("key")))
+            case "lease":
+                self.has_lease = line["has_lease"]
+            case "arm":
+                gate.is_armed = True
+            case "close":
+                shards = range(self.start["shard"], line["shards"], self.start["shards"])
+                assert gate.close(shards, line["shards"], line["limit"]) == line["closed"], place
+            case "restore":
+                gate.restore(line["keys"], line["is_partial"])
+            case "begin":
+                gate.begin(line["from"])
+            case "reopen":
+                gate.reopen()
+            case "finish":
+                gate.finish()
+            case step:
+                assert step == "start", place
+        assert list(map(list, gate.drain(self.has_lease))) == line["released"], place
+
+
+def test_the_traces_have_the_rare_steps(traces):
+    text = "".join(trace.read_text() for trace in traces)
+    wanted = ['"reopen"', '"finish"', '"from":0', '"is_partial":true', '"is_partial":false', '"has_lease":false']
+    assert [each for each in wanted if each not in text] == []
+
+
+def test_the_python_gate_agrees(traces):
+    for trace in traces:
+        replays = {}
+        for number, line in enumerate(map(json.loads, trace.read_text().splitlines()), 1):
+            if line["step"] == "start":
+                replays[line["gate"]] = Replay(line)
+            replays[line["gate"]].check(line, f"{trace}:{number}")
+
+
+def test_the_javascript_gate_agrees(traces):
+    node = shutil.which("node") or pytest.skip("needs Node.js")
+    subprocess.run([node, ROOT / "Tests/Gates/replay.js", *traces], check=True, timeout=120)
