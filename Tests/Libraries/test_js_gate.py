@@ -9,7 +9,7 @@ from planes import ROOT
 THROWING_HANDLER = """
 const gate = new (require("./gate.js").Gate)([0], true);
 process.on("unhandledRejection", (error) => console.log(error.message));
-gate.isArmed = true;
+gate.arm();
 gate.receive(0, { t: "TYPING_START" }, () => { throw new Error("reported"); });
 gate.receive(0, { t: "TYPING_START" }, () => console.log("handled"));
 gate.begin({ shard: 0, from: 1 });

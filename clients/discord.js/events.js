@@ -1,6 +1,7 @@
 // Leads the gateway events of a client through the gate, and tells `exec` how many guilds it has yet to load.
 
 const { performance } = require("node:perf_hooks");
+const { Voice } = require("./voice.js");
 
 const REQUEST_MEMBERS = 8;
 /** A value of `Status` in discord.js 14. */
@@ -10,11 +11,17 @@ const LOADING_MS = 250;
 const CALM_MS = 1000;
 /** The library pauses for a minute when it has sent its share of commands. */
 const MEMBERS_MS = 90_000;
+/** A ready handler may loop for ever. The time in which members load does not count. */
+const SET_UP_MS = 30_000;
 const NEVER_MUTED = ["error", "warn", "debug"];
 
 class Events {
   #client;
   #program;
+  #handover;
+  #voice;
+  /** Sends a command to the gateway, unwatched. */
+  #send;
   #isMuted = false;
   /** discord.js keeps events that come before it is ready. */
   #mutedPackets = new WeakSet();
@@ -27,6 +34,13 @@ class Events {
   #asked = new Map();
   /** The requests to repeat when a shard is ready again, by its id. */
   #lost = new Map();
+  /** The guilds whose `guildCreate` ran in the former process. */
+  #joined = new Set();
+  #hasLoadedMembers = false;
+  /** @type {"setting up" | "catching up" | "armed"} */
+  #stage = "setting up";
+  #setUpMs = 0;
+  #reportedAt = performance.now();
   #progressAt = 0;
   #loadedAt = Infinity;
   #guildsLeft = 1;
@@ -34,10 +48,13 @@ class Events {
   /**
    * @param {import("discord.js").Client} client
    * @param {import("./program.js").Program} program
+   * @param {import("./handover.js").Handover} handover
    */
-  constructor(client, program) {
+  constructor(client, program, handover) {
     this.#client = client;
     this.#program = program;
+    this.#handover = handover;
+    this.#voice = new Voice(client, program);
     const { ws } = client;
     const [attachEvents, handlePacket] = [ws.attachEvents.bind(ws), ws.handlePacket.bind(ws)];
     ws.attachEvents = () => {
@@ -64,7 +81,9 @@ class Events {
 
   #watch(manager) {
     const [emit, send] = [manager.emit.bind(manager), manager.send.bind(manager)];
+    this.#send = send;
     manager.send = (shard, command) => {
+      if (this.#voice.interceptCommand(shard, command, () => send(shard, command))) return Promise.resolve();
       if (command.op === REQUEST_MEMBERS && this.#guildsLeft > 0 && !command.d.query && !command.d.user_ids) {
         const request = { shard, guild: command.d.guild_id, send: () => send(shard, command) };
         for (const requests of [this.#requests, this.#asked]) requests.set(request.guild, request);
@@ -73,16 +92,20 @@ class Events {
       return send(shard, command);
     };
     manager.emit = (name, ...args) => {
+      if (name === "hello") this.#handover.heartbeats.onHello(args[0]);
+      if (name === "heartbeat" && this.#handover.heartbeats.onAnswer(args[0])) return true;
       if (name !== "dispatch") return emit(name, ...args);
       const { data: packet, shardId } = args[0];
       if (packet.t === "READY") this.#program.onBotId(packet.d.user.id);
       if (packet.t === "RATE_LIMITED" && this.#askAgain(packet.d)) return true;
       if (this.#load(packet, shardId)) return emit(name, ...args);
-      this.#program.gate.receive(shardId, packet, (isOwn) => {
+      const deliver = (isOwn) => {
         if (!isOwn && (packet.t === "INTERACTION_CREATE" || (packet.t === "MESSAGE_CREATE" && !this.#client.isReady()))) return;
         if (!isOwn) this.#mutedPackets.add(packet);
+        if (!isOwn && packet.t === "GUILD_CREATE" && this.#program.gate.phaseOf(shardId) !== "finished") this.#joined.add(packet.d.id);
         this.#muting(!isOwn, () => emit(name, ...args));
-      });
+      };
+      if (!this.#voice.interceptEvent(shardId, packet, deliver)) this.#program.gate.receive(shardId, packet, deliver);
       return true;
     };
   }
@@ -114,12 +137,43 @@ class Events {
       this.#progressAt = performance.now();
     } else if (name === "GUILD_MEMBERS_CHUNK") {
       const isComplete = data.chunk_index + 1 >= data.chunk_count && !this.#missing.has(data.guild_id);
-      if (isComplete && this.#requests.delete(data.guild_id)) this.#withoutMembers.delete(data.guild_id);
+      if (isComplete && this.#requests.delete(data.guild_id) && this.#withoutMembers.delete(data.guild_id)) this.#hasLoadedMembers = true;
       this.#progressAt = performance.now();
     } else if (name === "GUILD_CREATE" || name === "GUILD_DELETE") {
       return this.#missing.delete(data.id);
     }
     return ["READY", "RESUMED", "RATE_LIMITED", "GUILD_MEMBERS_CHUNK"].includes(name);
+  }
+
+  /** discord.js requests no members by itself. A bot that has loaded those of all its other guilds also needs these. */
+  #loadJoined() {
+    const { cache } = this.#client.guilds;
+    if (this.#joined.size === 0 || !this.#hasLoadedMembers) return;
+    for (const id of this.#withoutMembers) if (cache.get(id)?.available && !this.#joined.has(id)) return;
+    for (const id of this.#joined) {
+      const guild = cache.get(id);
+      if (!guild?.available || guild.members.cache.size >= guild.memberCount) continue;
+      const command = { op: REQUEST_MEMBERS, d: { guild_id: id, query: "", limit: 0 } };
+      // It does not count as loading, or the standby of a growing bot would never be ready.
+      const request = { shard: guild.shardId, guild: id, isJoin: true, send: () => this.#send(guild.shardId, command) };
+      this.#requests.set(id, request);
+      this.#progressAt = performance.now();
+      this.#repeat([request]);
+    }
+    this.#joined.clear();
+  }
+
+  /** Call it while the library has all that it asked for. */
+  async #arm(elapsedMs) {
+    if (this.#stage !== "setting up") return;
+    if (this.#handover.work.isSettingUp) {
+      if ((this.#setUpMs += elapsedMs) < SET_UP_MS) return;
+      console.error(`A ready handler has not ended within ${SET_UP_MS / 1000} s. The standby counts as ready.`);
+    }
+    this.#stage = "catching up";
+    if (this.#program.isStandby) await this.#handover.heartbeats.catchUp();
+    this.#program.gate.arm();
+    this.#stage = "armed";
   }
 
   #report() {
@@ -129,9 +183,13 @@ class Events {
     for (const [shard, requests] of this.#lost) if (!unready.includes(shard) && this.#lost.delete(shard)) this.#repeat(requests);
     if (unready.length === 0 && now - this.#progressAt > MEMBERS_MS) this.#requests.clear();
     if (!this.#client.isReady()) left = Math.max(this.#missing.size + unready.length, 1);
-    else if (this.#requests.size > 0) left = Math.max(this.#withoutMembers.size, 1);
-    this.#loadedAt = left > 0 ? Infinity : Math.min(this.#loadedAt, now);
-    this.#program.gate.isArmed ||= left === 0;
+    else if ([...this.#requests.values()].some(({ isJoin }) => !isJoin)) left = Math.max(this.#withoutMembers.size, 1);
+    if (left === 0) {
+      this.#loadJoined();
+      this.#arm(now - this.#reportedAt);
+    }
+    this.#reportedAt = now;
+    this.#loadedAt = left > 0 || this.#stage !== "armed" ? Infinity : Math.min(this.#loadedAt, now);
     if (now - this.#loadedAt < CALM_MS) left ||= 1;
     if (left === 0 && !this.#program.isStandby) this.#asked.clear();
     if (left === this.#guildsLeft) return;

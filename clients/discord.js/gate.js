@@ -1,34 +1,30 @@
-// Decides which gateway events are this process's own (docs/standbys.md). The others only update the cache.
-// Times are Discord's milliseconds, which the ids of messages and interactions contain.
+// Runs the gates of this process's shards with the real clocks and the lease, and delivers the events that they release.
 
 const { performance } = require("node:perf_hooks");
+const { Estimates, markOf } = require("./marks.js");
+const { ShardGate } = require("./shard-gate.js");
 
-const DISCORD_EPOCH = 1_420_070_400_000;
-const TIMED = ["MESSAGE_CREATE", "INTERACTION_CREATE"];
-/** An event that comes later than this counts from its arrival. */
-const LATE_MS = 5000;
-const HOLD_MS = 60_000;
-/** Of one shard. Older ones only update the cache. */
-const HELD_EVENTS_MAX = 25_000;
+/** After so many events of a shard, the event loop gets a turn. */
 const BATCH_EVENTS = 100;
+/** Without a timer, a quiet standby would hold an event for longer than the old process remembers it. */
+const EXPIRY_MS = 1000;
 
 class Gate {
-  /** Whether a switch may come, so that a standby has to keep its events. */
-  isArmed = false;
-  /** The process handles a shard's events from `begin` on, which is undefined while it stands by. */
-  #windows;
-  #end = Infinity;
+  #shards;
   #lease = [Infinity, Infinity];
-  #guildTimes = new Map();
-  /** Discord's time at the zero of the monotonic clock, and when that was measured. */
-  #offset;
+  #estimates = new Estimates();
+  /** The gates whose next batch is scheduled. */
+  #paused = new Set();
+  /** The gates that have begun before the bot has restored its state. */
+  #restoring = new Set();
 
   /**
    * @param {number[]} shardIds
    * @param {boolean} isStandby
    */
   constructor(shardIds, isStandby) {
-    this.#windows = new Map(shardIds.map((id) => [id, { begin: isStandby ? undefined : 0, held: [] }]));
+    this.#shards = new Map(shardIds.map((id) => [id, new ShardGate(id, isStandby)]));
+    if (isStandby) setInterval(() => this.#drainAll(), EXPIRY_MS).unref();
   }
 
   /** One clock counts a suspend, and the other cannot be set back. */
@@ -36,80 +32,104 @@ class Gate {
     return Date.now() < this.#lease[0] && performance.now() < this.#lease[1];
   }
 
+  /** Whether released events still wait for their batch. */
+  get hasBacklog() {
+    return this.#paused.size > 0;
+  }
+
+  /** @param {number} shard */
+  phaseOf(shard) {
+    return this.#shards.get(shard)?.phase;
+  }
+
   /** @param {number} shard */
   isOpen(shard) {
-    return this.#windows.get(shard).begin !== undefined && this.#end === Infinity && this.hasLease;
+    return this.phaseOf(shard) === "open" && this.hasLease && !this.#restoring.has(this.#shards.get(shard));
   }
 
   /** @param {{ until: number, milliseconds: number }} lease */
   renew({ until, milliseconds }) {
     this.#lease = [until, performance.now() + milliseconds];
-    this.#drain();
+    this.#drainAll();
   }
 
-  /** @param {{ shard: number, from: number }} order Without a time, nobody knows which of the held events were handled. */
-  begin({ shard, from }) {
-    const window = this.#windows.get(shard);
-    if (window.begin !== undefined) return;
-    if (!from) for (const event of window.held.splice(0)) event.deliver(false);
-    window.begin = from;
-    this.#drain();
+  /** From now on, a standby keeps its events. */
+  arm() {
+    for (const gate of this.#shards.values()) gate.isArmed = true;
+  }
+
+  /** @param {{ shard: number, keys: number[], is_partial: boolean }} order */
+  restore(order) {
+    this.#shards.get(order.shard).restore(order);
+  }
+
+  /**
+   * @param {{ shard: number, from: number }} order
+   * @param {Promise<void>} [restored] its events wait for this
+   */
+  async begin({ shard, from }, restored) {
+    const gate = this.#shards.get(shard);
+    if (gate.phase !== "standby") return;
+    gate.begin(from, performance.now());
+    this.#restoring.add(gate);
+    await restored;
+    this.#restoring.delete(gate);
+    this.#drain(gate);
+  }
+
+  /**
+   * @param {{ shards: number, limit: number }} order
+   * @param {number} ownShardCount
+   * @returns {object[]} the fields of each `closed`
+   */
+  close(order, ownShardCount) {
+    return [...this.#shards.values()].flatMap((gate) => gate.close(order, ownShardCount, performance.now()));
+  }
+
+  reopen() {
+    for (const gate of this.#shards.values()) gate.reopen();
+    this.#drainAll();
+  }
+
+  finish() {
+    for (const gate of this.#shards.values()) gate.finish();
+    this.#drainAll();
   }
 
   /** @returns {number} the time from which the events are the next process's */
-  close() {
-    this.#end = [...this.#guildTimes.values()].reduce((one, other) => Math.max(one, other), Math.round(this.#clock())) + 1;
-    return this.#end;
+  finishWithoutSteps() {
+    const time = this.#estimates.end();
+    for (const gate of this.#shards.values()) gate.finish(time);
+    this.#drainAll();
+    return time;
   }
 
   /**
    * @param {number} shard
-   * @param {{ t: string, d: any }} packet
+   * @param {{ t: string, d: any } | undefined} packet without it, the event belongs to whichever gate is open
    * @param {(isOwn: boolean) => void} deliver hands it to the library
    */
-  receive(shard, { t: name, d: data }, deliver) {
-    // Both processes get the events of a guild in the same order.
-    let at = this.#guildTimes.get(data?.guild_id) ?? 0;
-    if (TIMED.includes(name)) {
-      const last = at;
-      at = this.#measure(data.id);
-      this.#guildTimes.set(data.guild_id, Math.max(at, last));
-    }
-    const [{ begin, held }, now] = [this.#windows.get(shard), this.#clock()];
+  receive(shard, packet, deliver) {
+    const [gate, { guild = 0, time, key }] = [this.#shards.get(shard), packet ? markOf(packet) : {}];
+    const estimate = packet && this.#estimates.next(packet.d?.guild_id, time);
     // As in discord.js, a handler that throws causes an unhandled rejection, and the next events go on.
-    held.push({ at: Math.max(at, now - LATE_MS), arrivedAt: now, deliver: async (isOwn) => deliver(isOwn) });
-    const isSpare = (event) => begin === undefined && (!this.isArmed || now - event.arrivedAt > HOLD_MS);
-    while (held.length > HELD_EVENTS_MAX || (held.length > 0 && isSpare(held[0]))) held.shift().deliver(false);
-    if (held.length === 1) this.#drain();
+    gate.receive({ guild, time, key, estimate, deliver: async (isOwn) => deliver(isOwn) }, performance.now());
+    this.#drain(gate);
   }
 
-  #drain() {
-    let hasMore = false;
-    for (const { begin, held } of this.#windows.values()) {
-      for (let count = 0; begin !== undefined && held.length > 0 && this.hasLease; count++) {
-        if (count === BATCH_EVENTS) {
-          hasMore = true;
-          break;
-        }
-        const { at, deliver } = held.shift();
-        deliver(begin <= at && at < this.#end);
-      }
+  #drainAll() {
+    for (const gate of this.#shards.values()) this.#drain(gate);
+  }
+
+  #drain(gate) {
+    if (this.#paused.has(gate) || this.#restoring.has(gate)) return;
+    for (let count = 0; count < BATCH_EVENTS; count++) {
+      const next = gate.release(this.hasLease, performance.now());
+      if (!next) return;
+      next.event.deliver(next.isOwn);
     }
-    if (hasMore) setImmediate(() => this.#drain());
-  }
-
-  /** The event that came fastest in a minute shows Discord's clock best. */
-  #measure(snowflake) {
-    const [at, now] = [Number(BigInt(snowflake) >> 22n) + DISCORD_EPOCH, performance.now()];
-    if (!this.#offset || at - now > this.#offset[0] || now - this.#offset[1] > 60_000) this.#offset = [at - now, now];
-    return at;
-  }
-
-  /** The host's clock, unless the last events show that it is wrong. */
-  #clock() {
-    if (!this.#offset) return Date.now();
-    const byEvents = performance.now() + this.#offset[0];
-    return Math.min(Math.max(Date.now(), byEvents), byEvents + 1000);
+    this.#paused.add(gate);
+    setImmediate(() => this.#paused.delete(gate) && this.#drain(gate));
   }
 }
 

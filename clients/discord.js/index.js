@@ -2,6 +2,7 @@
 
 const { watchAnswers } = require("./answers.js");
 const { Events } = require("./events.js");
+const { Handover } = require("./handover.js");
 const { CallError, Line } = require("./line.js");
 const { Peers } = require("./peers.js");
 const { Program } = require("./program.js");
@@ -42,7 +43,8 @@ function attach(client, options = {}) {
   let [reporter, wasReady] = [undefined, false];
   const isReady = () => (wasReady ||= client.isReady());
   const line = new Line(program, isReady);
-  attached = { client, peers: new Peers(program, line, isReady) };
+  const handover = new Handover(client, program, line);
+  attached = { client, peers: new Peers(program, line, handover, isReady) };
   install(client, program, attached.peers, options);
 
   client.options.shards = [...program.shardIds];
@@ -67,7 +69,8 @@ function attach(client, options = {}) {
     if (!reporter) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);
-      new Events(client, program);
+      handover.work.onLogin(client);
+      new Events(client, program, handover);
       watchAnswers(client, () => program.send({ type: "doubled" }));
     }
     try {

@@ -5,7 +5,6 @@ const { CallError } = require("./line.js");
 
 /** `setTimeout` takes no more than 24 days, and does not see the clock being set. */
 const PAUSE_MS_MAX = 60_000;
-const SWITCH_MS = 5000;
 /** A lease ends without an event. The next holder begins at least 2 s later. */
 const WATCH_MS = 100;
 
@@ -22,30 +21,29 @@ function requireComplete({ complete, error, message, results, missing }) {
 class Peers extends EventEmitter {
   #program;
   #line;
+  #handover;
   #isReady;
   #hasShardZero = false;
   #isLeader = false;
   #term = new AbortController();
-  #switchHooks = [];
-  #runningJobs = new Set();
 
   /**
    * @param {import("./program.js").Program} program
    * @param {import("./line.js").Line} line
+   * @param {import("./handover.js").Handover} handover
    * @param {() => boolean} isReady whether the library is ready, or once was
    */
-  constructor(program, line, isReady) {
+  constructor(program, line, handover, isReady) {
     super();
     this.#program = program;
     this.#line = line;
+    this.#handover = handover;
     this.#isReady = isReady;
     program.on("leader", (message) => {
       this.#hasShardZero = message.is_leader;
       this.#notice();
     });
     program.on("state", () => this.#notice());
-    program.on("begin", () => line.refresh());
-    program.on("switch", () => this.#switch());
     setInterval(() => this.#notice(), WATCH_MS).unref();
   }
 
@@ -54,22 +52,21 @@ class Peers extends EventEmitter {
     return this.#program.isStandby;
   }
 
-  /** @returns {Promise<void>} resolves when a standby has taken over, and at once in any other process */
-  async waitUntilActive() {
-    if (this.isStandby) await new Promise((resolve) => this.#program.setMaxListeners(0).once("begin", resolve));
+  /** @returns {Promise<void>} resolves in a standby when the old process has saved or died, and at once in any other process */
+  waitUntilActive() {
+    return this.#handover.waitUntilActive();
   }
 
   /** @param {() => unknown} hook runs before this process leaves its shards to a standby. It has 5 s */
   beforeSwitch(hook) {
     if (typeof hook !== "function") throw new TypeError("beforeSwitch() takes a function.");
-    this.#switchHooks.push(hook);
+    this.#handover.hooks.beforeSwitch.push(hook);
   }
 
-  async #switch() {
-    const hooks = this.#switchHooks.map((hook) => Promise.resolve().then(hook).catch((error) => console.error("A hook failed:", error)));
-    await Promise.race([Promise.all([...hooks, ...this.#runningJobs]), new Promise((resolve) => setTimeout(resolve, SWITCH_MS).unref())]);
-    this.#program.send({ type: "switched", from: this.#program.gate.close() });
-    this.#line.refresh();
+  /** @param {() => unknown} hook runs in a standby before it handles its first event. It has 5 s */
+  afterSwitch(hook) {
+    if (typeof hook !== "function") throw new TypeError("afterSwitch() takes a function.");
+    this.#handover.hooks.afterSwitch.push(hook);
   }
 
   get isLeader() {
@@ -91,7 +88,7 @@ class Peers extends EventEmitter {
   handle(name, handler) {
     if (typeof name !== "string" || typeof handler !== "function") throw new TypeError("handle() takes a name and a function.");
     if (this.#line.handlers.has(name)) throw new Error(`There is a handler named ${name} already.`);
-    this.#line.handlers.set(name, handler);
+    this.#line.handlers.set(name, (args) => this.#handover.work.track(handler(args)));
   }
 
   /**
@@ -140,9 +137,9 @@ class Peers extends EventEmitter {
         .catch((error) => console.error("A periodic job failed:", error))
         .finally(() => {
           isRunning = false;
-          this.#runningJobs.delete(run);
+          this.#handover.jobs.delete(run);
         });
-      this.#runningJobs.add(run);
+      this.#handover.jobs.add(this.#handover.work.track(run));
     };
     wait();
     return () => clearTimeout(timer);

@@ -5,7 +5,9 @@ const { connect } = require("node:net");
 const { createInterface } = require("node:readline");
 const { Gate } = require("./gate.js");
 
-/** Emits the messages `leader`, `rest`, `lease`, `begin` and `switch`. The reporter has it emit `state` after each change. */
+const EMITTED = ["leader", "rest", "lease", "close", "restore", "reopen", "finish", "begin", "switch"];
+
+/** Emits the messages in `EMITTED`. The reporter has it emit `state` after each change. */
 class Program extends EventEmitter {
   #env = { ...process.env };
   #socket;
@@ -29,10 +31,6 @@ class Program extends EventEmitter {
     this.isStandby = Boolean(this.#env.ROLLCALL_STANDBY);
     this.gate = new Gate(this.shardIds, this.isStandby);
     this.on("lease", (lease) => this.gate.renew(lease));
-    this.on("begin", (order) => {
-      this.isStandby = false;
-      this.gate.begin(order);
-    });
   }
 
   /** Claims the shards, and sends signs of life for as long as the event loop runs. The process ends if it cannot have them. */
@@ -48,12 +46,12 @@ class Program extends EventEmitter {
     createInterface({ input: this.#socket }).on("line", (line) => {
       const fields = JSON.parse(line);
       const { type, shard, until, message } = fields;
-      if (["leader", "rest", "lease", "begin", "switch"].includes(type)) this.emit(type, fields);
+      if (EMITTED.includes(type)) this.emit(type, fields);
       if (type === "turn") this.#waiting.get(shard)?.(until);
       if (type === "refused") fail(message);
       if (type === "error") console.error(`member-agent exec: ${message}`);
     });
-    this.send({ type: "hello", gate: true });
+    this.send({ type: "hello", gate: true, steps: true });
     this.send({ type: "alive" });
     setInterval(() => this.send({ type: "alive" }), Number(this.#env.WATCHDOG_USEC ?? 10e6) / 5000).unref();
   }

@@ -1,0 +1,122 @@
+// Carries out the steps of a switch that `exec` orders, in the old process and in the standby (docs/channel.md).
+
+const { setImmediate: nextTurn, setTimeout: sleep } = require("node:timers/promises");
+const { Heartbeats } = require("./heartbeats.js");
+const { LATE_MS } = require("./marks.js");
+const { Work } = require("./work.js");
+
+const HOOKS_MS = 5000;
+/** Events are held during these two waits, and an interaction has only 3 s. */
+const LAST_HANDLERS_MS = 250;
+const READY_HANDLERS_MS = 1000;
+/** A message can arrive after one with a later id. */
+const REORDER_MS = 1000;
+const FINISH_POLL_MS = 100;
+
+/** @returns {Promise<boolean>} whether all have ended in time */
+function within(milliseconds, promises) {
+  return Promise.race([Promise.allSettled(promises).then(() => true), sleep(milliseconds, false, { ref: false })]);
+}
+
+class Handover {
+  /** @type {Record<"beforeSwitch" | "afterSwitch", (() => unknown)[]>} */
+  hooks = { beforeSwitch: [], afterSwitch: [] };
+  /** @type {Set<Promise<unknown>>} The running jobs of the leader. */
+  jobs = new Set();
+  #client;
+  #program;
+  #line;
+  #waiting = [];
+  #restoring;
+  #openings = [];
+
+  /**
+   * @param {import("discord.js").Client} client
+   * @param {import("./program.js").Program} program
+   * @param {import("./line.js").Line} line
+   */
+  constructor(client, program, line) {
+    this.#client = client;
+    this.#program = program;
+    this.#line = line;
+    this.work = new Work(client, program.isStandby);
+    this.heartbeats = new Heartbeats(client.ws, program.shardIds);
+    program.on("close", (order) => this.#close(order));
+    program.on("reopen", () => this.#reopen());
+    program.on("finish", () => this.#finish());
+    program.on("switch", () => this.#switchWithoutSteps());
+    program.on("restore", (order) => this.#restore(order));
+    program.on("begin", (order) => this.#openings.push(this.#begin(order)));
+  }
+
+  /** @returns {Promise<void>} */
+  async waitUntilActive() {
+    if (!this.#program.isStandby) return;
+    this.work.onWait();
+    await new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  async #close(order) {
+    // A job must not overlap with the next leader's. Events need not be held for that.
+    await Promise.all([...this.#openings, within(HOOKS_MS, this.jobs)]);
+    await this.heartbeats.catchUp();
+    for (const part of this.#program.gate.close(order, this.#program.shardCount)) this.#program.send({ type: "closed", ...part });
+    this.#line.refresh();
+    await within(LAST_HANDLERS_MS, this.work.recent(LAST_HANDLERS_MS));
+    await this.#runHooks("beforeSwitch");
+    this.#program.send({ type: "saved" });
+  }
+
+  #reopen() {
+    this.#program.gate.reopen();
+    this.#line.refresh();
+  }
+
+  async #finish() {
+    this.#program.gate.finish();
+    await this.#finishWork(REORDER_MS);
+  }
+
+  /** `exec` has the deadline. */
+  async #finishWork(lateMs) {
+    await sleep(lateMs);
+    await this.heartbeats.catchUp();
+    while (this.#program.gate.hasBacklog || !this.work.isDone) await sleep(FINISH_POLL_MS);
+    this.#program.send({ type: "finished" });
+  }
+
+  async #switchWithoutSteps() {
+    await Promise.all(this.#openings);
+    await Promise.all([this.#runHooks("beforeSwitch"), within(HOOKS_MS, this.jobs)]);
+    this.#program.send({ type: "switched", from: this.#program.gate.finishWithoutSteps() });
+    this.#line.refresh();
+    await this.#finishWork(LATE_MS);
+  }
+
+  async #restore(order) {
+    this.#program.gate.restore(order);
+    await this.heartbeats.catchUp([order.shard]);
+    await (this.#restoring ??= this.#activate());
+    this.#program.send({ type: "restored", shard: order.shard });
+  }
+
+  async #begin(order) {
+    // The process that has died may have handled what is still unread here.
+    if (order.from === 0 && this.#client.isReady()) await this.heartbeats.catchUp([order.shard]);
+    await this.#program.gate.begin(order, (this.#restoring ??= this.#activate()));
+    this.#line.refresh();
+  }
+
+  async #activate() {
+    this.#program.isStandby = false;
+    for (const resolve of this.#waiting.splice(0)) resolve();
+    await Promise.all([within(READY_HANDLERS_MS, this.work.onActive()), this.#runHooks("afterSwitch"), nextTurn()]);
+  }
+
+  async #runHooks(name) {
+    const runs = this.hooks[name].map((hook) => Promise.resolve().then(hook).catch((error) => console.error("A hook failed:", error)));
+    if (!(await within(HOOKS_MS, runs))) console.error(`A hook of ${name}() has not ended within ${HOOKS_MS / 1000} s. The switch goes on.`);
+  }
+}
+
+module.exports = { Handover };

@@ -1,0 +1,54 @@
+// Lets a standby take over the bot's voice connections, and keeps the old process from ending them (docs/voice.md).
+
+const UPDATE_VOICE_STATE = 4;
+
+class Voice {
+  #client;
+  #program;
+  #heldCommands = [];
+
+  /**
+   * @param {import("discord.js").Client} client
+   * @param {import("./program.js").Program} program
+   */
+  constructor(client, program) {
+    this.#client = client;
+    this.#program = program;
+    // They go first, because the held events may cause newer ones.
+    program.prependListener("reopen", () => {
+      for (const send of this.#heldCommands.splice(0)) send().catch(console.error);
+    });
+  }
+
+  /**
+   * @param {number} shard
+   * @param {{ op: number }} command
+   * @param {() => unknown} send
+   * @returns {boolean} whether the command is held back or dropped
+   */
+  interceptCommand(shard, { op }, send) {
+    if (op !== UPDATE_VOICE_STATE) return false;
+    const phase = this.#program.gate.phaseOf(shard);
+    if (phase === "closed") this.#heldCommands.push(async () => send());
+    return phase === "closed" || phase === "finished";
+  }
+
+  /**
+   * The answers to a standby's join have the same keys as those to the old process's, and it needs them before its gate opens.
+   * @param {number} shard
+   * @param {{ t: string, d: any }} packet
+   * @param {(isOwn: boolean) => void} deliver
+   * @returns {boolean} whether the event is about the bot's own voice connection, and has been taken care of
+   */
+  interceptEvent(shard, { t: name, d: data }, deliver) {
+    if (name !== "VOICE_SERVER_UPDATE" && !(name === "VOICE_STATE_UPDATE" && data.user_id === this.#client.user?.id)) return false;
+    const { gate, isStandby } = this.#program;
+    const phase = gate.phaseOf(shard);
+    if (phase === "standby" || (phase === "open" && gate.hasLease)) deliver(!isStandby);
+    // discord.js tells its voice adapters even of muted events, and they would fight the standby for the channel.
+    else gate.receive(shard, undefined, (isOwn) => isOwn && deliver(true));
+    return true;
+  }
+}
+
+module.exports = { Voice };
