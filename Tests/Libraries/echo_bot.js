@@ -42,6 +42,8 @@ if (process.env.TOGETHER) {
   others.handle("who", () => ({ pid: process.pid, guilds: client.guilds.cache.size, leads: others.isLeader }));
   others.handle("fail", () => Promise.reject(new RangeError("on purpose")));
   others.handle("relay", ({ name, ...options }) => others.call(name, null, options).catch(({ code, missing }) => [code, missing]));
+  others.handle("respawn", () => client.shard.respawnAll({ shardDelay: 0 }));
+  others.handle("crowd", async (count) => (await Promise.all(Array.from({ length: count }, () => others.call("who")))).length);
   others.handle("totals", () => others.totals().then(({ guilds, shards, complete }) => [guilds, shards, complete]));
   client.once(Events.ClientReady, () => console.log("Leads:", others.isLeader ? "True" : "False"));
   others.on("leaderGained", () => note("gained")).on("leaderLost", () => note("lost"));
@@ -53,7 +55,7 @@ if (process.env.TOGETHER) {
 }
 
 client.once(Events.ClientReady, () => console.log(`Process ${process.pid} is ready, with ${client.guilds.cache.size} guilds`));
-client.on("messageCreate", (message) => message.channel.send(message.content));
+client.on("messageCreate", (message) => message.channel.send(message.content).catch(console.error));
 
 if (process.env.STAY) setInterval(() => {}, 1000); // As the web server of a bot would.
 process.on("SIGHUP", () => client.destroy());

@@ -20,5 +20,11 @@ now += 61_000;
 receiver.open(sender.sign({}));
 assert.throws(() => receiver.open(signed), /too old/);
 now -= 61_000;
-assert.throws(() => receiver.open(signed), /too old/, "after the clock was set back");
+assert.throws(() => receiver.open(signed), /carried out before/, "after the clock was set back");
+for (const step of [3_600_000, -3_600_000, -3_600_000]) {
+  now += step;
+  const fresh = sender.sign({ step });
+  assert.equal(receiver.open(fresh).step, step);
+  assert.throws(() => receiver.open(fresh), /carried out before/);
+}
 console.log("ok");

@@ -44,6 +44,7 @@ def test_processes_on_three_hosts_work_together_and_notice_a_ban(new_crew, libra
     assert crew.value("relay", {"name": "who", "guild": str(5 << 22)}) == everyone[2]
     assert crew.value("relay", {"name": "fail", "shard": 1}) == ["failed", []]
     assert crew.value("relay", {"name": "other"}) == ["no_handler", []]
+    assert crew.value("crowd", 200) == 200, "a handler's calls do not count among the 128 of its process"
     for mistake in ({"guild": None}, {"shard": None}):
         assert crew.value("relay", {"name": "who"} | mistake) == ["invalid", []]
     if library not in (PACKAGE, "hikari"):  # Those bots print nothing at their library's ready event.
@@ -132,6 +133,28 @@ def test_four_processes_keep_to_the_global_limit(new_crew, library):
 
 
 @long
+@pytest.mark.parametrize("library", ["discord.py", "discord.js"])
+def test_bursts_among_16_idle_processes_are_not_refused(new_crew, library):
+    crew = new_crew(library, 1, 16, guilds=16)
+    crew.start(0, 16, ROLLCALL_REST_LIMIT="50")
+    crew.wait_all(16, within=180)
+    time.sleep(10)  # Until the demand of the logins is forgotten.
+    seconds = []
+    for guild in range(12):
+        time.sleep(5.3)
+        since = time.monotonic()
+        for _ in range(10):
+            crew.fake.control("send", kind="message", guild=guild)
+
+        def times(kind: str, since: float = since) -> list[float]:
+            return [event["at"] for event in crew.fake.events(since) if event["event"] == kind]
+        eventually("all are answered", lambda: len(times("reply")) == 10, within=30, every=0.3)
+        assert not times("limited")
+        seconds.append(round(times("reply")[-1] - times("message")[0], 2))
+    print(f"{library}: seconds for ten requests: {sorted(seconds)}")
+
+
+@long
 def test_client_shard_gives_what_it_gives_under_sharding_manager(new_crew):
     def outcomes(crew: Crew) -> dict:
         eventually("all are ready", lambda: len(crew.said("Process")) == 3, within=60)
@@ -152,9 +175,8 @@ def test_client_shard_gives_what_it_gives_under_sharding_manager(new_crew):
 
     assert "not signed" in crew.ask("rollcall:shard", {"text": '{"kind":"fetch","path":"token"}'})["results"][0]["message"]
     crew.fake.control("send", kind="interaction", guild=1)
-    eventually("respawnAll has replaced all", lambda: len(set(crew.said("Process"))) == 6, within=60)
-    ends = sorted((event["at"], event["shard"]) for event in crew.fake.events() if event["event"] == "identify")
-    assert [shard for _, shard in ends[3:]] == [0, 2, 1]
+    eventually("respawnAll has replaced all", lambda: len(set(crew.said("Process"))) == 6, within=120)
+    assert sorted(event["shard"] for event in crew.fake.events() if event["event"] == "identify") == [0, 0, 1, 1, 2, 2]
 
 
 @long

@@ -25,6 +25,10 @@ def add(peers, count_guilds):
         except Exception as error:
             return [error.code, error.missing]
 
+    @peers.handle("crowd")
+    async def crowd(count):
+        return len(await asyncio.gather(*(peers.call("who") for _ in range(count))))
+
     @peers.handle("totals")
     async def totals(_):
         found = await peers.totals()

@@ -1,5 +1,32 @@
 import type { Client } from "discord.js";
 
+declare module "discord.js" {
+  interface Client {
+    /** Set by `attach`. */
+    cluster: Cluster;
+  }
+}
+
+/** The part of discord-hybrid-sharding's `ClusterClient` that needs no manager. */
+export interface Cluster {
+  /** The lowest shard of this process. */
+  readonly id: number;
+  readonly count: number;
+  readonly ids: Client["ws"]["shards"];
+  readonly shardList: number[];
+  readonly info: { SHARD_LIST: number[]; TOTAL_SHARDS: number; CLUSTER: number; CLUSTER_COUNT: number; FIRST_SHARD_ID: number; LAST_SHARD_ID: number };
+  fetchClientValues(path: string, cluster?: number): Promise<unknown[]>;
+  /** Needs `eval` in the options of `attach`. `timeout` is in milliseconds. */
+  broadcastEval<Value = unknown, Context = undefined>(
+    script: string | ((client: Client<true>, context: Context) => Value),
+    options?: { context?: Context; cluster?: number | number[]; shard?: number | number[]; guildId?: string; timeout?: number },
+  ): Promise<Awaited<Value>[]>;
+  /** Resolves when the restart has begun. The options count only where the node cannot deploy. */
+  respawnAll(options?: { shardDelay?: number; clusterDelay?: number; timeout?: number }): Promise<void>;
+  /** Always rejects, since there is no manager. */
+  send(message: unknown): Promise<never>;
+}
+
 export interface AttachOptions {
   /** Turns `client.shard.broadcastEval` on. The processes of the bot can then run code in each other. */
   eval?: boolean;
@@ -21,6 +48,8 @@ export interface Peers {
   waitUntilActive(): Promise<void>;
   /** The hook runs before this process leaves its shards to a standby. It has 5 s. */
   beforeSwitch(hook: () => unknown): void;
+  /** The hook runs in a standby before it handles its first event. It has 5 s. */
+  afterSwitch(hook: () => unknown): void;
   on(event: "leaderGained" | "leaderLost", listener: () => void): this;
   off(event: "leaderGained" | "leaderLost", listener: () => void): this;
   /** Its argument and its value are JSON. */

@@ -8,6 +8,7 @@ const { Peers } = require("./peers.js");
 const { Program } = require("./program.js");
 const { Reporter } = require("./reporter.js");
 const { RestShare } = require("./rest.js");
+const { watchResumes } = require("./resuming.js");
 const { install } = require("./shard.js");
 
 const AUTHENTICATION_FAILED = 4004;
@@ -45,12 +46,13 @@ function attach(client, options = {}) {
   const line = new Line(program, isReady);
   const handover = new Handover(client, program, line);
   attached = { client, peers: new Peers(program, line, handover, isReady) };
-  install(client, program, attached.peers, options);
+  install(client, program, attached.peers, line, options);
 
   client.options.shards = [...program.shardIds];
   client.options.shardCount = program.shardCount;
   client.options.ws.buildIdentifyThrottler = () => {
     reporter.watchShards();
+    watchResumes(client);
     return program;
   };
 

@@ -1,5 +1,6 @@
 // This process's connection for calls. It leads through `exec` to the node (docs/calls.md, The lines).
 
+const { AsyncLocalStorage } = require("node:async_hooks");
 const { connect } = require("node:net");
 
 const VALUE_BYTES_MAX = 1 << 20;
@@ -42,6 +43,11 @@ function lineReader(take) {
 class Line {
   /** @type {Map<string, (args: any) => any>} */
   handlers = new Map();
+  /** Whether the node knows the line `restart`. */
+  canRestart = false;
+  /** The call whose handler runs. Its own calls have separate limits, or the calls that wait for them could use up all. */
+  #within = new AsyncLocalStorage();
+  #runningHandlers = 0;
   #program;
   #isReady;
   #isStarted = false;
@@ -68,7 +74,8 @@ class Line {
     if (!this.#isStarted) this.#connect();
     if (!this.#socket || !this.#isReady()) return;
     const { name, shardIds, shardCount, gate } = this.#program;
-    const shards = shardIds.filter((id) => gate.isOpen(id)).map((id) => [id, shardCount]);
+    // A call runs once in a process, so that must answer for all of its shards.
+    const shards = shardIds.every((id) => gate.isOpen(id)) ? shardIds.map((id) => [id, shardCount]) : [];
     if (this.#served === JSON.stringify(shards)) return;
     this.#served = JSON.stringify(shards);
     this.#socket.write(`${JSON.stringify({ type: "serve", process: name, shards })}\n`);
@@ -82,7 +89,7 @@ class Line {
   ask(fields, args) {
     return new Promise((resolve, reject) => {
       const id = ++this.#lastId;
-      const line = `${JSON.stringify({ ...fields, id }).slice(0, -1)},"args":${toJSON(args, "The arguments have")}}\n`;
+      const line = `${JSON.stringify({ ...fields, id, within: this.#within.getStore() }).slice(0, -1)},"args":${toJSON(args, "The arguments have")}}\n`;
       const end = (outcome) => {
         timers.forEach(clearTimeout);
         this.#questions.delete(id);
@@ -131,11 +138,12 @@ class Line {
     else if (message.type === "error") console.error(`member-agent: ${message.message}`);
     else if (message.type === "welcome") {
       this.#socket = socket;
+      this.canRestart = message.restart === true;
       this.#send(this.#questions.values());
     }
   }
 
-  #run({ id, name, args }, socket) {
+  async #run({ id, name, args }, socket) {
     const answer = (members) => socket.writable && socket.write(`{"type":"result","id":${id},${members}}\n`);
     const succeed = (value) => answer(`"value":${toJSON(value, "The value has")}`);
     const fail = (error) => {
@@ -144,12 +152,15 @@ class Line {
     };
     const handler = this.handlers.get(name);
     if (!handler) return answer('"error":"no_handler","message":"The process has no such handler."');
+    this.#runningHandlers++;
     try {
-      const value = handler(args);
-      if (typeof value?.then === "function") Promise.resolve(value).then(succeed).catch(fail);
-      else succeed(value);
+      const value = this.#within.run(id, handler, args);
+      succeed(typeof value?.then === "function" ? await value : value);
     } catch (error) {
       fail(error);
+    } finally {
+      // While it is on, it slows all promises down.
+      if (--this.#runningHandlers === 0) this.#within.disable();
     }
   }
 }

@@ -1,6 +1,7 @@
 // Keeps a client to its share of Discord's global limit, and notices a ban of this host (docs/rest.md).
 
 const { performance } = require("node:perf_hooks");
+const { BanWatch } = require("./ban.js");
 
 /** A little over a second, because requests are not equally long on their way. */
 const WINDOW_MS = 1050;
@@ -9,7 +10,8 @@ const WINDOW_MS = 1050;
  * They make up for a timer that is this late.
  */
 const CATCH_UP_MS = 50;
-const BAN_MS = 60_000;
+/** The least demand of a process that has used up its share. It cannot know how many requests will follow. */
+const BURST_REQUESTS = 10;
 const DEMAND_SECONDS = 5;
 /** Interactions, and webhooks with a token of their own, do not count for the bot. */
 const EXEMPT = /\/(interactions|webhooks)\/\d+\/[^/?]+/;
@@ -23,8 +25,8 @@ class RestShare {
   #queue = [];
   #timer;
   #second = { sent: 0, hasWaited: false };
-  #demands = [];
-  #bannedUntil = 0;
+  #demands = [0];
+  #ban;
   #told;
 
   /**
@@ -34,15 +36,27 @@ class RestShare {
   constructor({ rest }, program) {
     this.#program = program;
     program.on("rest", ({ share }) => {
+      const wanted = this.#sentAt.length + this.#queue.length;
+      if (this.#share < wanted && wanted <= share) { // The burst fits now.
+        [this.#share, this.#pacedAt, this.#second.hasWaited] = [Infinity, -Infinity, false];
+        this.#release();
+      }
       this.#share = share;
       this.#release();
     });
     const { makeRequest } = rest.options;
+    let asBot;
+    this.#ban = new BanWatch(async (url) => {
+      await this.#waitForTurn();
+      return makeRequest(url, { ...asBot, method: "GET", signal: AbortSignal.timeout(rest.options.timeout) });
+    });
     rest.options.makeRequest = async (url, options) => {
+      const { Authorization, "User-Agent": agent } = options?.headers ?? {};
+      if (Authorization?.startsWith("Bot ")) asBot = { headers: { Authorization, "User-Agent": agent }, dispatcher: options.dispatcher };
       // The library's timeout has begun already, and should not count the wait.
       if (!EXEMPT.test(url) && (await this.#waitForTurn())) options = { ...options, signal: AbortSignal.timeout(rest.options.timeout) };
       const response = await makeRequest(url, options);
-      this.#take(response);
+      this.#ban.onResponse(url, response);
       return response;
     };
     setInterval(() => this.#endSecond(), 1000).unref();
@@ -70,6 +84,7 @@ class RestShare {
       if (isFull || due > now) {
         this.#second.hasWaited = true;
         this.#timer = setTimeout(() => this.#release(), due - now);
+        if (isFull) this.#askForMore();
         return;
       }
       this.#pacedAt = Math.max(due, now - CATCH_UP_MS);
@@ -79,13 +94,11 @@ class RestShare {
     }
   }
 
-  /** Discord's own refusals are JSON. Those of Cloudflare, which stands before it, are not. */
-  #take({ status, headers }) {
-    if ([403, 429].includes(status) && !headers.get("content-type")?.includes("json")) {
-      this.#bannedUntil = performance.now() + Math.max(BAN_MS, Number(headers.get("retry-after")) * 1000 || 0);
-    } else if (status < 500) {
-      this.#bannedUntil = 0;
-    }
+  #askForMore() {
+    if (Math.max(...this.#demands) > this.#share) return;
+    const sent = this.#sentAt.length;
+    this.#demands[this.#demands.length - 1] = Math.max(BURST_REQUESTS, 2 * sent, sent + this.#queue.length);
+    this.#report();
   }
 
   #endSecond() {
@@ -93,7 +106,11 @@ class RestShare {
     const { sent, hasWaited } = this.#second;
     this.#demands = [...this.#demands, (sent + this.#queue.length) * (hasWaited ? 2 : 1)].slice(-DEMAND_SECONDS);
     this.#second = { sent: 0, hasWaited: false };
-    const message = { type: "rest", demand: Math.max(...this.#demands), banned: performance.now() < this.#bannedUntil };
+    this.#report();
+  }
+
+  #report() {
+    const message = { type: "rest", demand: Math.max(...this.#demands), banned: this.#ban.isBanned };
     if (message.demand !== this.#told?.demand || message.banned !== this.#told.banned) this.#program.send(message);
     this.#told = message;
   }

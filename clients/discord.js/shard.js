@@ -37,11 +37,13 @@ function translated(error, shard) {
  * @param {import("discord.js").Client} client
  * @param {import("./program.js").Program} program
  * @param {import("./peers.js").Peers} peers
+ * @param {import("./line.js").Line} line
  * @param {{ eval?: boolean, key?: string }} options
  */
-function install(client, program, peers, options) {
+function install(client, program, peers, line, options) {
   const { shardIds, shardCount } = program;
   const orders = new Orders(() => options.key ?? client.token);
+  const { ROLLCALL_EXEC } = process.env;
   const life = randomUUID();
 
   const carryOut = {
@@ -81,6 +83,15 @@ function install(client, program, peers, options) {
     return tell({ kind: "eval", script: source }, shard, timeout);
   }
 
+  /** @returns {Promise<boolean>} false if the node cannot deploy for this process: it is older, or `exec` has no `--processes` */
+  async function deploy() {
+    await line.ask({ type: "totals" }); // Waits for the connection.
+    if (!line.canRestart) return false;
+    const { error, message } = await line.ask({ type: "restart", session: JSON.parse(ROLLCALL_EXEC).sessions[shardIds[0]] });
+    if (error && error !== "invalid") throw new CallError(error, message);
+    return !error;
+  }
+
   /** One after the other, and this process last, since it leads the way. */
   async function respawn(others, delay, timeout) {
     for (const former of others) {
@@ -97,6 +108,7 @@ function install(client, program, peers, options) {
   }
 
   async function respawnAll({ shardDelay, clusterDelay = 5000, timeout = 30_000 } = {}) {
+    if (await deploy()) return;
     const others = (await tell({ kind: "introduce" })).filter((each) => each.life !== life);
     respawn(others, shardDelay ?? clusterDelay, timeout).catch((error) => console.error(`respawnAll has stopped: ${error.message}`));
   }

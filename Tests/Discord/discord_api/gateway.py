@@ -52,6 +52,7 @@ class Gateway:
             await asyncio.sleep(0.05)
         if int(request.match_info.get("address", self.resume_address)) < self.resume_address:
             self.state.log("dead_address", via=via)
+            await asyncio.sleep(self.settings.dead_address_ms / 1000)
             raise web.HTTPServiceUnavailable
         if self.unreachable & {via, "*"}:
             self.state.log("unreachable", via=via)

@@ -65,9 +65,17 @@ class Rest:
 
     def unless_banned(self, handler: Handler) -> Handler:
         async def checked(request: web.Request) -> web.StreamResponse:
+            if self.settings.firewall_refusals > 0:
+                self.settings.firewall_refusals -= 1
+                self.state.log("limited", scope="firewall")
+                return web.Response(status=403, text="<html></html>", content_type="text/html")
             invalid = self.invalid_requests[request.remote]
             if invalid.used() >= self.settings.invalid_limit:
                 self.state.log("limited", scope="ban")
+                if seconds := self.settings.json_ban_seconds:
+                    refusal = error(429, 0, "Blocked for now")
+                    refusal.headers["Retry-After"] = str(seconds)
+                    return refusal
                 return web.Response(status=429, text="banned")  # Assumed: the status, and that it ends with the window.
             response = await handler(request)
             if response.status in (401, 403, 429):

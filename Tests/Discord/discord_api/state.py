@@ -64,6 +64,12 @@ class Settings:
     route_window_ms: int = 1000
     """Assumed, like `route_limit`: the limits of routes are not published."""
     invalid_limit: int = 10_000
+    json_ban_seconds: int = 0
+    """If set, a ban is in JSON, with this `Retry-After`."""
+    firewall_refusals: int = 0
+    """So many of the next REST requests get a 403 in HTML."""
+    dead_address_ms: int = 0
+    """How long a dead resume address takes to refuse."""
     """So many answers with 401, 403 or 429 in ten minutes ban an address."""
     zero_reset_after: int = 0
     """With 1, `GET /gateway/bot` says `reset_after: 0`. Assumed to be possible."""

@@ -17,6 +17,7 @@ from typing import Any
 from .gate import Phase
 from .probe import Probe
 from .program import Program
+from .resuming import note_resume_address
 
 HEARTBEAT, IDENTIFY, VOICE_STATE, RESUME, HEARTBEAT_ACK = 1, 2, 4, 6, 11
 STOPPING_SECONDS = 3
@@ -64,6 +65,7 @@ class Shard:
     def receive(self, name: str, data: Any, deliver: Callable[[], object]) -> None:
         """Takes a gateway event before the library does. `deliver` hands it on."""
         if name == "READY":
+            note_resume_address(data, self._socket)
             self._user_id = str(data["user"]["id"])
             self._program.on_bot_id(self._user_id)
         if self.loading.take(name, data):

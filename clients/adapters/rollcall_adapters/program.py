@@ -77,7 +77,7 @@ class Program:
         self.switching = Switching(self.delivery, peers, self.shard_count, self.send)
         self.loading = {shard_id: Loading() for shard_id in self.shard_ids}
         self._guilds_left, self._loaded_at = 1, math.inf
-        self._rest = RestShare()
+        self._rest = RestShare(on_demand=self._send_rest)
         self._told_rest: tuple[int, bool] | None = None
         self._bot_id: str | None = None
         # If the signal is not from `exec`, it would take the exit with 0 for the bot's wish to end.
@@ -110,7 +110,7 @@ class Program:
             self._repeat(FIGURES_SECONDS, self.send_figures)
             self._repeat(LOADING_SECONDS, self._send_loading)
             self._rest.watch()
-            self._repeat(1, self._send_rest)
+            self._repeat(1, self._rest.end_second)
             self._peers._attach(self)
 
     async def connect(self, *, limit: int) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
@@ -123,7 +123,9 @@ class Program:
         return self._environment["ROLLCALL_CHANNEL"]
 
     def shards(self) -> list[tuple[int, int]]:
-        return [(shard, self.shard_count) for shard in self.shard_ids if not self._unready and self.delivery.is_open(shard)]
+        # A call runs once in a process, so that must answer for all of its shards.
+        is_open = not self._unready and all(map(self.delivery.is_open, self.shard_ids))
+        return [(shard, self.shard_count) for shard in self.shard_ids if is_open]
 
     def is_leader(self) -> bool:
         return self._is_leader and not self._unready and self.delivery.has_lease()
@@ -180,7 +182,6 @@ class Program:
             self.send("loading", guilds=left)
 
     def _send_rest(self) -> None:
-        self._rest.end_second()
         if (state := (self._rest.demand, self._rest.is_banned)) != self._told_rest:
             self._told_rest = state
             self.send("rest", demand=state[0], banned=state[1])

@@ -24,7 +24,7 @@ class Cooperation:
     def __init__(self, peers: Peers, sidecar: Sidecar, runs: Collection[ShardRun]) -> None:
         self.peers, self._sidecar, self._runs = peers, sidecar, runs
         self.name = sidecar._headers.get("Rollcall-Instance", f"{socket.gethostname()}/{os.getpid()}")
-        self._rest = RestShare()
+        self._rest = RestShare(on_demand=self._report_rest)
         self._timer: asyncio.TimerHandle | None = None
         limit = settings.unquote(os.environ.get("ROLLCALL_REST_LIMIT", "")) or "0"
         if not (limit.isdecimal() and int(limit) <= REST_LIMIT_MAX):
@@ -77,6 +77,8 @@ class Cooperation:
     def _end_second(self) -> None:
         self._timer = asyncio.get_running_loop().call_later(1, self._end_second)
         self._rest.end_second()
+
+    def _report_rest(self) -> None:
         for place, run in enumerate(self._runs):
             run.report_ban(self._rest.is_banned)
             if place == 0 and self._rest.demand > self._rest.share:

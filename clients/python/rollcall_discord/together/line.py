@@ -9,6 +9,7 @@ import itertools
 import json
 import logging
 from collections.abc import Callable, Sequence
+from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any, Protocol
 
@@ -18,6 +19,8 @@ PATIENCE_SECONDS = 2.0
 """How long a call waits for the connection, and for its answer beyond its own timeout."""
 
 log = logging.getLogger("rollcall")
+_within: ContextVar[int | None] = ContextVar("within", default=None)
+"""The call whose handler runs. Its own calls have separate limits, or the calls that wait for them could use up all."""
 
 
 class Host(Protocol):
@@ -103,6 +106,8 @@ class Line:
     async def ask(self, fields: dict[str, Any], arguments: Any, seconds: float) -> dict[str, Any]:
         """Returns the node's answer."""
         number = next(self._ids)
+        if (within := _within.get()) is not None:
+            fields = fields | {"within": within}
         line = b'%s,"args":%s}\n' % (encoded(fields | {"id": number})[:-1], encoded(arguments, "The arguments have"))
         if self._writer is None:
             with contextlib.suppress(asyncio.TimeoutError):
@@ -157,6 +162,7 @@ class Line:
 
     async def _run(self, call: dict[str, Any], writer: asyncio.StreamWriter) -> None:
         outcome = b'"error":"no_handler","message":"The process has no such handler."}'
+        _within.set(call["id"])
         try:
             if handler := self._handlers.get(call["name"]):
                 value = handler(call["args"])
