@@ -32,7 +32,7 @@ def new_bots(own, tmp_path):
 def test_each_guild_is_counted_once_in_a_deploy_a_move_and_a_resize(new_bots, library):
     bots = new_bots(library, 3)
     busiest = max(range(3), key=bots.shards_by_host().__getitem__)
-    for command in (["restart", "--all", "--soak", "1s"], ["drain", "--evacuate", "--soak", "1s"], ["drain", "--undo"],
+    for command in (["restart", "--all", "--soak", "1s"], ["drain", "--evacuate"], ["drain", "--undo"],
                     ["resize", "8", "--live", "--wait"]):
         with ThreadPoolExecutor(32) as threads:
             action, calls = threads.submit(bots.command, *command, host=busiest), []

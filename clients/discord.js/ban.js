@@ -38,16 +38,22 @@ class BanWatch {
    * @param {Response} response
    */
   onResponse(url, response) {
+    if (this.#isProbing || !isSuspect(response)) return;
+    const ownUser = `${API.exec(url)[0]}/users/@me`;
     // A firewall's page may be about this one address. A block in JSON may not cover all routes.
-    if (!this.#isProbing && isSuspect(response)) this.#probe(isJSON(response) ? url : `${API.exec(url)[0]}/users/@me`);
+    this.#probe(isJSON(response) ? url : ownUser, ownUser);
   }
 
-  async #probe(url) {
+  async #probe(url, ownUser) {
     this.#isProbing = true;
     for (let pause = FIRST_PROBE_MS; this.#isProbing; pause = PROBE_MS) {
       await sleep(pause, undefined, { ref: false });
       try {
-        const response = await this.#get(url);
+        let response = await this.#get(url);
+        if (response.status === 405) { // That route has no GET.
+          await response.text();
+          response = await this.#get((url = ownUser));
+        }
         const text = await response.text();
         if (response.status < 500) this.#isProbing = this.isBanned = isBan(response, text);
       } catch {

@@ -44,15 +44,19 @@ class BanWatch:
 
     def on_response(self, url: str, response: Any) -> None:
         if _is_suspect(response) and (self._probing is None or self._probing.done()) and (api := API.match(url)):
+            own_user = f"{api[0]}/users/@me"
             # A firewall's page may be about this one address. A block in JSON may not cover all routes.
-            self._probing = asyncio.create_task(self._probe(url if _is_json(response) else f"{api[0]}/users/@me"))
+            self._probing = asyncio.create_task(self._probe(url if _is_json(response) else own_user, own_user))
 
-    async def _probe(self, url: str) -> None:
+    async def _probe(self, url: str, own_user: str) -> None:
         try:
             await asyncio.sleep(FIRST_PROBE_SECONDS)
             while self.get is not None:
                 with contextlib.suppress(Exception):  # Without an answer, nothing is known.
                     async with await self.get(url) as response:
+                        if response.status == 405 and url != own_user:  # That route has no GET.
+                            url = own_user
+                            continue
                         if response.status < 500:
                             self.is_banned = await _is_ban(response)
                             if not self.is_banned:
