@@ -2,11 +2,13 @@
 
 const { watchAnswers } = require("./answers.js");
 const { Events } = require("./events.js");
+const { Handover } = require("./handover.js");
 const { CallError, Line } = require("./line.js");
 const { Peers } = require("./peers.js");
 const { Program } = require("./program.js");
 const { Reporter } = require("./reporter.js");
 const { RestShare } = require("./rest.js");
+const { watchResumes } = require("./resuming.js");
 const { install } = require("./shard.js");
 
 const AUTHENTICATION_FAILED = 4004;
@@ -42,13 +44,15 @@ function attach(client, options = {}) {
   let [reporter, wasReady] = [undefined, false];
   const isReady = () => (wasReady ||= client.isReady());
   const line = new Line(program, isReady);
-  attached = { client, peers: new Peers(program, line, isReady) };
-  install(client, program, attached.peers, options);
+  const handover = new Handover(client, program, line);
+  attached = { client, peers: new Peers(program, line, handover, isReady) };
+  install(client, program, attached.peers, line, options);
 
   client.options.shards = [...program.shardIds];
   client.options.shardCount = program.shardCount;
   client.options.ws.buildIdentifyThrottler = () => {
     reporter.watchShards();
+    watchResumes(client);
     return program;
   };
 
@@ -67,7 +71,8 @@ function attach(client, options = {}) {
     if (!reporter) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);
-      new Events(client, program);
+      handover.work.onLogin(client);
+      new Events(client, program, handover);
       watchAnswers(client, () => program.send({ type: "doubled" }));
     }
     try {
