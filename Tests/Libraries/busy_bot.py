@@ -80,7 +80,8 @@ elif library == "interactions.py":
     import interactions
 
     interactions.api.http.route.Route.BASE = API
-    bot = interactions.AutoShardedClient()
+    intents = interactions.Intents.new(guilds=True, guild_messages=True, guild_message_reactions=True)
+    bot = interactions.AutoShardedClient(intents=intents)
     del bot.processors["raw_message_reaction_add"]  # It would fetch the message.
 
     @interactions.listen()

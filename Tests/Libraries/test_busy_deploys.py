@@ -32,7 +32,7 @@ def check_exact(bots: Moving, record_property) -> None:
     def ids(kind: str) -> list[int]:
         return sorted(event["id"] for event in bots.fake.events() if event["event"] == kind)
 
-    record_property("tally", tally := bots.tally())
+    record_property("tally", str(tally := bots.tally()))
     assert (tally.lost, tally.doubled, tally.reactions_lost, tally.reactions_doubled) == (0, 0, 0, 0)
     eventually("each command is followed up once", lambda: ids("followed_up") == ids("interaction"))
     assert bots.value("count") == tally.events + tally.reactions > 50

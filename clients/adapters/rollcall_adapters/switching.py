@@ -20,10 +20,11 @@ if TYPE_CHECKING:
 
 STEPS = ("close", "reopen", "finish", "switch", "restore", "begin")
 READY_SECONDS = 30
-CATCH_UP_SECONDS = 3
+CATCH_UP_SECONDS, CATCH_UP_SECONDS_MAX = 3, 10
+"""A process whose backlog grows must still save within 30 s."""
 HANDLER_SECONDS = 0.25
 """For running handlers, before the hooks save."""
-WAITER_SECONDS = 1
+WAITER_SECONDS = 0.5
 """For tasks that waited to become active. They may never end, and the held interactions expire after 3 s."""
 REORDER_SECONDS = 1
 """A message can arrive after one with a later id."""
@@ -32,10 +33,10 @@ TICK_SECONDS, TICK_SECONDS_MAX = 0.01, 0.2
 log = logging.getLogger("rollcall_adapters")
 
 
-async def until(is_done: Callable[[], bool], seconds: float) -> bool:
-    """A blocked event loop or a paused process costs only a moment of these seconds."""
-    while not is_done() and seconds > 0:
-        before = time.monotonic()
+async def until(is_done: Callable[[], bool], seconds: float, at_most: float = math.inf) -> bool:
+    """A blocked event loop or a paused process costs only a moment of `seconds`, but counts fully for `at_most`."""
+    end = time.monotonic() + at_most
+    while not is_done() and seconds > 0 and (before := time.monotonic()) < end:
         await asyncio.sleep(TICK_SECONDS)
         seconds -= min(time.monotonic() - before, TICK_SECONDS_MAX)
     return is_done()
@@ -107,9 +108,7 @@ class Switching:
         self._send("finished")
 
     async def _arm(self) -> None:
-        end = time.monotonic() + READY_SECONDS
-        await until(lambda: handlers.of_start <= self._peers._waiters or time.monotonic() > end, READY_SECONDS)
-        if not handlers.of_start <= self._peers._waiters:
+        if not await until(lambda: handlers.of_start <= self._peers._waiters, math.inf, at_most=READY_SECONDS):
             log.warning("A ready handler still runs after %d s. The standby no longer waits for it.", READY_SECONDS)
         await self._catch_up(*self._gates)
         for gate in self._gates.values():
@@ -136,7 +135,7 @@ class Switching:
 
     async def _catch_up(self, *shard_ids: int) -> None:
         answers = [asyncio.create_task(self.shards[shard_id].catch_up()) for shard_id in shard_ids]
-        await until(lambda: all(answer.done() for answer in answers), CATCH_UP_SECONDS)
+        await until(lambda: all(answer.done() for answer in answers), CATCH_UP_SECONDS, at_most=CATCH_UP_SECONDS_MAX)
         for answer in answers:
             answer.cancel()
 

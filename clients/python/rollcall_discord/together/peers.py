@@ -71,7 +71,7 @@ class Peers:
     async def wait_until_active(self) -> None:
         """Returns when a standby takes over, and at once in any other process.
 
-        Events are held until the calling task ends, for up to 1 s. Use `after_switch` for work that may take longer.
+        Events are held until the calling task ends, for up to 0.5 s. Use `after_switch` for work that may take longer.
         """
         if self.is_standby:
             _add_current_task(self._waiters)
