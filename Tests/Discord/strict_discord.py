@@ -14,6 +14,7 @@ from aiohttp import web
 
 import fake_discord as base
 from discord_api import objects, rest, state, traffic
+from fake_voice import Voice
 
 ID_OFFSET = 720_720_000 << 22
 """interactions.py refuses short ids. With this offset, a guild keeps its shard in pools of up to 16."""
@@ -66,6 +67,7 @@ class FakeDiscord(base.FakeDiscord):
 
         app = super().application()
         app.middlewares.append(extend)
+        app.add_routes(Voice(self.gateway).routes())
         return app
 
 

@@ -1,0 +1,45 @@
+// The recipe of docs/voice.md with Shoukaku. A message starts a player, and STORE is the folder for the saved ones.
+
+const { existsSync, readFileSync, rmSync, writeFileSync } = require("node:fs");
+const { Client } = require("discord.js");
+const { Connectors, Shoukaku } = require("shoukaku");
+const { attach, peers } = require("../../clients/discord.js");
+
+const { FAKE_DISCORD, STORE } = process.env;
+const client = attach(new Client({ intents: ["Guilds", "GuildMessages", "GuildVoiceStates"], rest: { api: `${FAKE_DISCORD}/api` } }));
+const shoukaku = new Shoukaku(new Connectors.DiscordJS(client), [{ name: "fake", url: new URL(FAKE_DISCORD).host, auth: "fake" }]);
+shoukaku.on("error", console.error);
+
+async function play({ id: guildId, shardId }, { channelId, track, position }) {
+  const player = await shoukaku.joinVoiceChannel({ guildId, shardId, channelId });
+  player.on("closed", () => shoukaku.leaveVoiceChannel(guildId)); // Many bots take this for a kick.
+  await player.playTrack({ track: { encoded: track }, position });
+}
+
+client.on("messageCreate", ({ guild }) => {
+  const channelId = guild.channels.cache.find((channel) => channel.isVoiceBased()).id;
+  return play(guild, { channelId, track: `song-${guild.id}`, position: 60_000 });
+});
+
+peers(client).beforeSwitch(() => {
+  for (const { guildId, track, position } of shoukaku.players.values()) {
+    writeFileSync(`${STORE}/${guildId}`, JSON.stringify({ channelId: shoukaku.connections.get(guildId).channelId, track, position }));
+  }
+});
+
+peers(client).afterSwitch(() => Promise.all(client.guilds.cache.map(async (guild) => {
+  const file = `${STORE}/${guild.id}`;
+  if (!existsSync(file)) return;
+  const saved = JSON.parse(readFileSync(file));
+  rmSync(file);
+  await play(guild, saved);
+})));
+
+process.on("SIGTERM", async () => {
+  for (const { id, shard } of client.guilds.cache.values()) shard.send({ op: 4, d: { guild_id: id, channel_id: null } });
+  await new Promise((resolve) => setTimeout(resolve, 100));
+  await client.destroy();
+  process.exit(0);
+});
+
+client.login();

@@ -1,0 +1,61 @@
+"""The recipe of docs/voice.md with Wavelink. A message starts a player, and STORE is the folder for the saved ones."""
+
+import asyncio
+import importlib
+import json
+import os
+from pathlib import Path
+from typing import Any
+
+import discord
+import rollcall_adapters
+import yarl
+
+wavelink = importlib.import_module("wavelink")  # Only the long tests install it, so mypy cannot read it.
+
+FAKE, STORE = os.environ["FAKE_DISCORD"], Path(os.environ["STORE"])
+INFO = {"identifier": "song", "title": "song", "author": "band", "sourceName": "local", "length": 3_600_000, "position": 0,
+        "isSeekable": True, "isStream": False}
+
+discord.http.Route.BASE = f"{FAKE}/api/v10"
+discord.gateway.DiscordWebSocket.DEFAULT_GATEWAY = yarl.URL(f"{FAKE}/gateway-socket").with_scheme("ws")
+bot = discord.AutoShardedClient(intents=discord.Intents.default())
+rollcall_adapters.attach(bot)
+others = rollcall_adapters.peers(bot)
+
+
+async def play(channel: Any, track: dict[str, Any], position: int) -> None:
+    player = await channel.connect(cls=wavelink.Player)
+    await player.play(wavelink.Playable(track), start=position)
+
+
+@bot.event
+async def setup_hook() -> None:
+    await wavelink.Pool.connect(nodes=[wavelink.Node(uri=FAKE, password="fake")], client=bot)
+
+
+@bot.event
+async def on_message(message: Any) -> None:
+    await play(message.guild.voice_channels[0], {"encoded": f"song-{message.guild.id}", "info": INFO, "pluginInfo": {}}, 60_000)
+
+
+@others.before_switch
+async def save_players() -> None:
+    player: Any
+    for player in bot.voice_clients:
+        if player.current:
+            (STORE / str(player.guild.id)).write_text(json.dumps([player.channel.id, player.current.raw_data, player.position]))
+
+
+@others.after_switch
+async def restore_players() -> None:
+    async def restore(guild: discord.Guild) -> None:
+        if (file := STORE / str(guild.id)).exists():
+            channel, track, position = json.loads(file.read_text())
+            file.unlink()
+            await play(guild.get_channel(channel), track, position)
+
+    await asyncio.gather(*map(restore, bot.guilds))
+
+
+bot.run(os.environ["DISCORD_TOKEN"])
