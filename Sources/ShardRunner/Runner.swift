@@ -213,7 +213,7 @@ package struct Runner: Sendable {
         case .answer(let id, let answer):
             if case .renewed(_, _, let share?, _) = answer { run.take(restShare: share, &outbox) }
             run.next?.take(answer, to: id, at: now)
-            run.turns.take(answer, to: id, at: now, &outbox)
+            if !run.isEnding { run.turns.take(answer, to: id, at: now, &outbox) }
         case .signal(let number):
             signalsPassedOn.insert(number)
             outbox.actions.append(.signal(number))
@@ -291,7 +291,8 @@ package struct Runner: Sendable {
             return giveBack(.lost)
         }
         hasCrashed =
-            held.isLost ? held.contains { $0.isLost && $0.isHung } : !run.isStopped && isFailure(code)
+            held.isLost || held.isDismissed
+            ? held.contains { ($0.isLost || $0.isDismissed) && $0.isHung } : !run.isStopped && isFailure(code)
         if held.contains(where: { $0.isLost && $0.isOffline }) { return giveBack(.lostOffline) }
         if held.isLost || held.isDismissed { return giveBack(.lost) }
         guard run.isStopped, let permit = run.next, !mustEnd else {
