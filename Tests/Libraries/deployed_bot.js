@@ -74,7 +74,8 @@ const habits = {
 };
 
 for (const name of HABITS.split(",").filter(Boolean)) habits[name]();
-client.on("messageCreate", (message) => message.channel.send(message.content));
+// A loop that runs for 50 ms in 6 s could not send that many requests.
+client.on("messageCreate", ({ channel, content }) => (HABITS === "lags" ? note(`message ${content}`) : channel.send(content)));
 client.ws.on("MESSAGE_REACTION_ADD", (data) => note(`reaction ${data.message_id}`));
 note(`started ${process.pid}`);
 sleep(SET_UP_SECONDS * 1000).then(() => client.login());

@@ -93,7 +93,8 @@ def test_an_old_process_that_lags_costs_no_message(start: Start) -> None:
     bots.talk(10)
     Path(f"{bots.notes}.lag").touch()
     deploy(bots)
-    check_exact(bots)
+    bots.talk(0)
+    eventually("each is handled once", lambda: sorted(map(int, bots.noted("message"))) == seen(bots, "message"))
 
 
 def test_a_standby_that_stalls_at_the_switch_doubles_nothing(start: Start) -> None:

@@ -1,5 +1,6 @@
 // Catches up with the gateway: the answer to a heartbeat follows all that Discord has sent on that connection.
 
+const { performance } = require("node:perf_hooks");
 const { setImmediate: nextTurn } = require("node:timers/promises");
 
 const HEARTBEAT = 1;
@@ -8,6 +9,8 @@ const READY = 0;
 /** The deadline counts ticks, not time. A blocked event loop costs one tick, however long it lasts. */
 const TICK_MS = 100;
 const DEADLINE_TICKS = 30;
+/** A loop that is nearly always blocked must still save within the 30 s that `exec` allows. */
+const DEADLINE_MS_MAX = 10_000;
 
 class Heartbeats {
   #ws;
@@ -52,11 +55,12 @@ class Heartbeats {
 
   #exchange(id) {
     const { waiting } = this.#shards.get(id);
+    const end = performance.now() + DEADLINE_MS_MAX;
     let [ticks, timer] = [0];
     return new Promise((resolve) => {
       const tick = async () => {
         const shard = this.#ws.shards.get(id);
-        if (ticks++ === DEADLINE_TICKS) return resolve();
+        if (ticks++ === DEADLINE_TICKS || performance.now() > end) return resolve();
         if (shard?.status !== READY || waiting.includes(resolve)) return;
         waiting.push(resolve);
         try {

@@ -56,7 +56,8 @@ class Gateway:
         if self.unreachable & {via, "*"}:
             self.state.log("unreachable", via=via)
             raise web.HTTPServiceUnavailable
-        socket = web.WebSocketResponse(max_msg_size=1 << 20, autoping=False)
+        # Assumed: no permessage-deflate. With it, Node.js needs several turns of its event loop for each event.
+        socket = web.WebSocketResponse(max_msg_size=1 << 20, autoping=False, compress=False)
         await socket.prepare(request)
         is_packed = request.query.get("compress") == "zlib-stream"
         connection = Connection(next(self.numbers), socket, request.remote or "", via,
