@@ -73,6 +73,67 @@ package struct PoolHistory: Sendable {
         return spans.values.flatMap { Self.joined($0.filter { $0.record.kind == .outage }, takeovers) }
     }
 
+    /// `outages`, and the times without a coordinator that ended with the start of a node, for each shard that did not run
+    /// through them. Nobody saw when it stopped, so timelines show these times as unknown.
+    package func outages(withGapsOf book: Logbook) -> [Outage] {
+        guard var former = watches.first else { return [] }
+        let starts = book.entries().filter { $0.record.what == HistoryChange.started.rawValue }.map(
+            \.record.start)
+        let grants = book.entries().filter {
+            $0.record.kind == .shard && $0.record.application == former.application
+        }
+        var outages = outages
+        for watch in watches.dropFirst() {
+            defer { if watch.lastAt > former.lastAt { former = watch } }
+            guard watch.start.age(of: former.lastAt) > Self.handoverMilliseconds,
+                let start = starts.filter((former.lastAt...watch.start).contains).min()
+            else { continue }
+            var dark: Set<Int?> = []
+            for index in outages.indices where outages[index].record.start == watch.start {
+                dark.insert(outages[index].record.shard)
+                outages[index].record.start = former.lastAt
+                outages[index].record.what = OutageCause.noNode.rawValue
+            }
+            outages += crashLoops(before: watch, since: former.lastAt, in: book).filter {
+                dark.insert($0.record.shard).inserted
+            }
+            // A quick bot is connected before the first look, and only its new session tells.
+            for grant in grants
+            where start...watch.start ~= grant.record.start && dark.insert(grant.record.shard).inserted {
+                var record = HistoryRecord(
+                    .outage, key: "before \(grant.record.id)", at: former.lastAt, OutageCause.noNode.rawValue)
+                (record.application, record.shard, record.end) = (
+                    watch.application, grant.record.shard, watch.start
+                )
+                outages.append(Outage(record: record, state: .over, position: grant.position))
+            }
+        }
+        return outages
+    }
+
+    /// A host that fails open restarts its program on the same session. So the new coordinator finds the shard held, and only
+    /// the cluster's events tell that it has been down since its failure.
+    private func crashLoops(before watch: HistoryRecord, since: WallTime, in book: Logbook) -> [Outage] {
+        let events = book.entries().map(\.record).filter { $0.kind == .cluster && $0.start >= since }
+        let byCluster = Dictionary(grouping: events, by: \.cluster)
+        return spans.values.compactMap { spans in
+            guard var span = spans.first(where: { $0.record.watch == watch.id }), span.record.kind == .held
+            else { return nil }
+            let own = byCluster[span.record.cluster] ?? []
+            func first(_ change: HistoryChange) -> WallTime? {
+                own.filter { $0.what == change.rawValue }.map(\.start).min()
+            }
+            guard let failed = first(.failed), failed <= watch.start, let down = first(.down),
+                down <= span.record.start, first(.up).map({ $0 > span.record.start }) ?? true
+            else { return nil }
+            if let up = first(.up), up < span.record.lastAt { (span.record.end, span.state) = (up, .over) }
+            (span.record.kind, span.record.start, span.record.what) = (
+                .outage, failed, OutageCause.noNode.rawValue
+            )
+            return span
+        }
+    }
+
     /// For each watch that closely followed another: its start, and the end of that other one.
     private var takeovers: [UInt64: (start: WallTime, formerEnd: WallTime)] {
         let close = zip(watches, watches.dropFirst()).filter {
