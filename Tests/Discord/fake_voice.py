@@ -1,9 +1,10 @@
 """Voice for the strict fake Discord, and as much of Lavalink 4 as a player needs, on the same port.
 
-After `POST /voice/enable`, new sessions see a voice channel in each guild. `GET /voice/audible` lists the players that users hear.
+After `POST /voice/enable`, new sessions see a voice channel in each guild.
+`GET /voice/audible` lists the players that users hear.
 
-Assumed: the last gateway session to join has the guild's one voice connection, until it ends or any session leaves. All sessions
-get the voice state, and only that one gets the voice server. The former connection is closed with 4014.
+Assumed: the last gateway session to join has the guild's one voice connection, until it ends or any session leaves.
+All sessions get the voice state, and only that one gets the voice server. The former connection is closed with 4014.
 """
 
 from __future__ import annotations
@@ -40,7 +41,8 @@ class Voice:
         player = "/v4/sessions/{session}/players/{guild}"
         return [web.post("/voice/enable", self.enable), web.get("/voice/audible", self.audible),
                 web.get("/v4/websocket", self.socket), web.get("/v4/info", self.info),
-                web.patch("/v4/sessions/{session}", self.info), web.patch(player, self.update), web.delete(player, self.destroy)]
+                web.patch("/v4/sessions/{session}", self.info), web.patch(player, self.update),
+                web.delete(player, self.destroy)]
 
     async def enable(self, _: web.Request) -> web.Response:
         vars(gateway)["guild_create_object"], vars(self.gateway)["receive"] = guild_with_voice, self.receive
@@ -59,8 +61,9 @@ class Voice:
         self.connections[guild] = (session.id, token := secrets.token_hex(8))
         flags = dict.fromkeys(["deaf", "mute", "self_deaf", "self_mute", "self_video", "suppress"], False)
         for each in [each for each in self.state.sessions.values() if each.has(int(guild) >> 22)]:
-            await each.emit("VOICE_STATE_UPDATE", flags | {"guild_id": guild, "channel_id": channel, "session_id": session.id,
-                                                           "user_id": objects.USER["id"], "member": objects.member_object(0)})
+            await each.emit("VOICE_STATE_UPDATE", flags | {
+                "guild_id": guild, "channel_id": channel, "session_id": session.id,
+                "user_id": objects.USER["id"], "member": objects.member_object(0)})
         if channel:
             await session.emit("VOICE_SERVER_UPDATE", {"guild_id": guild, "token": token, "endpoint": "voice.invalid"})
 

@@ -1,7 +1,6 @@
 """The recipe of docs/voice.md with Wavelink. A message starts a player, and STORE is the folder for the saved ones."""
 
 import asyncio
-import importlib
 import json
 import os
 from pathlib import Path
@@ -9,9 +8,8 @@ from typing import Any
 
 import discord
 import rollcall_adapters
+import wavelink
 import yarl
-
-wavelink = importlib.import_module("wavelink")  # Only the long tests install it, so mypy cannot read it.
 
 FAKE, STORE = os.environ["FAKE_DISCORD"], Path(os.environ["STORE"])
 INFO = {"identifier": "song", "title": "song", "author": "band", "sourceName": "local", "length": 3_600_000, "position": 0,
@@ -36,15 +34,16 @@ async def setup_hook() -> None:
 
 @bot.event
 async def on_message(message: Any) -> None:
-    await play(message.guild.voice_channels[0], {"encoded": f"song-{message.guild.id}", "info": INFO, "pluginInfo": {}}, 60_000)
+    track = {"encoded": f"song-{message.guild.id}", "info": INFO, "pluginInfo": {}}
+    await play(message.guild.voice_channels[0], track, 60_000)
 
 
 @others.before_switch
 async def save_players() -> None:
-    player: Any
     for player in bot.voice_clients:
         if player.current:
-            (STORE / str(player.guild.id)).write_text(json.dumps([player.channel.id, player.current.raw_data, player.position]))
+            saved = [player.channel.id, player.current.raw_data, player.position]
+            (STORE / str(player.guild.id)).write_text(json.dumps(saved))
 
 
 @others.after_switch

@@ -21,7 +21,8 @@ Start = Callable[..., Moving]
 
 
 def version(habits: str, set_up_seconds: int = 0) -> str:
-    return f"HABITS={habits} SET_UP_SECONDS={set_up_seconds} exec {' '.join(bot_command('discord.js', program='deployed_bot.js'))}"
+    command = " ".join(bot_command("discord.js", program="deployed_bot.js"))
+    return f"HABITS={habits} SET_UP_SECONDS={set_up_seconds} exec {command}"
 
 
 @pytest.fixture
@@ -130,8 +131,8 @@ def test_guilds_that_join_during_a_resize_are_greeted_once_and_get_their_members
         assert "will stop" not in resizing.result()
     bots.wait_calm(4)
     print(joins := len(seen(bots, "join")), "joins")
-    eventually("all guilds have their members", within=40, every=1,
-               probe=lambda: [size for each in bots.ask("members")["results"] for size in each["value"]] == [MEMBERS] * (16 + joins))
+    eventually("all guilds have their members", within=40, every=1, probe=lambda: [
+        size for each in bots.ask("members")["results"] for size in each["value"]] == [MEMBERS] * (16 + joins))
     assert len(bots.noted("joined")) == len(set(bots.noted("joined"))) == joins
 
 

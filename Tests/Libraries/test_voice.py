@@ -25,8 +25,8 @@ def test_all_players_play_on_after_two_deploys(own: Any, tmp_path: Path, library
         pytest.skip("needs shoukaku in NODE_PATH")
     crew = own(Crew(tmp_path / "bots", library, 1, 2, guilds=PLAYERS))
     requests.post(f"{crew.fake.url}/voice/enable", timeout=10).raise_for_status()
-    crew.add_bot(crew.node, prefix=under_exec("--processes=auto", "--shards=2"), command=[runtime, str(LIBRARY_BOTS / program)],
-                 STORE=str(tmp_path), **ADAPTER_VARIABLES)
+    crew.add_bot(crew.node, prefix=under_exec("--processes=auto", "--shards=2"),
+                 command=[runtime, str(LIBRARY_BOTS / program)], STORE=str(tmp_path), **ADAPTER_VARIABLES)
     eventually("the bot has loaded", within=60,
                probe=lambda: crew.pool()["states"]["connected"] == 2 and "loading_guilds" not in crew.pool())
     for guild in range(PLAYERS):
@@ -35,7 +35,7 @@ def test_all_players_play_on_after_two_deploys(own: Any, tmp_path: Path, library
     def playing_session() -> Any:
         players = requests.get(f"{crew.fake.url}/voice/audible", timeout=10).json()
         assert len(players) == PLAYERS, players
-        assert all(each["track"] == f"song-{guild}" and each["position"] >= 60_000 for guild, each in players.items()), players
+        assert all(each["track"] == f"song-{guild}" and each["position"] >= 60_000 for guild, each in players.items())
         (session,) = {each["session"] for each in players.values()}
         return session
 
