@@ -66,7 +66,9 @@ extension ProductWorld {
                 message.requests[index] = .beat(session, report)
             }
             if message.looks { mesh.request(at: host) { .look($0, nil) } }
-            if !message.clusters.isEmpty { mesh.input(.host(Self.application, message), to: host) }
+            if !message.clusters.isEmpty || !message.failures.isEmpty {
+                mesh.input(.host(Self.application, message), to: host)
+            }
             return message.shardRequests(
                 of: Self.application, facts, offersShortLeases: hosted.hasShortLeases)
         }
