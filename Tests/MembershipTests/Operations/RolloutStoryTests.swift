@@ -37,8 +37,9 @@ struct RolloutStoryTests {
         stage.run(seconds: 30) { $0.holder(of: 0) == nil }
         stage.world.bots[0].fault = (.killed, stage.world.now)
         stage.run(seconds: 20)
-        let refusal = #expect(throws: Rollout.Refusal.self) { try stage.begin(all, at: 2) }
-        #expect(refusal?.reason.hasPrefix("shard 0 is offline") == true)
+        try stage.begin(all, at: 2)
+        #expect(stage.finish() == .failed && stage.dark[1].isEmpty)
+        #expect(stage.rollout?.message.contains("--force goes on without it") == true)
     }
 
     @Test(
