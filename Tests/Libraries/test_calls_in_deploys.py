@@ -20,7 +20,8 @@ pytestmark = pytest.mark.long
 def new_bots(own, tmp_path):
     def make(library: str, hosts: int) -> Moving:
         command = shlex.join(["exec", "env", f"TOGETHER={tmp_path}/jobs", *bot_command(library, "sharded")])
-        bots = own(Moving(tmp_path / "bots", library, hosts, 4, 2, command=command))
+        # With the usual profile of tests, nodes on a busy machine call each other dead.
+        bots = own(Moving(tmp_path / "bots", library, hosts, 4, 2, command=command, profile="lan"))
         bots.fake.control("set", json={"members_window_ms": 1})
         bots.wait_calm(4)
         bots.wait_all(2)

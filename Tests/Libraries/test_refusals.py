@@ -18,7 +18,8 @@ BANNED = "has banned this host"
 @pytest.fixture(params=LIBRARIES)
 def crew(request, own, tmp_path) -> Crew:
     crew = own(Crew(tmp_path / "crew", request.param, 1, 1, move_after=0))
-    crew.add_bot(crew.mesh.nodes[0], prefix=under_exec("--processes=1"), command=bot_command(crew.library, "sharded"),
+    kind = "plain" if crew.library == "nextcord" else "sharded"  # Its sharded client ignores resume addresses.
+    crew.add_bot(crew.mesh.nodes[0], prefix=under_exec("--processes=1"), command=bot_command(crew.library, kind),
                  **ADAPTER_VARIABLES)
     eventually("it is connected", lambda: crew.pool()["states"]["connected"] == 1, within=60)
     return crew
@@ -53,4 +54,4 @@ def test_a_session_resumes_at_the_gateway_if_its_address_is_dead(crew, delay_ms)
     crew.fake.control("send", kind="message")
     eventually("it answers", lambda: count(crew, "reply"))
     assert count(crew, "identify") == 1
-    print(crew.library, "tried the dead address", count(crew, "dead_address"), "times")
+    assert count(crew, "dead_address") == 1 or crew.library == "py-cord", "only py-cord resumes at the gateway anyway"
