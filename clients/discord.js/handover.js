@@ -8,7 +8,7 @@ const { Work } = require("./work.js");
 const HOOKS_MS = 5000;
 /** Events are held during these two waits, and an interaction has only 3 s. */
 const LAST_HANDLERS_MS = 250;
-const READY_HANDLERS_MS = 1000;
+const READY_HANDLERS_MS = 500;
 /** A message can arrive after one with a later id. */
 const REORDER_MS = 1000;
 const FINISH_POLL_MS = 100;

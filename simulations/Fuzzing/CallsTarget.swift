@@ -36,7 +36,7 @@ enum CallsTarget {
                     hand(.written(connection, bytes.count))
                 case .reply(_, let answer): check(answer.document)
                 case .dial(let node): hand(.connected(node))
-                case .close, .report: break
+                case .close, .report, .restart: break
                 }
             }
             if board.needsPools { hand(.pools(map)) }
