@@ -95,6 +95,8 @@ struct ProgramRun: Sendable {
         let finishEnd = handover.lastMoment.map { $0 + settings.stopTimeout + patience }
         let needsLease = !hasSwitched
         let new = stop?.end(all[shards], needsLease: needsLease, at: now) ?? finishEnd ?? all[shards].end
+        // Its gate closes on all shards, so beats must not call the others connected.
+        for index in shards where stop?.gateEnd != nil { all.held[index].giveUp() }
         // An adapter leads for as long as its gate is open, so it has to resign first.
         if shards.contains(where: { all.held[$0].witnessedUntil > .zero }) { lead(all[shards], &outbox) }
         gate.advance(shards, of: &all, until: stop?.gateEnd, &outbox)

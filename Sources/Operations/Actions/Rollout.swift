@@ -289,7 +289,8 @@ package struct Rollout: Sendable {
         guard goal != .evacuate || hasDrained else {
             return enter(.voting(isAsked: false, mayStop: nil), at: now)
         }
-        if usesStandbys[pool.name] == nil, missing == nil {
+        // A process that has not logged in has not shown its adapter either.
+        if usesStandbys[pool.name] == nil, missing == nil, dark == nil || holder.report.hasGate {
             let reason = Self.whyNoStandbys(
                 for: pool.sessions.filter { isTarget($0, own: check.own) }, in: pool, goal, options, check)
             if awaitsRoom(reason, in: pool, at: now) { return }

@@ -242,7 +242,7 @@ struct HostClusters: Sendable {
             of: shards, size: settings.runner.shardsMax, count: first.shards,
             application: facts?.application ?? ShardApplication.defaultName)
         let (record, isWanted) = (restarts[identity], phase == .running && room > 0)
-        let expectsReports = (hasReports || facts?.hasProof == true) && record?.isMute != true
+        let expectsReports = (hasReports || hasAdapter || facts?.hasProof == true) && record?.isMute != true
         var runner = Runner(
             settings.runner, cluster: grants, expectsReports: expectsReports
         )

@@ -98,7 +98,7 @@ struct HostedProgram: Sendable {
             )
             if cluster != nil {
                 (report.progress, report.isLeaving) = (
-                    gate.progress, runner.leavesBy != nil && !runner.isStopping
+                    gate.progress, runner.leavesBy != nil
                 )
             }
             if var terms = gate.standby.map({ StandbyReport(shards: $0.shards) }) {

@@ -161,12 +161,12 @@ extension PoolCoordinator {
         }
         if lease.leave == nil {
             leases.update(shard) { $0.leave = (reason, now + Lease.leaveSpan) }
-            for shard in leases.shards(ofProcessOn: shard) {
+            let process = leases.shards(ofProcessOn: shard)
+            let isWhole = !process.contains { leases[$0]?.health.isDark == true }
+            for shard in process {
                 supervisor.backoff.onRelease(of: shard)
                 released.insert(shard)
-                if let lease = leases[shard], !lease.health.isDark,
-                    now - (lease.heardAt ?? .zero) < .seconds(6)
-                {
+                if let lease = leases[shard], isWhole, now - (lease.heardAt ?? .zero) < .seconds(6) {
                     clocks.onRelease(of: shard)
                 }
             }

@@ -59,6 +59,10 @@ extension PoolCoordinator {
             standbys.add(session, terms, at: node, now)
         }
         standbys.onBeat(of: session.shard, report, at: node, now)
+        if report.isStopping {
+            standbys.drop(session.shard, hasFailed: !standbys.isLeaving(session.shard), &leases, at: now)
+            return .notFound
+        }
         if let lapsed = leases.reclaim(session.shard % resize.counts.groups, at: now) {
             changed.insert(lapsed)
         }

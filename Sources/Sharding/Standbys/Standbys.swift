@@ -182,6 +182,10 @@ struct Standbys: Sendable {
 
     /// The standby has got its shard.
     mutating func onPromotion(of shard: Int) {
+        // The other shards of its holder become free in a moment.
+        for member in table[shard].map({ cluster(of: $0.session) }) ?? [] {
+            table[member.session.shard]?.wantedAt = member.heardAt
+        }
         (table[shard], wishes[shard]) = (nil, nil)
         if failure?.shard == shard { (failure, pause.span) = (nil, .zero) }
     }
@@ -196,7 +200,7 @@ struct Standbys: Sendable {
         guard hasFailed, standby.report != nil else { return }
         open = []
         guard !isLeaving(shard) else {
-            wishes[shard]?.hasFailed = true
+            for other in leases.shards(ofProcessOn: shard) { wishes[other]?.hasFailed = true }
             return
         }
         guard failure == nil || now >= pause.until else { return }

@@ -56,7 +56,7 @@ struct GatedProgram {
     var isHung = false
     /// Since when its packets to Discord vanish.
     private var cutAt: UInt64?
-    private var terminatedAt: UInt64?
+    private(set) var terminatedAt: UInt64?
     private var aliveAt: UInt64 = 0
     private(set) var isLeader = false
     private(set) var switchedAt: UInt64?

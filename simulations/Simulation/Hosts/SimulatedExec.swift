@@ -98,7 +98,7 @@ struct HostedBot {
     /// Whether every guild has a program that is ready, and no other program runs.
     var isCalm: Bool {
         let programs = programs.map(\.program)
-        return programs.allSatisfy { $0.readyAt != nil && !$0.served.isEmpty }
+        return programs.allSatisfy { $0.readyAt != nil && !$0.served.isEmpty && $0.terminatedAt == nil }
             && Set(programs.flatMap { SimulatedDiscord.guilds(of: $0.served, count: $0.count) }).count
                 == SimulatedDiscord.guilds
     }
