@@ -83,6 +83,7 @@ package struct Rollout: Sendable {
     /// The place of a bot that has just been succeeded is free again within this time.
     private static let roomSpan = Instant.Span.seconds(15)
     private static let reconnectSpan = Instant.Span.seconds(15)
+    private static let wayOut = "`member-agent doctor` says why it is offline, and --force goes on without it"
     private static let restartedSpare = "a restarted spare"
     package static let unchanged = "Nothing was changed: "
     private static let repetition = Instant.Span.seconds(2)
@@ -251,6 +252,8 @@ package struct Rollout: Sendable {
 
     private func isTarget(_ holder: ShardPool.Holder, own: NodeID) -> Bool {
         guard goal != .evacuate else { return holder.home == own }
+        // Nobody at a dead host would hear the request.
+        if options.isForced, darkAt != nil, holder.shardState == .silent, !holder.isHung { return false }
         return outdated.sessions[holder.shard] == holder.since
             || outdated.processes.contains(holder.report.process)
     }
@@ -340,7 +343,7 @@ package struct Rollout: Sendable {
     private static func darkness(of shard: Int, in pool: ShardPool) -> Lack {
         Lack(
             awaited: "\(pool.name(of: [shard])) to connect",
-            reason: "`member-agent doctor` says why it is offline, and --force goes on without it")
+            reason: wayOut)
     }
 
     /// An action that has moved shards succeeds only when all shards run, whatever has stopped them.
@@ -375,7 +378,8 @@ package struct Rollout: Sendable {
     private mutating func take(_ progress: ShardMoves.Progress, at now: Instant) {
         switch progress {
         case .asking(let request, let awaited): ask(request, awaited: awaited, at: now)
-        case .waiting(let awaited): lack = Lack(awaited: awaited)
+        case .waiting(let awaited):
+            lack = Lack(awaited: awaited, reason: darkAt == nil || options.isForced ? nil : Self.wayOut)
         case .soaking(let awaited): (lack, isSoaking) = (Lack(awaited: awaited), true)
         case .failed(let reason): fail(reason)
         case .done(let sentences):

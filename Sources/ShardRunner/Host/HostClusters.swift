@@ -213,7 +213,7 @@ struct HostClusters: Sendable {
             if processes[place].program.runner.held.contains(where: { !$0.isLost && $0.grant.end <= now }) {
                 return nil
             }
-            if processes[place].holdsCluster {
+            if processes[place].holdsCluster, !processes[place].program.runner.isStopping {
                 (holding, load) = (holding + 1, load + processes[place].shards.count)
             }
         }
