@@ -67,8 +67,8 @@ class Exec:
             "ROLLCALL_HTTP": f"{node.host}:{node.port}", "SECRET_KEY": shards.SECRET, "LOG": str(self.log)} | more)
         with self.errors.open("wb") as errors:
             self.process = subprocess.Popen(
-                [agent_binary(), "exec", f"--shards={shard_count}", "--", "sh", "-c", script], env=environment,
-                stdout=errors, stderr=errors)
+                [agent_binary(), "exec", f"--shards={shard_count}", "--stop-timeout=2s", "--", "sh", "-c", script],
+                env=environment, stdout=errors, stderr=errors)
 
     def lines(self) -> list[list[str]]:
         return [line.split() for line in self.log.read_text().splitlines() if len(line.split()) == 4]

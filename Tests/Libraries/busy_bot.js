@@ -55,7 +55,7 @@ others.beforeSwitch(async () => writeFileSync(`${MOVING}.saved`, await sleep(100
 others.afterSwitch(async () => {
   state.count = await sleep(100, Number(readFileSync(`${MOVING}.saved`, "utf8")));
   note("restoring");
-  if (CRASH) process.exit(3);
+  if (CRASH) throw new Error("The saved state is unreadable.");
 });
 
 client.login().catch(console.error);

@@ -139,7 +139,7 @@ async def restore():
     state["count"] = await asyncio.sleep(0.1, int(SAVED.read_text()))
     note("restoring")
     if "CRASH" in os.environ:
-        os._exit(3)
+        raise ValueError("The saved state is unreadable.")
 
 
 if library == "hikari":

@@ -29,6 +29,7 @@ class Handover {
   #waiting = [];
   #restoring;
   #openings = [];
+  #hasHookFailed = false;
 
   /**
    * @param {import("discord.js").Client} client
@@ -97,6 +98,8 @@ class Handover {
     this.#program.gate.restore(order);
     await this.heartbeats.catchUp([order.shard]);
     await (this.#restoring ??= this.#activate());
+    // The old process goes on, with the state that this one could not restore.
+    if (this.#hasHookFailed) process.exit(1);
     this.#program.send({ type: "restored", shard: order.shard });
   }
 
@@ -114,7 +117,10 @@ class Handover {
   }
 
   async #runHooks(name) {
-    const runs = this.hooks[name].map((hook) => Promise.resolve().then(hook).catch((error) => console.error("A hook failed:", error)));
+    const runs = this.hooks[name].map((hook) => Promise.resolve().then(hook).catch((error) => {
+      this.#hasHookFailed = true;
+      console.error("A hook failed:", error);
+    }));
     if (!(await within(HOOKS_MS, runs))) console.error(`A hook of ${name}() has not ended within ${HOOKS_MS / 1000} s. The switch goes on.`);
   }
 }

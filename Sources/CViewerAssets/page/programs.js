@@ -32,7 +32,8 @@ export function failureSection({ program, may_read_output: mayRead }, answer) {
     table("Latest failures", columns, program.failures.map((it) => h("tr", {},
       h("th", { scope: "row" }, since(Date.parse(it.at))),
       cell(columns[1], reason(it)), cell(columns[2], it.node), cell(columns[3], named(it.version ?? "\u2013"))))),
-    mayRead ? output(answer) : h("p", { class: "quiet" }, "Its last lines need the operator's token. Open the view with it, or use ",
+    mayRead ? output(answer) : h("p", { class: "quiet" },
+      "Its last lines need the operator's token, /etc/rollcall/token after init. Open the view with it, or use ",
       h("code", {}, "member-agent shards --why"), " on a host."));
 }
 

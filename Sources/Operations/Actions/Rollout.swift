@@ -480,7 +480,10 @@ package struct Rollout: Sendable {
             sentences.append("The bot of \(shard) was already asked to stop, and still does")
         }
         if let home = moves.lastHome { sentences.append("Read the log of the shard's last bot, at \(home)") }
-        if let standbyHome { sentences.append("Read the log of the standby, at \(standbyHome)") }
+        if let standbyHome {
+            let command = moves.cluster.map { ": `member-agent shards --why \($0)`" } ?? ""
+            sentences.append("Read the log of the standby, at \(standbyHome)" + command)
+        }
         if lack.awaited == Self.restartedSpare {
             sentences.append("Read the spares' logs. Those at a drained node do not count")
         }

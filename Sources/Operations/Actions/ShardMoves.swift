@@ -180,6 +180,9 @@ struct ShardMoves: Sendable {
             .succeed(pool.application, shard: holder.shard, since: holder.since, order), awaited: awaited)
     }
 
+    /// The identity of the cluster that is moving.
+    var cluster: String? { move?.holder.cluster?.identity }
+
     /// The node of the standby that is awaited, or that has failed.
     var standbyNode: NodeID? { isStandingBy ? move?.standbys?.node : nil }
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 import asyncio
 import logging
 import math
+import os
 import time
+import traceback
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
@@ -77,6 +79,9 @@ class Switching:
             case "restore":
                 self._gates[message["shard"]].restore(message["keys"], message["is_partial"])
                 await asyncio.gather(self._catch_up(message["shard"]), self._restore())
+                if self._peers._restore_error is not None:
+                    traceback.print_exception(self._peers._restore_error)
+                    os._exit(1)  # The old process goes on. `close()` could overwrite what it has saved.
                 self._send("restored", shard=message["shard"])
             case "begin":
                 await self._begin(message["shard"], message["from"])

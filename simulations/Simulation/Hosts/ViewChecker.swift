@@ -29,7 +29,8 @@ struct ViewChecker {
                 world.hosted.discord.darkness(of: $0, at: world.milliseconds))
         }
         let former = exchange(&upSince, with: [:])
-        for (address, program) in world.hosted.programs where program.served == program.numbers {
+        for (address, program) in world.hosted.programs
+        where program.served == program.numbers && program.terminatedAt == nil {
             let own = SimulatedDiscord.guilds(of: program.numbers, count: program.count)
             guilds[program.identity] = own
             guard program.isOpen(at: world.mesh.monotonic(at: address.host)),

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import functools
 import inspect
 import logging
 import math
@@ -59,6 +60,7 @@ class Peers:
         self._waiters: set[asyncio.Future[Any]] = set()
         """The running tasks that wait to become active, or have done so."""
         self._served_calls: set[asyncio.Future[Any]] = set()
+        self._restore_error: Exception | None = None
         self._is_active = asyncio.Event()
         if not os.environ.get("ROLLCALL_STANDBY"):
             self._is_active.set()
@@ -188,7 +190,15 @@ class Peers:
 
     async def _activate(self) -> None:
         self._is_active.set()
-        await self._run_hooks(self._restore_hooks, set())
+        await self._run_hooks([functools.partial(self._restore, hook) for hook in self._restore_hooks], set())
+
+    async def _restore(self, hook: Callable[[], Any]) -> None:
+        try:
+            if inspect.isawaitable(result := hook()):
+                await result
+        except Exception as error:
+            self._restore_error = error
+            raise
 
     async def _save(self) -> None:
         """Runs the bot's hooks, and gives cancelled jobs the same time to end."""
