@@ -155,7 +155,13 @@ package struct Runner: Sendable {
         take(input, at: now)
         // A grant or a renewal may have come too late to be of use.
         shards.expire(at: now)
-        if let leavesBy, now >= leavesBy || !awaitsStandby { mustEnd = true }
+        if let leavesBy, !mustEnd, now >= leavesBy || !awaitsStandby {
+            mustEnd = true
+            if now >= leavesBy, run?.isEnding == false {
+                outbox.log(
+                    .warning, "The handover has not ended within --stop-timeout, so the program stops now.")
+            }
+        }
         while let next = step(at: now) { phase = next }
         shards.advance(mayAsk: !mustEnd, at: now, &outbox)
         return exchange(&outbox.actions, with: [])

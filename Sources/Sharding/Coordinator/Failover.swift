@@ -30,6 +30,8 @@ struct Failover: Sendable {
     private var spares: [Spare: Instant] = [:]
     /// The last grant to a bot that nothing tells from others at its node. One of those may be about to ask again.
     private var lastUnnamed: (bot: Spare, at: Instant)?
+    /// The last cluster for a host whose room grows with its load. Only its next claim shows whether it has more.
+    private var lastElastic: (host: UInt64, at: Instant)?
     /// The last bot that each shard was granted to.
     private var grantees: [Int: Spare] = [:]
     /// How often that bot has come back under its name since the shard was last connected.
@@ -82,9 +84,10 @@ struct Failover: Sendable {
     /// How many shards the spares could take.
     private var room: Int { spares.keys.reduce(0) { $0 + $1.shards } }
 
-    /// Whether another `exec` than this one is asking for clusters.
+    /// Whether another `exec` than this one is asking for clusters, or is about to.
     func hasRoom(besides host: UInt64, at now: Instant) -> Bool {
         spares.contains { $0.claim.map { $0.host != host } == true && now - $1 < Self.claimLife }
+            || lastElastic.map { $0.host != host && now - $0.at < Self.claimLife } == true
     }
 
     func wasVacated(_ shard: Int) -> Bool { vacated[shard] != nil }
@@ -108,6 +111,7 @@ struct Failover: Sendable {
     /// A host has got a cluster, and is about to ask for the next one.
     mutating func onClaimServed(_ host: Spare, at now: Instant) {
         forget(host)
+        if let claim = host.claim, claim.abilities.contains(.multiply) { lastElastic = (claim.host, now) }
         guard let claim = host.claim?.afterGrant, claim.room > 0 else { return }
         onSpare(
             Spare(place: host.place, abilities: host.abilities.union(claim.abilities), claim: claim), at: now)

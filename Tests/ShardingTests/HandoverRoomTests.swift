@@ -1,0 +1,24 @@
+import GossipCore
+import Testing
+
+@testable import Sharding
+
+@Suite("Room for the clusters of an exec that leaves")
+struct HandoverRoomTests {
+    @Test(
+        "A host that has used its last room counts until its next claim is due, if its room can grow",
+        arguments: [true, false])
+    func betweenClaims(isElastic: Bool) {
+        var (failover, claim) = (Failover(), ClusterClaim(host: 1 << 30, size: 1, room: 1))
+        claim.abilities = isElastic ? [.succeed, .multiply] : .succeed
+        let host = Failover.Spare(
+            place: BotPlace(node: NodeID(high: 1, low: 1), instance: claim.host), abilities: claim.abilities,
+            claim: claim)
+        let now = Instant.zero + .seconds(100)
+        failover.onSpare(host, at: now)
+        #expect(failover.hasRoom(besides: 7, at: now) && !failover.hasRoom(besides: claim.host, at: now))
+        failover.onClaimServed(host, at: now)
+        #expect(failover.hasRoom(besides: 7, at: now) == isElastic)
+        #expect(!failover.hasRoom(besides: 7, at: now + .seconds(2)))
+    }
+}
