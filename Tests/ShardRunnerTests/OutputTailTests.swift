@@ -1,4 +1,3 @@
-import Membership
 import Testing
 
 @testable import ShardRunner
@@ -23,7 +22,7 @@ struct OutputTailTests {
     @Test("The newest ones are kept, within the bounds", arguments: [1, 100_000])
     func bounds(length: Int) {
         let kept = text(Array(repeating: String(repeating: "é", count: length), count: 100) + ["last"])
-        #expect(kept.hasSuffix("\nlast") && kept.utf8.count <= ProgramFailure.outputBytesMax)
-        #expect(kept.split(separator: "\n").count <= ProgramFailure.linesMax)
+        #expect(kept.hasSuffix("\nlast") && kept.utf8.count <= 4_096)
+        #expect(kept.split(separator: "\n").count <= 40)
     }
 }

@@ -67,6 +67,8 @@ struct HostTests {
     )
     func rollingRestart() throws {
         var world = ProductWorld(nodes: 3, shards: 6)
+        // If a program ends in the instant of its SIGTERM, its shard can be free before the coordinator knows its host's load.
+        world.hosted.code.stopSpan = 200
         world.start(0..<3, apart: 30)
         #expect(world.loads == [6, 0, 0])
         var options = Rollout.Options()

@@ -128,7 +128,8 @@ def _hook_aiohttp() -> None:
             # The first request is the login. Lists of bots take their own tokens in the same form.
             if share is not None and (share._origin or origin) == origin:
                 share._origin = origin
-                route = {name: options[name] for name in ("proxy", "proxy_auth", "proxy_headers", "ssl") if name in options}
+                route: dict[str, Any] = {name: value for name, value in options.items()
+                                         if name in ("proxy", "proxy_auth", "proxy_headers", "ssl")}
                 share._ban.get = functools.partial(probe, share, session, headers, route)
                 await share._wait_for_turn()
             else:
