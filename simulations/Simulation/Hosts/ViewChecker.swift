@@ -29,8 +29,10 @@ struct ViewChecker {
                 world.hosted.discord.darkness(of: $0, at: world.milliseconds))
         }
         let former = exchange(&upSince, with: [:])
-        for (address, program) in world.hosted.programs
-        where program.served == program.numbers && program.terminatedAt == nil {
+        // In a resize, a host that is cut off may still have a program of that name with other guilds.
+        for (address, program) in world.hosted.programs.sorted(by: {
+            $0.program.startedAt < $1.program.startedAt
+        }) where program.served == program.numbers && program.terminatedAt == nil {
             let own = SimulatedDiscord.guilds(of: program.numbers, count: program.count)
             guilds[program.identity] = own
             guard program.isOpen(at: world.mesh.monotonic(at: address.host)),
