@@ -270,7 +270,11 @@ package struct Rollout: Sendable {
             done = max(total - targets.count - free, 0)
         }
         let wanted: Int? = if case .restart(_, let shard) = goal { shard } else { nil }
-        let dark = darkAt == nil ? nil : targets.first { !$1.isRunning && $1.state == .held }
+        // A process that is only not heard may be running well.
+        let dark =
+            darkAt == nil
+            ? nil
+            : targets.first { !$1.isRunning && $1.state == .held && ($1.shardState != .silent || $1.isHung) }
         if dark == nil, let pool = pools.first, awaitsRepair(of: pool, at: now) { return }
         guard let (pool, holder) = targets.first(where: { $1.shard == wanted }) ?? dark ?? targets.first
         else {
