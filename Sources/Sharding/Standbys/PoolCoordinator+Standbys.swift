@@ -14,6 +14,12 @@ extension PoolCoordinator {
         guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
             return .notFound
         }
+        // If a shard of its cluster has switched or is not heard, a standby for the others would split the cluster.
+        let cluster = leases.cluster(of: lease.session)
+        guard
+            cluster.count == 1
+                || cluster.allSatisfy({ leases[$0].map { $0.phase == .held && $0.node != nil } == true })
+        else { return .ended }
         for shard in leases.shards(ofProcessOn: shard) {
             if let holder = leases[shard] { standbys.want(holder.session, order, at: now) }
         }
