@@ -70,7 +70,10 @@ package enum ChannelMessage: Hashable, Sendable {
         }
         let (data, decoder) = (Data(text), JSONDecoder())
         decoder.keyDecodingStrategy = .convertFromSnakeCase
-        guard let fields = try? decoder.decode(Fields.self, from: data) else { return nil }
+        // Its other lines are figures, which need not be decoded twice.
+        let isFigures = text.starts(with: #"{"type":"figures","#.utf8)
+        guard let fields = isFigures ? Fields(type: "figures") : try? decoder.decode(Fields.self, from: data)
+        else { return nil }
         switch (fields.type, fields.shard, fields.state) {
         case ("hello", _, _): self = .hello(hasGate: fields.gate == true, hasSteps: fields.steps == true)
         case ("loading", _, _): self = .loading(guilds: fields.guilds ?? 0)

@@ -45,7 +45,7 @@ package final class Lifelines: Sendable {
 
     /// Accepts a sidecar's offer, unless that is done or the sidecar is on another host.
     package func tie(_ offer: String?) {
-        guard let offer, let space = offer.firstIndex(of: " ") else { return }
+        guard let offer else { return }
         state.withLock { state in
             // A sidecar never writes, so it has closed a socket that can be read.
             if let known = state.sockets[offer], !GuardSocket.wait(for: known, milliseconds: 0) { return }
@@ -53,7 +53,7 @@ package final class Lifelines: Sendable {
                 close(socket)
                 state.sockets[offer] = nil
             }
-            guard state.sockets[offer] == nil,
+            guard state.sockets[offer] == nil, let space = offer.firstIndex(of: " "),
                 let socket = try? UnixSocket.connected(to: String(offer[space...].dropFirst()))
             else { return }
             state.sockets[offer] = socket
