@@ -838,7 +838,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         RUNNER + "Runner.swift",
         "|| settings.restartsAlways &&",
         "|| !settings.restartsAlways &&",
-        "--shards --story clusters --seed 35",
+        "--shards --story clusters --seed 14",
         "INV-16",
     ),
     Mutant(
@@ -862,15 +862,15 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         RUNNER + "Host/HostClusters.swift",
         "expectsReports: expectsReports",
         "expectsReports: expectsReports && first.isStandby",
-        "--shards --story clusters --seed 10",
-        "INV-16",
+        "--shards --story clusters --seed 6",
+        "INV-17",
     ),
     Mutant(
         "resetsTheClockAtEachGrant",
         SHARDS + "Leases/LeaseHealth.swift",
         "= (since, .starting, true)",
         "= (nil, .starting, true)",
-        "--shards --story clusters --seed 0",
+        "--shards --story clusters --seed 8",
         "INV-17",
     ),
     # docs/fail-open.md
@@ -1016,7 +1016,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "leavesBy = now + settings.stopTimeout",
         "leavesBy = now",
         "--shards --story care --seed 4",
-        "INV-19",
+        "INV-16",
     ),
     Mutant(
         "keepsTheBackOffInARepair",
