@@ -8,6 +8,7 @@ import functools
 import inspect
 import math
 import time
+import traceback
 from collections.abc import Callable, Hashable, Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -22,6 +23,8 @@ class Job:
     """The spec of the function's module. Each load of a module has its own."""
     due: float = 0.0
     task: asyncio.Task[None] | None = None
+    origin: tuple[object, object] = (None, None)
+    """The `on_ready` that has registered it, and that run of it."""
 
     def plan(self) -> None:
         self.due = (math.floor(time.time() / self.seconds) + 1) * self.seconds
@@ -40,14 +43,21 @@ class Jobs:
     def add(self, seconds: float, function: Callable[[], Any]) -> None:
         source = inspect.unwrap(function.func if isinstance(function, functools.partial) else function)
         name, load = _name(source), getattr(source, "__globals__", {}).get("__spec__")
+        handler, run = _ready_handler()
         for key, old in list(self._jobs.items()):
-            if old.name == name and old.load is not load:
+            if old.name == name and (old.load is not load or old.origin[0] is handler and old.origin[1] is not run):
                 old.due = math.inf  # A running round is kept, so that it can be cancelled, and is not overlapped.
                 if old.task is None or old.task.done():
                     del self._jobs[key]
         job = self._jobs.setdefault(_identity(function), Job(seconds, function, name))
-        job.seconds, job.function, job.load = seconds, function, load
+        job.seconds, job.function, job.load, job.origin = seconds, function, load, (handler, run)
         job.plan()
+
+
+def _ready_handler() -> tuple[object, object]:
+    """Libraries call `on_ready` again for each new session, and its jobs may then have new objects bound to them."""
+    frames = (frame for frame, _ in traceback.walk_stack(inspect.currentframe()) if frame.f_code.co_name == "on_ready")
+    return next(((frame.f_code, frame) for frame in frames), (None, None))
 
 
 def _name(function: Any) -> str:
