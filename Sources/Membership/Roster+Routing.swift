@@ -96,15 +96,12 @@ extension Roster {
             clusters.take(message, of: application, in: node.own.incarnation, at: moment, into: &effects)
             failures.record(message.failures, as: node.own.id, at: moment.wall, into: &effects)
             for failure in message.failures { outputs.keep(failure, at: moment) }
-        case .output(let id, let failure): outputs.fetch(failure, for: id, at: now, into: &effects)
-        case .shard(let id, let request, let fresh):
-            switch request {
-            case .connect, .claim, .beat: findings.isAskedForShards = true
-            case .disconnect, .identify, .resize, .release, .succeed, .switchOver: break
+            if !message.turnsBegun.isEmpty {
+                withShards(.turnsBegun(application, message.turnsBegun), at: now)
             }
-            let hold = Instant.Span.milliseconds(Int(clamping: settings.shardTerms.holdMilliseconds))
-            let compact = poolBoard.extras.keep(from: request, until: now + hold)
-            withShards(.request(id, compact, fresh: fresh), at: now)
+        case .output(let id, let failure): outputs.fetch(failure, for: id, at: now, into: &effects)
+        case .shard(let id, let request, let fresh): askShards([(id, request, fresh)], at: now)
+        case .shards(let requests): askShards(requests, at: now)
         case .discord(let application, let word?): withShards(.discord(application, word), at: now)
         case .discord(_, nil): break
         case .scraped(let values): distribute(scraped: values, at: now)
@@ -516,7 +513,9 @@ extension Roster {
             reports.take(rows, into: &effects)
         case .full(.reports): subscription.refused(by: sender, otherVoters, at: now, into: &effects)
         case .follow(.pool(let application), let run, let after):
-            poolBoard.answer(sender, application, run: run, after: after, shards, at: moment, into: &effects)
+            poolBoard.answer(
+                sender, application, run: run, after: after, isPacked: noticeBoard.notices.readsPacks(sender),
+                shards, at: moment, into: &effects)
         case .changes(.pool(let application), _), .full(.pool(let application)):
             poolBoard.take(
                 message, of: application, from: sender, shards, otherVoters, at: moment, into: &effects)
@@ -543,7 +542,19 @@ extension Roster {
     private mutating func withShards(_ input: ShardInput, at now: Instant) {
         var wants = ShardOutbox()
         shards.handle(input, at: now, into: &wants)
-        wants.move(to: &effects)
+        wants.move(to: &effects, levels: noticeBoard.notices)
+    }
+
+    private mutating func askShards(_ requests: [ShardInput.Request], at now: Instant) {
+        let hold = Instant.Span.milliseconds(Int(clamping: settings.shardTerms.holdMilliseconds))
+        let compact = requests.map { id, request, fresh in
+            switch request {
+            case .connect, .claim, .beat: findings.isAskedForShards = true
+            case .disconnect, .identify, .resize, .release, .succeed, .switchOver: break
+            }
+            return (id, poolBoard.extras.keep(from: request, until: now + hold), fresh)
+        }
+        withShards(.requests(compact), at: now)
     }
 
     private mutating func withNumbers(

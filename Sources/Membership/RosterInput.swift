@@ -8,7 +8,7 @@ package enum RosterInput {
     /// generator in the agent, from the seed in the simulator.
     case register(RequestID, Registration, secret: LeaseSecret)
     case heartbeat(RequestID, HeartbeatBody)
-    /// What `exec` says of its clusters. Its requests come as `shard`.
+    /// What `exec` says of its clusters. Its requests come as `shards`.
     case host(ApplicationID, HostMessage)
     /// An operator asks for the last lines of a failed program.
     case output(RequestID, ClusterFailure)
@@ -20,6 +20,8 @@ package enum RosterInput {
     case prepareStop(RequestID, isForGood: Bool)
     /// `fresh` is new for each request, as `secret` is; only a connect uses it.
     case shard(RequestID, ShardRequest, fresh: SessionID)
+    /// The requests of a host, which travel on together.
+    case shards([ShardInput.Request])
     /// Discord's answer after `Change.discordIsDue`; nil if there was none.
     case discord(ApplicationID, GatewayInfo?)
     /// Values that this node read from Prometheus. An empty report withdraws the former ones.

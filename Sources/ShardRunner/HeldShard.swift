@@ -231,7 +231,7 @@ struct HeldShard: Sendable {
             }
             isLost = refusal.status == 401 || refusal.status == 404
             return false
-        case .granted, .claimed, .done: return false
+        case .granted, .claimed, .done, .inLine: return false
         }
     }
 }
@@ -247,7 +247,9 @@ extension [HeldShard] {
 
     /// Such as `shards 0, 1 of 4`.
     var names: String {
-        let numbers = map(\.grant.shard).sorted().map { "\($0)" }.joined(separator: ", ")
+        let all = map(\.grant.shard).sorted()
+        let isRange = count > 8 && all[count - 1] - all[0] == count - 1
+        let numbers = isRange ? "\(all[0]) to \(all[count - 1])" : all.map { "\($0)" }.joined(separator: ", ")
         return "shard\(count == 1 ? "" : "s") \(numbers) of \(first?.grant.shards ?? 0)"
     }
 }

@@ -116,7 +116,7 @@ struct ProgramShards: Sendable {
             var pause = isFull && settled(at: now) != nil ? Self.furtherShardPeriod : refusal.retryAfter
             if isFull, place == 0, held.isEmpty { pause = Self.sparePeriod }
             places[place] = .waiting(until: now + pause, isSpare: held.isEmpty)
-        case .claimed, .renewed, .done: preconditionFailure("a connect is granted or refused")
+        case .claimed, .renewed, .done, .inLine: preconditionFailure("a connect is granted or refused")
         }
     }
 }

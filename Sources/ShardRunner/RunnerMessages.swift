@@ -91,6 +91,8 @@ package enum NodeAnswer: Hashable, Sendable {
         until: Instant, isAskedToLeave: Bool, restShare: Double? = nil, order: Switching.Order? = nil)
     /// To `identify`, `turn`, `disconnect` and `switchOver`.
     case done
+    /// To a request for a turn that has a ticket. Only the `TurnLine` sees it.
+    case inLine(until: Instant)
     case refused(ShardRefusal)
 }
 

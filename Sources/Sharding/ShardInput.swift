@@ -2,6 +2,9 @@ package import GossipCore
 
 /// An input to `Shards.handle`.
 package enum ShardInput: Sendable {
+    /// `fresh` names a request to connect; the others do not need it.
+    package typealias Request = (id: RequestID, request: ShardRequest, fresh: SessionID)
+
     /// The voter set, and whether this node votes now.
     case voters([NodeID], isVoter: Bool)
     /// Whether this node gives out no shards, because another mesh does (docs/voting.md, Quarrels).
@@ -23,8 +26,9 @@ package enum ShardInput: Sendable {
     case message(from: NodeID, [UInt8])
     case decided(RegisterKey, Outcome)
     case wake
-    /// `fresh` names a request to connect; the others do not need it.
-    case request(RequestID, ShardRequest, fresh: SessionID)
+    case requests([Request])
+    /// A host has told its programs to identify these sessions now.
+    case turnsBegun(ApplicationID, [SessionID])
     /// Discord's answer to this node.
     case discord(ApplicationID, GatewayInfo)
     /// This node takes no new sessions, and another voter coordinates in its place if there is one.
@@ -32,4 +36,8 @@ package enum ShardInput: Sendable {
     case undrain
     /// This node stops: another voter can take over at once.
     case resign
+
+    package static func request(_ id: RequestID, _ request: ShardRequest, fresh: SessionID) -> ShardInput {
+        .requests([(id, request, fresh)])
+    }
 }

@@ -109,14 +109,20 @@ package struct Shards: Sendable {
             pool(application) { $0.wish(wish) }
         case .copy(let application, let value, let mayHaveLostGrants):
             pool(application) { $0.see(value, mayHaveLostGrants: mayHaveLostGrants, at: now) }
-        case .message(let sender, let bytes):
-            if let message = ShardMessage(encoded: bytes) {
+        case .message(let sender, let pack):
+            for bytes in ShardMessage.unpacked(pack) {
+                guard let message = ShardMessage(encoded: bytes) else { continue }
                 receive(message, bytes, from: sender, at: now, into: &outbox)
             }
         case .decided(let key, let outcome):
             decided(key, outcome, at: now, into: &outbox)
         case .wake: wake(at: now, into: &outbox)
-        case .request(let id, let request, let fresh): take(request, id, fresh, at: now, into: &outbox)
+        case .requests(let all):
+            for (id, request, fresh) in all { take(request, id, fresh, at: now, into: &outbox) }
+        case .turnsBegun(let application, let sessions):
+            if let node = requests.coordinator(of: application) {
+                messages += sessions.map { (node, .permitDelivered(application, $0)) }
+            }
         case .discord(let application, let info):
             if let asker = discordAskers[application] {
                 messages.append((asker, .discord(application, info)))
@@ -128,6 +134,10 @@ package struct Shards: Sendable {
         case .resign: resign(at: now, into: &outbox)
         }
         deliver(at: now, into: &outbox)
+        while let application = pools.keys.filter({ pools[$0]?.isBehind == true }).min() {
+            withPool(application, into: &outbox) { $0?.advance(at: now, into: &$1) }
+            deliver(at: now, into: &outbox)
+        }
     }
 
     /// How slots name an instance or a cluster; zero for none.
@@ -155,6 +165,7 @@ extension Shards {
         into outbox: inout ShardOutbox
     ) {
         switch request {
+        case _ where requests.isFull: outbox.answers.append((id, .unavailable(retryAfter: 1)))
         case .connect where isDraining || isYielding, .claim where isDraining || isYielding,
             .beat where isYielding, .identify where isYielding,
             .resize where isYielding, .release where isYielding, .succeed where isYielding:
@@ -170,7 +181,7 @@ extension Shards {
         case .disconnect(let application, let session, let handover):
             ask(id, application, .end(session, handover: handover), at: now)
         case .identify(let application, let session, let turn):
-            if let former = requests.giveUpIdentify(of: session) {
+            if !turn.isPolled, let former = requests.giveUpIdentify(of: session) {
                 outbox.answers.append((former, .unavailable(retryAfter: 1)))
             }
             ask(id, application, .identify(session, age: 0, turn), at: now)
@@ -241,6 +252,7 @@ extension Shards {
             }
         case .answer(let number, let answer):
             let (reply, message) = requests.answered(number, answer, by: sender, at: now)
+            messages += requests.resume(through: sender, at: now)
             if let reply { outbox.answers.append((reply.id, reply.answer)) }
             if let message { messages.append(message) }
         case .coordinator(let application, let node):

@@ -8,6 +8,9 @@ package import Sharding
 package protocol NodeService: Sendable {
     /// Hands a request to the roster, and waits for its answer.
     func answer(to request: @escaping RosterRequest) async -> Answer?
+    /// The same for the requests of a host, which travel on together.
+    /// - Returns: an answer for each; none if the node stops.
+    func shards(_ requests: [ShardRequest]) async -> [ShardAnswer]
     /// Hands the roster an input that has no answer. Called on an event loop, so it must not block.
     func tell(_ input: RosterInput)
     /// Waits a few seconds if the node is importing numbers, which a registration could take away.

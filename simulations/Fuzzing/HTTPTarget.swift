@@ -158,6 +158,12 @@ private final class MeshService: NodeService {
 
     init(_ mesh: Mesh) { self.mesh = Mutex(mesh) }
 
+    func shards(_ requests: [ShardRequest]) async -> [ShardAnswer] {
+        var answers: [ShardAnswer] = []
+        for request in requests { answers.append(await shard(request) ?? .unavailable(retryAfter: 1)) }
+        return answers
+    }
+
     func answer(to request: @escaping RosterRequest) async -> Answer? {
         mesh.withLock { mesh in
             mesh.ask(0) { [wall = mesh.wall] id, secret in

@@ -17,6 +17,7 @@ struct Clusters: Sendable {
     let run: UInt32
     let settings: Settings
     var table = ClusterTable()
+    var hostOrder = HostOrder()
     /// Clusters that are not forgotten.
     private(set) var shownCount = 0
     private(set) var homes = Homes()

@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// The source's side of a topic: what changed, and who follows it.
 struct ChangeFeed<Key: Hashable & Sendable>: Sendable {
@@ -33,13 +34,16 @@ struct ChangeFeed<Key: Hashable & Sendable>: Sendable {
     ///   - row: what to tell of a key now, at most `FollowMessage.rowBytesMax`; nil for nothing.
     /// - Returns: the messages to send to the follower.
     mutating func answer(
-        _ node: NodeID, run: UInt64, after: UInt64, places: Int = 0, at now: Instant, row: (Key) -> [UInt8]?
+        _ node: NodeID, run: UInt64, after: UInt64, places: Int = 0, isPacked: Bool = false, at now: Instant,
+        row: (Key) -> [UInt8]?
     ) -> [FollowMessage] {
         guard admit(node, places: max(places, Self.followersMax), at: now) else { return [.full(topic)] }
         var from = run == self.run && after <= log.newest ? after : 0
         var answers: [FollowMessage.Changes] = []
         repeat {
-            let next = changes(after: from, row)
+            var next = changes(after: from, isPacked: isPacked, row)
+            // The longest rows fit only without the head of a pack.
+            if isPacked, next.rows.isEmpty { next = changes(after: from, isPacked: false, row) }
             from = next.to
             answers.append(next)
         } while from < log.newest && answers.count < Self.messagesMax
@@ -48,16 +52,19 @@ struct ChangeFeed<Key: Hashable & Sendable>: Sendable {
     }
 
     /// The next changes, as many as fit a message.
-    private func changes(after from: UInt64, _ row: (Key) -> [UInt8]?) -> FollowMessage.Changes {
+    private func changes(after from: UInt64, isPacked: Bool, _ row: (Key) -> [UInt8]?)
+        -> FollowMessage.Changes
+    {
         var changes = FollowMessage.Changes(
-            run: run, from: from, to: from, newest: log.newest, isLast: false, rows: [])
+            run: run, from: from, to: from, newest: log.newest, isLast: false, rows: [], isPacked: isPacked)
+        var pack = Pack()
         var room = Limits.messageBytesMax - FollowMessage.Changes.headBytesMax
         while let (number, key) = log.next(after: changes.to) {
             if let row = row(key) {
                 precondition(row.count <= FollowMessage.rowBytesMax)
                 // Two bytes of length.
-                guard row.count + 2 <= room else { return changes }
-                room -= row.count + 2
+                guard isPacked ? pack.add(row, bytesMax: room) : row.count + 2 <= room else { return changes }
+                if !isPacked { room -= row.count + 2 }
                 changes.rows.append(row)
             }
             changes.to = number

@@ -11,7 +11,8 @@ extension Clusters {
         _ message: HostMessage, of application: ApplicationID, in incarnation: Incarnation, at moment: Moment,
         into effects: inout Effects
     ) {
-        for cluster in message.clusters {
+        for cluster in message.clusters
+        where hostOrder.admits(message, about: cluster.identity, at: moment.now) {
             take(cluster, of: application, in: incarnation, at: moment, into: &effects)
         }
         guard !message.startedAs.isEmpty else { return }
@@ -58,6 +59,7 @@ extension Clusters {
             application: application, shards: cluster.shards, wasProven: wasProven, witness: cluster.witness,
             incarnation: incarnation, bot: isDown ? former?.block?.bot ?? 0 : cluster.bot)
         if cluster.state != .up, former?.block?.witness == .noGate { entry.block?.witness = .noGate }
+        entry.block?.startsWithAdapter = cluster.hasAdapter && !wasProven
         entry.block?.setVersion(of: cluster, after: former?.block, at: moment.wall)
         let isChange = entry != former || !isHere
         if isChange || moment.wall.age(of: entry.lastSeen) > Self.dayMilliseconds {

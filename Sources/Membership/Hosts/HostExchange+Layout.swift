@@ -4,16 +4,17 @@ import Sharding
 // Lists, texts and byte strings begin with their length as a varint. Readers skip what follows the last field.
 
 private enum Bounds {
-    /// 256 processes with 32 shards each, and as many sessions to give back.
-    static let requests = 16_384
+    /// 256 processes with 32 shards each, which beat and ask for turns, and as many sessions to give back.
+    static let requests = 24_576
     static let clusters = 1_024
     static let itemBytes = 2_048
     static let figureBytes = 32_768
     static let textBytes = 256
 }
 
-/// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures, witness 1, version, bot 8 | looks 1 |
-/// started as | greeting 1 | failures: serial 8, identity, cause, exit code, standby 1, version, age varint, output`
+/// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures, witness 1, version, bot 8, adapter 1 | looks 1 |
+/// started as | greeting 1 | failures: serial 8, identity, cause, exit code, standby 1, version, age varint, output |
+/// turns begun: 16 each | run 8 | serial varint`
 extension HostMessage {
     /// No JSON and no form begins with it.
     fileprivate static let format: UInt8 = 1
@@ -30,6 +31,7 @@ extension HostMessage {
             writer.byte(cluster.witness.rawValue)
             writer.text(cluster.version, max: HostedCluster.versionBytesMax)
             writer.word64(cluster.bot)
+            writer.byte(cluster.hasAdapter ? 1 : 0)
         }
         writer.byte(looks ? 1 : 0)
         writer.text(startedAs, max: Bounds.textBytes)
@@ -42,6 +44,9 @@ extension HostMessage {
             writer.varint(failure.ageMilliseconds)
             writer.bytes(Array(failure.output.utf8.suffix(ProgramFailure.outputBytesMax)))
         }
+        writer.list(turnsBegun) { $0.session($1) }
+        writer.word64(run)
+        writer.varint(serial)
         return writer.bytes
     }
 
@@ -57,6 +62,8 @@ extension HostMessage {
         (self.requests, self.clusters, self.looks, startedAs) = (requests, clusters, looks, name)
         isGreeting = reader.flag() == true
         failures = reader.list(max: Bounds.clusters) { ProgramFailure(from: &$0) } ?? []
+        turnsBegun = reader.list(max: Bounds.requests) { $0.session() } ?? []
+        (run, serial) = (reader.word64() ?? 0, reader.varint() ?? 0)
     }
 }
 
@@ -86,6 +93,7 @@ extension HostedCluster {
         self.init(identity: identity, fleet: fleet, shards: shards, state: state, figures: figures)
         witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
         (version, bot) = (reader.text(max: Self.versionBytesMax) ?? "", reader.word64() ?? 0)
+        hasAdapter = reader.flag() == true
     }
 }
 

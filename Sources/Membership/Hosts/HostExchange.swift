@@ -15,10 +15,20 @@ package struct HostMessage: Hashable, Sendable {
     /// Whether its claim only asks for the facts, from which the host takes its name.
     package var isGreeting = false
     package var failures: [ProgramFailure] = []
+    /// The sessions that its programs were just told to identify.
+    package var turnsBegun: [SessionID] = []
+    /// Names the run of `exec`, and counts its messages. They use several connections, and can overtake each other.
+    package var run: UInt64 = 0
+    package var serial: UInt64 = 0
+
+    /// Whether it says more than its requests.
+    package var hasNews: Bool {
+        !clusters.isEmpty || !startedAs.isEmpty || !failures.isEmpty || !turnsBegun.isEmpty
+    }
 
     package init() {}
 
-    /// What the node asks the coordinator; nil for a claim that a voter would not understand.
+    /// What the node asks the coordinator; nil for what a voter would not understand.
     package func shardRequests(of application: ApplicationID, _ facts: HostFacts, offersShortLeases: Bool)
         -> [ShardRequest?]
     {
@@ -33,6 +43,8 @@ package struct HostMessage: Hashable, Sendable {
                 // Both together would not fit a message.
                 if case .saved = report.progress, report.extra.count > 128 { report.extra = [] }
                 return .beat(application, session, report)
+            case .identify(let session, let turn):
+                return facts.grantsClusters ? .identify(application, session, turn) : nil
             case .disconnect(let session): return .disconnect(application, session)
             case .switchOver(let session, let time): return .switchOver(application, session, from: time)
             }
@@ -69,6 +81,8 @@ package struct HostedCluster: Hashable, Sendable {
     package static let versionBytesMax = 64
     /// The id of the bot that its program logs in as; zero if that is unknown.
     package var bot: UInt64 = 0
+    /// Whether its program has said hello.
+    package var hasAdapter = false
 
     package init(identity: String, fleet: String, shards: [Int], state: State, figures: [UInt8] = []) {
         (self.identity, self.fleet, self.shards, self.state, self.figures) = (

@@ -73,7 +73,7 @@ package struct HostFacts: Hashable, Sendable {
                     $0.isRetired || $0.block?.application != id || $0.isUp && $0.block?.wasProven == true
                 }
             }
-        hasAdapter = blocks.contains { $0.wasProven && $0.witness != .noGate }
+        hasAdapter = blocks.contains { $0.wasProven ? $0.witness != .noGate : $0.startsWithAdapter }
         grantsClusters = picture.status.voting.voters.allSatisfy {
             picture.nodeNotices.level(of: $0) ?? .current >= Feature.clusters.level
         }

@@ -8,6 +8,8 @@ package struct ShardBlock: Hashable, Sendable {
     package var shards: [Int]
     /// Whether a program has ever reported that they are connected.
     package var wasProven = false
+    /// Whether its first program, which is still starting, has an adapter.
+    var startsWithAdapter = false
     /// Of its host.
     package var witness = WitnessProof.untested
     /// Of its node, when `exec` last reported it.
@@ -40,7 +42,7 @@ package struct ShardBlock: Hashable, Sendable {
 }
 
 /// `application 8 | shards: count, then each, varint | proven 1 | witness 1 | incarnation 8 | bot 8 | version |
-/// its time varint`
+/// its time varint | adapter 1`
 extension ShardBlock {
     func write(to writer: inout PayloadWriter) {
         writer.word64(application.number)
@@ -51,6 +53,7 @@ extension ShardBlock {
         writer.word64(bot)
         writer.text(version, max: HostedCluster.versionBytesMax)
         writer.varint(versionSince.milliseconds)
+        writer.byte(startsWithAdapter ? 1 : 0)
     }
 
     init?(from reader: inout PayloadReader) {
@@ -65,5 +68,6 @@ extension ShardBlock {
         bot = reader.word64() ?? 0
         version = reader.text(max: HostedCluster.versionBytesMax) ?? ""
         versionSince = WallTime(milliseconds: reader.varint() ?? 0)
+        startsWithAdapter = reader.flag() == true
     }
 }

@@ -99,7 +99,8 @@ extension PoolBoard {
 
     /// Answers a node that follows a pool.
     mutating func answer(
-        _ node: NodeID, _ application: ApplicationID, run: UInt64, after: UInt64, _ shards: Shards,
+        _ node: NodeID, _ application: ApplicationID, run: UInt64, after: UInt64, isPacked: Bool,
+        _ shards: Shards,
         at moment: Moment, into effects: inout Effects
     ) {
         guard shards.isServing(application, at: moment.now), var feed = feeds[application] else {
@@ -107,7 +108,9 @@ extension PoolBoard {
         }
         let table = tables[application] ?? PoolTable()
         let places = Self.rowsMax / max(1, table.shardCount)
-        let answers = feed.answer(node, run: run, after: after, places: places, at: moment.now) { key in
+        let answers = feed.answer(
+            node, run: run, after: after, places: places, isPacked: isPacked, at: moment.now
+        ) { key in
             shards.row(key, of: application, at: moment).map {
                 table.completing($0, at: moment.wall).encoded(at: moment.wall)
             }

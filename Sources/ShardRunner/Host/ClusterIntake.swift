@@ -70,7 +70,7 @@ struct ClusterIntake: Sendable {
             if refusal.status != 503 || refusal.isHostDrained || now - since > ProgramShards.resizePatience {
                 outbox.note(refusal)
             }
-        case .refused, .renewed, .done: break
+        case .refused, .renewed, .done, .inLine: break
         }
         return nil
     }

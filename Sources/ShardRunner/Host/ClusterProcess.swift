@@ -23,6 +23,7 @@ struct ClusterProcess: Sendable {
     /// Whether its program runs, or is about to.
     var takesRoom: Bool { program.runner.outcome == nil }
     private var told: (state: HostedCluster.State, since: Instant, hasFigures: Bool)?
+    private var toldOfAdapter = false
     private var due = (state: Instant.zero, figures: Instant.zero)
     /// Whether its program has run for long, and has reported nothing.
     private(set) var isMute = false
@@ -44,7 +45,12 @@ struct ClusterProcess: Sendable {
         if let told, isUp, now - told.since >= Runner.minute { hasRunWell = true }
         let hasFigures = program.metrics?.figures != nil
         let isChange = told?.state != state || state == .up && told?.hasFigures != hasFigures
-        guard isChange || holdsCluster && now >= min(due.state, due.figures) else { return }
+        // Other hosts start their programs ahead of their turns as soon as they hear of an adapter.
+        let hasAdapter = state == .down && program.runner.held.first?.hasGate == true
+        guard
+            exchange(&toldOfAdapter, with: hasAdapter) != hasAdapter || isChange
+                || holdsCluster && now >= min(due.state, due.figures)
+        else { return }
         if state == .lost, program.runner.held.allSatisfy({ !$0.isLost && $0.witnessedUntil == .zero }) {
             program.carryOut(
                 [
@@ -56,6 +62,7 @@ struct ClusterProcess: Sendable {
         told = (state, told?.state == state ? told?.since ?? now : now, hasFigures)
         due.state = now.nextMultiple(of: HeldShard.beatPeriod)
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
+        cluster.hasAdapter = hasAdapter
         cluster.witness =
             (state == .up || isMute) && program.runner.held.first?.hasGate != true ? .noGate : proof
         (cluster.version, cluster.bot) = (

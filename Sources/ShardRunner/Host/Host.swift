@@ -14,7 +14,7 @@ package struct Host: Sendable {
 
     /// - Parameter run: random at each start.
     package init(_ settings: Settings, run: UInt64) {
-        outbox = HostOutbox(isBatching: settings.limit != nil)
+        outbox = HostOutbox(isBatching: settings.limit != nil, run: run)
         if let limit = settings.limit {
             clusters = HostClusters(
                 settings, limit, run: run)

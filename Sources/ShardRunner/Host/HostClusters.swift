@@ -26,6 +26,7 @@ struct HostClusters: Sendable {
     private var lastID = own
     private var share: HostShare
     private var intake = ClusterIntake()
+    private var line = TurnLine()
     private var restarts: ClusterRestarts
     private var silentStarts = SilentStarts()
     private var failures: FailureReports
@@ -70,7 +71,7 @@ struct HostClusters: Sendable {
                 fallbacks.witness.onDoubled(at: now)
             }
             if let place = place(of: id) { hand(input, to: place, at: now, &outbox) }
-            if case .messages = input, !fallbacks.keeper.isAlone { return }
+            if case .messages = input, !fallbacks.keeper.isAlone, outbox.turns?.isEmpty ?? true { return }
         case .launched(let id, let version, let bot):
             if let place = place(of: id) { processes[place].program.spec = (version, bot) }
             return
@@ -119,6 +120,7 @@ struct HostClusters: Sendable {
             processes[place].program.fleet = fleet
         }
         intake.grantsClusters = facts.grantsClusters
+        if facts.grantsClusters, !fallbacks.keeper.isAlone { outbox.turns = outbox.turns ?? [] }
         hasAdapter = hasAdapter || facts.hasAdapter
         share.take(facts)
         silentStarts.take(facts)
@@ -130,6 +132,7 @@ struct HostClusters: Sendable {
     }
 
     private mutating func take(_ reply: NodeReply, at now: Instant, _ outbox: inout HostOutbox) {
+        guard reply.call.ticket == 0 || line.take(reply, at: now, &outbox) else { return }
         let id = reply.call.id
         share.take(reply.answer, at: now)
 
@@ -157,7 +160,10 @@ struct HostClusters: Sendable {
         while let cluster = intake.gathered(size: settings.runner.shardsMax, at: now) {
             begin(cluster, at: now, &outbox)
         }
-        for reply in fallbacks.advance(at: now, &outbox) {
+        if facts?.grantsClusters != true || fallbacks.keeper.isAlone {
+            for call in outbox.turns.take() ?? [] { outbox.ask(call) }
+        }
+        for reply in line.advance(processes, at: now, &outbox) + fallbacks.advance(at: now, &outbox) {
             if let place = place(of: reply.call.id.process) {
                 hand(.answer(reply.call.id.request, reply.answer), to: place, at: now, &outbox)
             }
@@ -343,6 +349,7 @@ struct HostClusters: Sendable {
         }
         processes[place].program.carryOut(log.actions, at: now, &outbox)
         fallbacks.onExit(of: processes[place].program.id)
+        line.forget(processes[place].program.id)
         if verdict != .goOn { processes[place].program.runner.decide(restartAt: nil) }
         if fallbacks.keeper.isAlone { decide(place) }
         if case .giveUp(let code) = verdict { end(code: code, at: now, &outbox) }

@@ -11,13 +11,18 @@ struct HostOutbox: Sendable {
     var peer: String?
     /// `HostMessage.isGreeting`.
     var greets = false
+    /// New requests for turns, for the `TurnLine`; nil while each has to travel alone.
+    var turns: [NodeCall]?
     private let isBatching: Bool
+    private let run: UInt64
+    private var serial: UInt64 = 0
 
-    init(isBatching: Bool) { self.isBatching = isBatching }
+    init(isBatching: Bool, run: UInt64 = 0) { (self.isBatching, self.run) = (isBatching, run) }
 
     mutating func ask(_ call: NodeCall) {
         var call = call
         call.peer = peer
+        if call.request.isTurn, call.ticket == 0, turns?.append(call) != nil { return }
         guard isBatching, let request = call.hostRequest else { return effects.append(.ask(call)) }
         guard call.request.isClaim else { return pending.add(call, as: request) }
         // In a resize, its answer takes seconds. No beat may wait for that.
@@ -28,13 +33,18 @@ struct HostOutbox: Sendable {
     }
 
     mutating func take() -> [Host.Effect] {
+        serial += 1
+        (pending.message.run, pending.message.serial) = (run, serial)
         // Its own node would notice the silence later, and overwrite the word of the cluster's next host.
         if peer != nil, pending.message.clusters.contains(where: { $0.state == .lost }) {
             var own = NodeExchange()
+            (own.message.run, own.message.serial) = (run, serial)
             own.message.clusters = pending.message.clusters.filter { $0.state == .lost }
             effects.append(.exchange(own))
         }
-        if exchange(&wantsFacts, with: false) || !pending.calls.isEmpty || !pending.message.clusters.isEmpty {
+        if exchange(&wantsFacts, with: false) || !pending.calls.isEmpty || !pending.message.clusters.isEmpty
+            || !pending.message.turnsBegun.isEmpty
+        {
             pending.peer = peer
             effects.append(.exchange(exchange(&pending, with: NodeExchange())))
         }

@@ -37,7 +37,7 @@ package struct HostShare: Sendable {
         case .refused(let refusal)
         where refusal.status == 404 || refusal.status == 503 && !refusal.isHostDrained:
             doubtsSize = true
-        case .refused, .renewed, .done: break
+        case .refused, .renewed, .done, .inLine: break
         }
     }
 

@@ -32,16 +32,27 @@ package struct NodeCall: Sendable {
     /// The address of the node to ask; nil for those that the user has named.
     package var peer: String?
     var madeAt = Instant.zero
+    /// `IdentifyTurn.ticket`.
+    package internal(set) var ticket: UInt64 = 0
 
-    /// nil for a request that needs a route of its own. The answer to an identify can take 45 s.
+    /// nil for a request that needs a route of its own. Without a ticket, the answer to an identify can take 45 s.
     var hostRequest: HostRequest? {
         switch request {
         case .claim(let claim): .claim(claim)
         case .beat(let session, _, _, _): SessionID(session).map { .beat($0, report) }
         case .disconnect(let session): SessionID(session).map { .disconnect($0) }
         case .switchOver(let session, let time): SessionID(session).map { .switchOver($0, from: time) }
-        case .connect, .identify, .turn: nil
+        case .identify(let sessions, let seconds): poll(sessions, IdentifyTurn(span: .seconds(seconds)))
+        case .turn(let session, let isFirst): poll([session], IdentifyTurn(), isFirst: isFirst)
+        case .connect: nil
         }
+    }
+
+    private func poll(_ texts: [String], _ turn: IdentifyTurn, isFirst: Bool = false) -> HostRequest? {
+        var (sessions, turn) = (texts.compactMap { SessionID($0) }[...], turn)
+        guard ticket != 0, let first = sessions.popFirst() else { return nil }
+        (turn.others, turn.isFirst, turn.ticket) = (Array(sessions), isFirst, ticket)
+        return .identify(first, turn)
     }
 }
 
@@ -115,6 +126,13 @@ package struct NodeExchange: Sendable {
 
 extension NodeRequest {
     package var isClaim: Bool { if case .claim = self { true } else { false } }
+
+    var isTurn: Bool {
+        switch self {
+        case .identify, .turn: true
+        default: false
+        }
+    }
 }
 
 extension ShardRefusal {
@@ -149,6 +167,8 @@ extension NodeAnswer {
                 until: sentAt + promise, isAskedToLeave: mustLeave, restShare: share.map { Double($0) / 100 },
                 order: order)
         case .done, .permit, .resize: self = .done
+        case .inLine(let milliseconds):
+            self = .inLine(until: sentAt + .milliseconds(Int(UInt32(clamping: milliseconds))))
         case .unavailable(let seconds):
             self = .refused(
                 ShardRefusal(

@@ -4,6 +4,7 @@ package import GossipCore
 package enum HostRequest: Hashable, Sendable {
     case claim(ClusterClaim)
     case beat(SessionID, SessionReport)
+    case identify(SessionID, IdentifyTurn)
     case disconnect(SessionID)
     case switchOver(SessionID, from: UInt64)
 
@@ -12,6 +13,7 @@ package enum HostRequest: Hashable, Sendable {
             switch self {
             case .claim(let claim): .claim(SessionID(high: 0, low: 0), claim)
             case .beat(let session, let report): .beat(session, report)
+            case .identify(let session, let turn): .identify(session, age: 0, turn)
             case .disconnect(let session): .end(session)
             case .switchOver(let session, let time): .switchOver(session, from: time)
             }
@@ -25,6 +27,7 @@ package enum HostRequest: Hashable, Sendable {
         switch ShardQuestion(from: &reader) {
         case .claim(_, let claim): self = .claim(claim)
         case .beat(let session, let report): self = .beat(session, report)
+        case .identify(let session, _, let turn) where turn.isPolled: self = .identify(session, turn)
         case .end(let session, _): self = .disconnect(session)
         case .switchOver(let session, let time) where time > 0: self = .switchOver(session, from: time)
         default: return nil
@@ -41,6 +44,7 @@ extension ShardAnswer {
             case .renewed(let promise, let order, let share):
                 .renewed(promise: UInt64(promise.nanoseconds / 1_000_000), order, restShare: share)
             case .done: .ended
+            case .inLine(let milliseconds): .turn(milliseconds)
             case .notFound: .notFound
             case .noShards: .noShards
             case .unavailable(let seconds): .later(UInt64(seconds) * 1_000)
@@ -58,6 +62,7 @@ extension ShardAnswer {
         case .renewed(let promise, let order, let share):
             self = .renewed(promise: .milliseconds(Int(UInt32(clamping: promise))), order, restShare: share)
         case .ended: self = .done
+        case .turn(let milliseconds): self = .inLine(milliseconds: milliseconds)
         case .notFound: self = .notFound
         case .noShards: self = .noShards
         case .later(let milliseconds): self = BotRequests.later(milliseconds)

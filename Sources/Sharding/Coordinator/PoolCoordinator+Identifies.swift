@@ -5,6 +5,8 @@ extension PoolCoordinator {
     mutating func identify(
         _ session: SessionID, _ turn: IdentifyTurn, age: UInt64, for asker: Asker, at now: Instant
     ) -> CoordinatorAnswer? {
+        var asker = asker
+        asker.ticket = turn.ticket
         if standbys[session] != nil { return identifyStandby(session, turn, age: age, for: asker, at: now) }
         let sessions = [session] + turn.others
         guard Set(sessions).count == sessions.count else { return .notFound }
@@ -21,14 +23,14 @@ extension PoolCoordinator {
             pacer.replaceTurn(
                 of: session, in: session.shard % size.buckets, by: turn.span, for: asker, at: now)
         {
-            leases.update(session.shard) { $0.permitted = BotRequests.key(of: asker.number) }
+            leases.update(session.shard) { $0.permitted = asker.request }
             leases.update(session.shard) { $0.health.onWait(until: now + turn.span) }
             // They ask for turns of their own, and would count twice.
             for other in companions { supervisor.backoff.onUnusedTurn(of: other.shard) }
             return .permit
         }
         let bot = leases[session.shard]?.bot ?? BotPlace(node: asker.node, instance: 0)
-        let isPermitLost = leases[session.shard]?.permitted == BotRequests.key(of: asker.number)
+        let isPermitLost = leases[session.shard]?.permitted == asker.request
         if !isPermitLost, !pacer.hasTurn(session, in: session.shard % size.buckets, at: now),
             let delay = supervisor.backoff.delay(of: session.shard, for: bot, at: now)
         {
@@ -47,6 +49,9 @@ extension PoolCoordinator {
             since: Self.time(age, before: now), askedAt: now, rank: rank, others: turn.others)
         switch pacer.ask(waiting, at: now) {
         case .permit: return .permit
+        case .begun:
+            onTurn(of: waiting, at: now)
+            return .permit
         case .wait(let span):
             for session in sessions { leases.update(session.shard) { $0.turnAt = now + span } }
             return wait(span, sessions, isSlowed: false, at: now)
@@ -68,6 +73,9 @@ extension PoolCoordinator {
             since: Self.time(age, before: now), askedAt: now, rank: IdentifyPacer.Rank(isPreparing: true))
         switch pacer.ask(waiting, at: now) {
         case .permit: return .permit
+        case .begun:
+            onTurn(of: waiting, at: now)
+            return .permit
         case .wait(let span):
             standbys.onWaitForTurn(at: now)
             return .turn(UInt64(max(span.nanoseconds / 1_000_000, 1)))
@@ -83,6 +91,20 @@ extension PoolCoordinator {
             changed.insert(session.shard)
         }
         return .turn(UInt64(max(span.nanoseconds / 1_000_000, 1)))
+    }
+
+    /// Counts the identifies of a turn that has begun, unless it only replaces one whose permit was lost.
+    mutating func onTurn(of waiting: IdentifyPacer.Waiting, at now: Instant) {
+        let (request, standby) = (waiting.request.key, standbys[waiting.session])
+        let former = standby == nil ? leases[waiting.session.shard]?.permitted : standby?.permitted
+        if waiting.asker.isPolling, former == request { pacer.refund(waiting.shards) }
+        guard standby == nil else { return standbys.onPermit(for: waiting.session.shard, request: request) }
+        for session in [waiting.session] + waiting.others where leases[session.shard]?.permitted != request {
+            leases.update(session.shard) { $0.permitted = request }
+            // A turn for several shards lasts for minutes, and is usually cut short.
+            countIdentify(
+                of: session.shard, at: now + waiting.span, pausingFrom: waiting.others.isEmpty ? nil : now)
+        }
     }
 
     mutating func countIdentify(of shard: Int, at turn: Instant, pausingFrom start: Instant? = nil) {

@@ -8,6 +8,12 @@ struct Asker: Hashable, Sendable {
     var relay: NodeID?
     /// Of the question.
     var number: UInt64
+    /// `IdentifyTurn.ticket`.
+    var ticket: UInt64 = 0
+
+    var isPolling: Bool { ticket != 0 }
+    /// The same for all repetitions of its question.
+    var request: UInt64 { isPolling ? ~ticket : BotRequests.key(of: number) }
 }
 
 /// Serves one pool for one term: grants shards, renews leases, and says whose turn it is to identify. It is
@@ -177,19 +183,7 @@ struct PoolCoordinator: Sendable {
         }
         for waiting in pacer.due(at: now) {
             replies.append((waiting.asker, .permit))
-            let request = waiting.request.key
-            if standbys[waiting.session] != nil {
-                standbys.onPermit(for: waiting.session.shard, request: request)
-                continue
-            }
-            for session in [waiting.session] + waiting.others
-            where leases[session.shard]?.permitted != request {
-                leases.update(session.shard) { $0.permitted = request }
-                // A turn for several shards lasts for minutes, and is usually cut short.
-                countIdentify(
-                    of: session.shard, at: now + waiting.span, pausingFrom: waiting.others.isEmpty ? nil : now
-                )
-            }
+            onTurn(of: waiting, at: now)
         }
         if supervisor.isDue(at: now) {
             standbys.review(&leases, resize, at: now)

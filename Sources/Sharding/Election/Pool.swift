@@ -14,6 +14,8 @@ struct Pool: Sendable {
     /// Whether another mesh gives out the shards (docs/voting.md, Quarrels). The coordinator then stays, so that no
     /// voter takes over that does not know it yet, but it does not act.
     var isYielding = false
+    /// Whether questions have left work for `advance`. It is done once for all that arrive together.
+    private(set) var isBehind = false
     var conditions = PoolConditions() {
         didSet { election.adapt(to: conditions, terms) }
     }
@@ -121,8 +123,7 @@ struct Pool: Sendable {
             answer = coordinator?.switchOver(session, from: time, at: now)
         }
         if let answer { outbox.replies.append((asker, answer)) }
-        if case .beat = question { return true }
-        advance(at: now, into: &outbox)
+        if !question.isPeriodic { isBehind = true }
         return true
     }
 
@@ -181,7 +182,8 @@ struct Pool: Sendable {
     }
 
     /// Renews the term, answers what can be answered now, and changes slots.
-    private mutating func advance(at now: Instant, into outbox: inout Outbox) {
+    mutating func advance(at now: Instant, into outbox: inout Outbox) {
+        isBehind = false
         guard var coordinator = coordinator.take() else { return }
         coordinator.conditions = conditions
         if mayAct(at: now) { coordinator.advance(at: now, into: &outbox.replies) }

@@ -52,14 +52,14 @@ package enum ShardRegisters {
 }
 
 extension PayloadWriter {
-    mutating func session(_ session: SessionID) {
+    package mutating func session(_ session: SessionID) {
         word64(session.high)
         word64(session.low)
     }
 }
 
 extension PayloadReader {
-    mutating func session() -> SessionID? {
+    package mutating func session() -> SessionID? {
         guard let high = word64(), let low = word64() else { return nil }
         return SessionID(high: high, low: low)
     }

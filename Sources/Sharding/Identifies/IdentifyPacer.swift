@@ -1,4 +1,4 @@
-import GossipCore
+package import GossipCore
 
 /// Paces the identifies of one pool: one bot in 5 s in each bucket, and no more in a day than Discord allows
 /// (docs/identifies.md). A bot is told its turn only when the pool's register covers it. So a new
@@ -8,10 +8,12 @@ package struct IdentifyPacer: Sendable {
     static let window = Instant.Span.milliseconds(5_250)
     /// A bot without a hook sleeps until its turn begins, and identifies within this.
     static let sleeperWindow = Instant.Span.seconds(3)
-    /// A node passes a permit, or a shard with its turn, on to the bot only within this after it asked.
-    static let delivery = Instant.Span.seconds(1)
+    /// A node or a host passes a permit, or a shard with its turn, on to the bot only within this after it asked.
+    package static let delivery = Instant.Span.seconds(1)
     /// A node repeats its question twice a second. After a longer silence it may take no permit any more.
     private static let silence = Instant.Span.milliseconds(700)
+    /// A host whose turn is due, and still held up, asks again after this.
+    private static let pollPause = Instant.Span.milliseconds(200)
     /// Turns further ahead are not promised.
     static let horizon = Instant.Span.seconds(45)
     /// A renewal of the register covers the turns that were promised, the next permit, and this much more. So a
@@ -68,7 +70,7 @@ package struct IdentifyPacer: Sendable {
         /// When its node last repeated the question.
         var askedAt: Instant
         var rank = Rank()
-        var request: (node: NodeID, key: UInt64) { (asker.node, BotRequests.key(of: asker.number)) }
+        var request: (node: NodeID, key: UInt64) { (asker.node, asker.request) }
         /// The sessions of its other shards.
         var others: [SessionID] = []
     }
@@ -170,7 +172,10 @@ package struct IdentifyPacer: Sendable {
     // MARK: Permits
 
     enum Reply {
+        /// For a turn that it had already.
         case permit
+        /// For a new turn of a host, which gets none from `due`.
+        case begun
         /// How long the turn is away.
         case wait(Instant.Span)
         /// The bot has asked at another node since.
@@ -193,24 +198,31 @@ package struct IdentifyPacer: Sendable {
         if let available, available < waiting.shards { return .wait(.seconds(60)) }
         var wait = Instant.Span.zero
         for bucket in waiting.buckets {
-            let queue = queues[bucket] ?? []
-            let known = queue.firstIndex { $0.session == waiting.session }
-            let place = known ?? queue.firstIndex { $0.rank > waiting.rank } ?? queue.count
-            let former = place..<(known == nil ? place : place + 1)
-            // All queues must keep one order, or processes with several shards could wait for each other.
-            var waiting = waiting
-            if let known { waiting.rank = queue[known].rank }
-            // This request is older than the known one: the bot gave it up and asked at another node.
-            if let known = queue[former].first, known.asker.node != waiting.asker.node,
-                known.since > waiting.since
-            {
+            guard let ahead = Self.enter(waiting, in: &queues[bucket, default: []]) else {
                 return .superseded
             }
-            let ahead = queue[..<place].reduce(.zero) { $0 + $1.span + Self.window }
             wait = max(wait, opening(of: bucket, at: now) - now + ahead)
-            queues[bucket, default: []].replaceSubrange(former, with: [waiting])
         }
-        return .wait(wait)
+        guard waiting.asker.isPolling, wait == .zero else { return .wait(wait) }
+        let first = waiting.buckets.first.flatMap { queues[$0]?.first } ?? waiting
+        return begin(first, lowest: lowestRank, at: now) ? .begun : .wait(Self.pollPause)
+    }
+
+    /// - Returns: how long the turns before it take; nil if the bot has given this request up, and asked at another node.
+    private static func enter(_ waiting: Waiting, in queue: inout [Waiting]) -> Instant.Span? {
+        let known = queue.indices.first { queue[$0].session == waiting.session }
+        let place = known ?? queue.indices.first { queue[$0].rank > waiting.rank } ?? queue.count
+        if known == nil {
+            queue.insert(waiting, at: place)
+        } else if queue[place].asker.node != waiting.asker.node, queue[place].since > waiting.since {
+            return nil
+        } else {
+            // All queues must keep one order, or processes with several shards could wait for each other.
+            let rank = queue[place].rank
+            queue[place] = waiting
+            queue[place].rank = rank
+        }
+        return (0..<place).reduce(.zero) { $0 + queue[$1].span + window }
     }
 
     /// The other sessions of the process that has the last turn of a bucket.
@@ -232,7 +244,7 @@ package struct IdentifyPacer: Sendable {
         }
         queues[bucket]?.removeAll { $0.session == session }
         permits? += long.others.count
-        let request = (asker.node, BotRequests.key(of: asker.number))
+        let request = (asker.node, asker.request)
         add(
             Turn(session: session, begin: now, end: end, permitted: span, request: request), to: bucket,
             at: now)
@@ -245,8 +257,8 @@ package struct IdentifyPacer: Sendable {
         let end = now + Self.delivery + waiting.span
         let isOpen = waiting.buckets.allSatisfy { bucket in
             guard let turn = turns[bucket]?.last, let request = turn.request else { return false }
-            return turn.session == waiting.session && request == waiting.request && now < turn.end
-                && now - turn.begin < Self.window
+            return turn.session == waiting.session && request == waiting.request
+                && (now < turn.end || waiting.asker.isPolling) && now - turn.begin < Self.window
         }
         guard isOpen, isCovered(end) else { return false }
         for bucket in waiting.buckets {
@@ -259,7 +271,7 @@ package struct IdentifyPacer: Sendable {
     /// shards is not overtaken for ever.
     mutating func due(at now: Instant) -> [Waiting] {
         var permitted: [Waiting] = []
-        let lowest = queues.values.compactMap { $0.first?.rank }.min() ?? Rank()
+        let lowest = lowestRank
         for bucket in queues.keys.sorted() {
             // A node repeats the question for as long as its bot waits.
             queues[bucket]?.removeAll { now - $0.askedAt > .seconds(2) }
@@ -267,23 +279,33 @@ package struct IdentifyPacer: Sendable {
                 queues[bucket] = nil
                 continue
             }
-            let end = now + Self.delivery + first.span
-            guard now - first.askedAt <= Self.silence, permits ?? .max >= first.shards, isCovered(end),
-                opening(for: first, at: now) <= now, !first.rank.isLaterRound(than: lowest),
-                first.buckets.allSatisfy({ queues[$0]?.first?.session == first.session })
-            else { continue }
-            let turn = Turn(
-                session: first.session, begin: now, end: end, permitted: first.span, request: first.request,
-                others: first.others)
-            for bucket in first.buckets {
-                queues[bucket]?.removeFirst()
-                add(turn, to: bucket, at: now)
-            }
-            spend(first.shards, by: end, at: now)
-            permitted.append(first)
+            if !first.asker.isPolling, begin(first, lowest: lowest, at: now) { permitted.append(first) }
         }
         return permitted
     }
+
+    private var lowestRank: Rank { queues.values.compactMap { $0.first?.rank }.min() ?? Rank() }
+
+    /// - Returns: whether the turn of this process has come, and has begun.
+    private mutating func begin(_ first: Waiting, lowest: Rank, at now: Instant) -> Bool {
+        let end = now + Self.delivery + first.span
+        guard now - first.askedAt <= Self.silence, permits ?? .max >= first.shards, isCovered(end),
+            opening(for: first, at: now) <= now, !first.rank.isLaterRound(than: lowest),
+            first.buckets.allSatisfy({ queues[$0]?.first?.session == first.session })
+        else { return false }
+        let turn = Turn(
+            session: first.session, begin: now, end: end, permitted: first.span, request: first.request,
+            others: first.others)
+        for bucket in first.buckets {
+            queues[bucket]?.removeFirst()
+            add(turn, to: bucket, at: now)
+        }
+        spend(first.shards, by: end, at: now)
+        return true
+    }
+
+    /// A permit came too late to be used. A slow coordinator must not use up the day in this way.
+    mutating func refund(_ count: Int) { permits? += count }
 
     /// The process has its permit, so the next turn may begin sooner.
     mutating func delivered(_ session: SessionID, at now: Instant) {
@@ -299,7 +321,9 @@ package struct IdentifyPacer: Sendable {
 
     /// When `due` may have a permit to give.
     func nextDeadline(at now: Instant) -> Instant? {
-        queues.values.lazy.compactMap { $0.first }.map { opening(for: $0, at: now) }.min()
+        queues.values.lazy.compactMap { $0.first }.filter { !$0.asker.isPolling }.map {
+            opening(for: $0, at: now)
+        }.min()
     }
 
     /// When a waiting process can begin if it is the next one.

@@ -1,5 +1,4 @@
 import GossipCore
-import OrderedCollections
 
 /// The open requests of this node's bots. Each one is a question to the coordinator of its pool, and is
 /// repeated until the answer comes. A node keeps nothing else about sessions, except with
@@ -30,7 +29,9 @@ struct BotRequests: Sendable {
     }
 
     private let own: NodeID
-    private var requests: OrderedDictionary<UInt64, Request> = [:]
+    private var requests: [UInt64: Request] = [:]
+    /// The pool whose questions were held back until the last answer.
+    private var resumed: ApplicationID?
     private var lastKey: UInt64
     private var voters: [NodeID] = []
     /// nil unless this node renews leases itself when no coordinator answers.
@@ -61,6 +62,9 @@ struct BotRequests: Sendable {
         lastKey = boot & 0xFFFF_FFFF
     }
 
+    /// Each shard may have a holder and a standby, which both beat and ask for a turn.
+    var isFull: Bool { requests.count >= 4 * PoolSize.shardsMax }
+
     mutating func know(voters: [NodeID]) { self.voters = voters }
 
     mutating func know(_ coordinator: NodeID, of application: ApplicationID) {
@@ -81,7 +85,7 @@ struct BotRequests: Sendable {
     /// - Returns: the request that ended.
     mutating func giveUpIdentify(of session: SessionID) -> RequestID? {
         let former = requests.first { _, request in
-            if case .identify(session, _, _) = request.question { true } else { false }
+            if case .identify(session, _, let turn) = request.question { !turn.isPolled } else { false }
         }
         guard let former else { return nil }
         requests[former.key] = nil
@@ -109,10 +113,10 @@ struct BotRequests: Sendable {
     /// Lets a connect go on where a parked one of an equal bot stands. It gets a new number, so that only later answers count.
     private mutating func unpark(_ question: ShardQuestion, of application: ApplicationID) -> ShardQuestion? {
         guard question.wish != nil else { return nil }
-        let parked = requests.values.firstIndex {
-            $0.isParked && $0.application == application && $0.question.isFromSameBot(as: question)
-        }
-        return parked.map { requests.remove(at: $0).value.question }
+        let parked = requests.lazy.filter {
+            $1.isParked && $1.application == application && $1.question.isFromSameBot(as: question)
+        }.map(\.key).min()
+        return parked.flatMap { requests.removeValue(forKey: $0)?.question }
     }
 
     private mutating func message(_ key: UInt64, to chosen: NodeID? = nil, at now: Instant) -> Message? {
@@ -126,6 +130,7 @@ struct BotRequests: Sendable {
         self[route: request.application].onQuestion(at: now)
         requests[key]?.asked.insert(target)
         requests[key]?.isHeldBack = isHeldBack
+        if isHeldBack, !self[route: request.application].takeCheck(of: target, at: now) { return nil }
         let key = isHeldBack ? key | Self.checkBit : key
         var question = isHeldBack ? .beat(SessionID(high: 0, low: 0), SessionReport()) : request.question
         if case .identify(let session, _, let turn) = question {
@@ -152,11 +157,12 @@ struct BotRequests: Sendable {
         let key = Self.key(of: number) & ~Self.checkBit
         guard let request = requests[key], request.asked.contains(sender) else { return (nil, nil) }
         let voters = voters
+        if self[route: request.application].isUnanswered(at: now) { resumed = request.application }
         self[route: request.application].onAnswer(from: sender, voters, at: now)
-        guard key == Self.key(of: number) else {
-            guard request.isHeldBack else { return (nil, nil) }
-            requests[key]?.repeats(at: now)
-            return (nil, message(key, to: sender, at: now))
+        guard key == Self.key(of: number) else { return (nil, nil) }
+        if request.question.isPeriodic {
+            let askedAt = request.time(of: number % (1 << Self.repetitionBits)) ?? request.since
+            self[route: request.application].answerTime = now - askedAt
         }
         let verdict: ShardAnswer
         var message: Message?
@@ -179,6 +185,10 @@ struct BotRequests: Sendable {
         case .notFound: verdict = .notFound
         case .noShards: verdict = .noShards
         case .later(let milliseconds): verdict = Self.later(milliseconds)
+        case .turn(let milliseconds) where request.question.isPeriodic:
+            verdict = .inLine(milliseconds: milliseconds)
+        // The host knows best whether it is in time, and confirms it itself.
+        case .permit where request.question.isPeriodic: verdict = .done
         case .turn(let milliseconds):
             if request.question.wish != nil { requests[key]?.isBeingGranted = true }
             // Let the bot wait, unless its turn is further away than it would wait.
@@ -204,6 +214,16 @@ struct BotRequests: Sendable {
         }
         remember(verdict, to: request.question, at: now)
         return (request.id.map { ($0, verdict) }, message)
+    }
+
+    /// Call it after `answered`.
+    /// - Returns: the questions that were held back until this node answered.
+    mutating func resume(through node: NodeID, at now: Instant) -> [Message] {
+        guard let application = resumed.take() else { return [] }
+        return requests.filter { $1.isHeldBack && $1.application == application }.keys.sorted().compactMap {
+            requests[$0]?.repeats(at: now)
+            return message($0, to: node, at: now)
+        }
     }
 
     private mutating func remember(_ answer: ShardAnswer, to question: ShardQuestion, at now: Instant) {
@@ -246,11 +266,11 @@ struct BotRequests: Sendable {
     /// - Returns: the questions to send, and what to tell those bots.
     mutating func wake(at now: Instant) -> (messages: [Message], replies: [Reply]) {
         var (messages, replies): ([Message], [Reply]) = ([], [])
-        for key in Array(requests.keys) {
+        for key in requests.keys.sorted() {
             guard let request = requests[key], let askedAt = request.askedAt.last else { continue }
             let patience =
                 switch request.question {
-                case .identify: Self.identifyPatience
+                case .identify(_, _, let turn) where !turn.isPolled: Self.identifyPatience
                 case .giveBack: Self.returnPatience
                 case _ where request.isEnd && request.id == nil: Self.returnPatience
                 default: request.isParked ? Self.parkingPatience : Self.patience
@@ -270,6 +290,7 @@ struct BotRequests: Sendable {
                 if let message = message(key, at: now) { messages.append(message) }
             }
         }
+        for application in routes.keys where !messages.isEmpty { routes[application]?.onRepetitions() }
         return (messages, replies)
     }
 
@@ -280,6 +301,9 @@ struct BotRequests: Sendable {
 
     /// When hundreds of bots start, repeating their connects would keep the voters from answering them.
     private func period(of request: Request) -> Instant.Span {
+        if request.question.isPeriodic, !request.isHeldBack {
+            return max(Self.repetitionPeriod, routes[request.application]?.backOff ?? .zero)
+        }
         guard isBusy, request.question.wish != nil else { return Self.repetitionPeriod }
         return Self.repetitionPeriod * 3
     }

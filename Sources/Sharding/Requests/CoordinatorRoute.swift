@@ -12,12 +12,32 @@ struct CoordinatorRoute: Sendable {
     private var unansweredSince: Instant?
     /// Whether bots here have or want short leases.
     var hasShortLeases = false
+    /// When each node may get the next check. One check stands for all questions that are held back.
+    private var checksDue: [NodeID: Instant] = [:]
+    /// How long the last answer to a beat took.
+    var answerTime = Instant.Span.zero
+    private var random: SeededGenerator
+    /// From 0 to 99. It changes with each round of repetitions, so that those of one round stay together.
+    private var jitter = 0
 
     /// After this time the direct way is tried again.
     private static let detourSpan = Instant.Span.seconds(10)
 
     /// - Parameter turn: differs from node to node, which spreads the relays.
-    init(turn: UInt64) { self.turn = turn }
+    init(turn: UInt64) { (self.turn, random) = (turn, SeededGenerator(seed: turn)) }
+
+    /// The least time before a beat is repeated. Copies would only add to the load of a coordinator that answers slowly.
+    var backOff: Instant.Span { min(answerTime, .seconds(1)) * (150 + jitter) / 100 }
+
+    mutating func onRepetitions() { jitter = Int(random.next() % 100) }
+
+    /// Checks slow down once a change of coordinator would be over, to one in two seconds for each voter.
+    mutating func takeCheck(of node: NodeID, at now: Instant) -> Bool {
+        guard now >= checksDue[node] ?? .zero else { return false }
+        let pause = min(max((now - (unansweredSince ?? now)) / 25, .milliseconds(400)), .seconds(2))
+        checksDue[node] = now + pause * (100 + jitter) / 200
+        return true
+    }
 
     mutating func know(_ node: NodeID) {
         if node != coordinator { (coordinator, detour) = (node, nil) }
@@ -43,7 +63,7 @@ struct CoordinatorRoute: Sendable {
     mutating func onQuestion(at now: Instant) { unansweredSince = unansweredSince ?? now }
 
     mutating func onAnswer(from sender: NodeID, _ voters: [NodeID], at now: Instant) {
-        unansweredSince = nil
+        (unansweredSince, checksDue) = (nil, [:])
         guard sender != coordinator else { return detour = nil }
         if relay(at: now) != sender { detour = (sender, now) }
         if let place = voters.filter({ $0 != coordinator }).firstIndex(of: sender) { turn = UInt64(place) }

@@ -20,6 +20,8 @@ package enum ShardAnswer: Hashable, Sendable {
     case noShards
     /// 200 to `/identify`: identify within so many seconds.
     case permit(seconds: Double)
+    /// To a host: the turn to identify is so far away.
+    case inLine(milliseconds: UInt64)
     /// To an operator who wants another number of shards.
     case resize(ResizeReply)
 }

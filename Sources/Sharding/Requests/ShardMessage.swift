@@ -68,6 +68,15 @@ package enum ShardQuestion: Hashable, Sendable {
         }
     }
 
+    /// Whether it is answered on the spot, and its bot asks again in any case.
+    var isPeriodic: Bool {
+        switch self {
+        case .beat: true
+        case .identify(_, _, let turn): turn.isPolled
+        default: false
+        }
+    }
+
     /// Whether both are connects of equal bots, or claims of one host.
     func isFromSameBot(as other: ShardQuestion) -> Bool {
         switch (self, other) {
@@ -248,7 +257,8 @@ extension ShardQuestion {
             writer.varint(UInt64(turn.span.nanoseconds / 1_000_000))
             writer.byte(UInt8(turn.others.count))
             for other in turn.others { writer.session(other) }
-            if turn.isFirst { writer.byte(1) }
+            if turn.isFirst || turn.isPolled { writer.byte(turn.isFirst ? 1 : 0) }
+            if turn.isPolled { writer.varint(turn.ticket) }
         case .resize(let shards, let mode):
             writer.byte(6)
             writer.varint(shards)
@@ -330,6 +340,7 @@ extension ShardQuestion {
             }
             guard turn.span <= turn.spanMax else { return nil }
             turn.isFirst = reader.byte() == 1
+            turn.ticket = reader.varint() ?? 0
             self = .identify(session, age: age, turn)
         case 5: self = .giveBack(session)
         case 9:

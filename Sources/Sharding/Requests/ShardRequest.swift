@@ -59,6 +59,11 @@ package struct IdentifyTurn: Hashable, Sendable {
     package var span: Instant.Span
     /// Whether the process has not used the longer turn that `exec` took for it, and wants this one in its place.
     package var isFirst = false
+    /// Zero if the request stays open until the turn has come. A host is answered at once instead, and asks again under the same
+    /// ticket until it could use a permit. That needs `Feature.clusters` at all voters.
+    package var ticket: UInt64 = 0
+
+    var isPolled: Bool { ticket != 0 }
     package var spanMax: Instant.Span { Self.spanMaxPerShard * (1 + others.count) }
 
     package init(others: [SessionID] = [], span: Instant.Span = .milliseconds(500)) {

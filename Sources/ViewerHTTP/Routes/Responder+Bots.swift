@@ -207,7 +207,7 @@ extension Responder {
         case .permit(let seconds): permit(seconds)
         case .noShards: .detail("No Shards Available", .unauthorized)
         // Operators and hosts have answers of their own.
-        case .notFound, .resize, .claimed: notFound
+        case .notFound, .resize, .claimed, .inLine: notFound
         case .unavailable(let seconds):
             .detail(
                 unavailableDetail(for: route), .serviceUnavailable,

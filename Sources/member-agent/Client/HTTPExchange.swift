@@ -41,7 +41,7 @@ extension HTTPClient {
         var configuration = Configuration(tls: tls?.configuration, connectTimeout: .seconds(3))
         // A node closes them after 75 s.
         configuration.connectionPool.idleTimeout = .seconds(20)
-        // Each shard may wait for its turn on a connection, and no beat may queue behind those.
+        // Beside an earlier release, each shard waits for its turn on a connection, and no beat may queue behind those.
         configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 8_192
         let client = HTTPClient(
             eventLoopGroup: MultiThreadedEventLoopGroup.singleton.next(), configuration: configuration)

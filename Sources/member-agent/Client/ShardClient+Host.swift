@@ -67,7 +67,9 @@ extension ShardClient: NodeLink {
             for call in exchange.calls { group.addTask { await ask(call) } }
             return await group.reduce(into: []) { $0.append($1) }
         }
-        guard exchange.calls.allSatisfy(\.request.isClaim) else { return .replies(replies, nil) }
+        guard
+            exchange.calls.allSatisfy(\.request.isClaim) || exchange.calls.contains(where: { $0.ticket != 0 })
+        else { return .replies(replies, nil) }
         // Without a snapshot, nothing is registered.
         let facts = await place(
             Array(#"{"identity":"exec"}"#.utf8), query: exchange.message.looks ? "look=yes" : "")

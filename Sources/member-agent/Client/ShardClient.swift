@@ -68,7 +68,9 @@ struct ShardClient: Sendable {
                 let (grant, lifelines) = try await connect(
                     place, hasFailed: hasFailed, canStandBy: canStandBy)
                 return (.granted(grant), lifelines)
-            case .claim: throw ShardRefusal(status: 503, text: "it grants no clusters")
+            case .claim,
+                .identify where call.ticket != 0, .turn where call.ticket != 0:
+                throw ShardRefusal(status: 503, text: "it grants no clusters")
             case .beat(let session, let health, let limit, let gate):
                 return try await beat(
                     session, health: health, gate: gate, figures: call.report, within: limit)

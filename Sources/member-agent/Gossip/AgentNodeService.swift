@@ -2,6 +2,7 @@ import GossipCore
 import GossipRuntime
 import Membership
 import Operations
+import Sharding
 import ViewerHTTP
 
 /// Connects the HTTP routes with the gossip loop: requests go through the mailbox, reads take the newest picture.
@@ -27,6 +28,14 @@ struct AgentNodeService: NodeService {
                 picture.status.voting.voters.contains(picture.status.own.id), Clocks.monotonic() < deadline
             else { return answer }
             do { try await Task.sleep(for: .milliseconds(100)) } catch { return answer }
+        }
+    }
+
+    func shards(_ requests: [ShardRequest]) async -> [ShardAnswer] {
+        await withCheckedContinuation { reply in
+            if requests.isEmpty || !gossip.mailbox.post(.shards(requests, reply)) {
+                reply.resume(returning: [])
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 import GossipCore
 import GossipRuntime
 import Membership
+import Sharding
 
 /// Where the answer goes; nil if the node stops before there is one.
 typealias Reply = CheckedContinuation<Answer?, Never>
@@ -10,6 +11,7 @@ enum Letter: DriverLetter, @unchecked Sendable {
     case input(RosterInput)
     /// Without a reply, nobody waits for the answer.
     case request(RosterRequest, Reply?)
+    case shards([ShardRequest], HostAnswers.Reply)
     case persisted([PersistToken])
     case advertise(Address)
 
@@ -23,6 +25,7 @@ enum Letter: DriverLetter, @unchecked Sendable {
 
     func cancel() {
         if case .request(_, let reply) = self { reply?.resume(returning: nil) }
+        if case .shards(_, let reply) = self { reply.resume(returning: []) }
     }
 }
 

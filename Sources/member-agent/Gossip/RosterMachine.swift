@@ -29,6 +29,7 @@ final class RosterMachine: StateMachine {
     private var outbox = RosterOutbox()
     /// Those that the roster has not answered yet. Only a heartbeat has a cluster.
     private var requests: [RequestID: (reply: Reply?, cluster: ClusterIdentity?)] = [:]
+    private var hostRequests: [RequestID: (answers: HostAnswers, place: Int)] = [:]
     private var lastRequest: UInt64 = 0
     /// Answers that wait for the next picture, so that a client that then reads the view sees its own change.
     private var answersAwaitingPicture: [() -> Void] = []
@@ -108,6 +109,18 @@ final class RosterMachine: StateMachine {
                 if case .heartbeat(_, let beat) = input { ClusterIdentity(beat.identity) } else { nil }
             requests[id] = (reply, cluster)
             handle(input)
+        case .shards(let all, let reply):
+            let (answers, wall) = (HostAnswers(count: all.count, reply), Clocks.wall())
+            let numbered: [ShardInput.Request] = all.enumerated().map { place, request in
+                lastRequest += 1
+                hostRequests[RequestID(lastRequest)] = (answers, place)
+                let random =
+                    if case .beat = request { [UInt8]() } else {
+                        SecureRandom.bytes(SessionID.randomByteCount)
+                    }
+                return (RequestID(lastRequest), request, SessionID(wall, random: random))
+            }
+            handle(.shards(numbered))
         case .persisted(let tokens):
             for token in tokens { handle(.gossip(.persisted(token))) }
         case .advertise(let gossip):
@@ -155,6 +168,10 @@ final class RosterMachine: StateMachine {
     }
 
     private func deliver(_ answer: Answer, to request: RequestID) {
+        if case .shard(let answer) = answer, let (answers, place) = hostRequests.removeValue(forKey: request)
+        {
+            return answers.take(answer, at: place)
+        }
         guard let (reply, cluster) = requests.removeValue(forKey: request) else { return }
         if let cluster {
             // If leases are required, the roster must check each heartbeat.
@@ -176,6 +193,7 @@ final class RosterMachine: StateMachine {
     private func cancelOpenRequests() {
         for request in requests.values { request.reply?.resume(returning: nil) }
         requests.removeAll()
+        for (answers, place) in exchange(&hostRequests, with: [:]).values { answers.take(nil, at: place) }
     }
 }
 

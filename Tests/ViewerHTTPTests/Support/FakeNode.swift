@@ -61,6 +61,12 @@ final class FakeNode: NodeService {
         }
     }
 
+    func shards(_ requests: [ShardRequest]) async -> [ShardAnswer] {
+        var answers: [ShardAnswer] = []
+        for request in requests { answers.append(await shard(request) ?? .unavailable(retryAfter: 1)) }
+        return answers
+    }
+
     func answer(to request: @escaping RosterRequest) async -> Answer? {
         let input = request(
             RequestContext(id: RequestID(1), wall: picture.generatedAt) { Array(repeating: 1, count: $0) })

@@ -16,7 +16,7 @@ extension ProductWorld {
         var request = SimulatedExec.Request(body: body, sentAt: mesh.monotonic(at: host), node: node)
         if reaches(node, from: host), let facts = hostFacts(at: node) {
             request.boot = mesh.hosts[node].boots
-            request.questions = questions(body, facts, at: node).map { $0.map { mesh.send($0, to: node) } }
+            request.questions = mesh.send(together: questions(body, facts, at: node), to: node)
         }
         hosted.execs[host].requests.append(request)
     }
@@ -66,7 +66,7 @@ extension ProductWorld {
                 message.requests[index] = .beat(session, report)
             }
             if message.looks { mesh.request(at: host) { .look($0, nil) } }
-            if !message.clusters.isEmpty || !message.failures.isEmpty {
+            if message.hasNews {
                 mesh.input(.host(Self.application, message), to: host)
             }
             return message.shardRequests(

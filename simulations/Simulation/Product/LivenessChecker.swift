@@ -6,6 +6,8 @@ struct LivenessChecker {
 
     var violation: String?
     var bound = Double.infinity
+    /// Discord allows a large bot more.
+    var identifiesMax = 1_000
     /// A shard without a healthy spare, for which no bound holds.
     var excused: ShardChecker.Shard?
 
@@ -54,7 +56,7 @@ struct LivenessChecker {
         }
         identifies.removeAll { now - $0.at >= 86_400 }
         identifies.append((shard, now))
-        if identifies.count > 1_000 { fail("budget: over 1,000 identifies in a day", now) }
+        if identifies.count > identifiesMax { fail("budget: over \(identifiesMax) identifies in a day", now) }
         if shard == excused?.number, identifies.count(where: { $0.shard == shard }) >= 100 {
             fail("budget: one crash loop took a tenth", now)
         }

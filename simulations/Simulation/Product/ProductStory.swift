@@ -27,6 +27,8 @@ enum ProductStory: String, CaseIterable {
     case gaps
     /// What users expect of a process manager and of a deploy.
     case care
+    /// Bots with up to 4,096 shards: their start, their traffic, and a coordinator that is short of time.
+    case large
     /// The gates of adapters, without nodes.
     case gates
     /// The grant to a healthy spare comes too late, while a broken one waits.
@@ -49,6 +51,7 @@ enum ProductStory: String, CaseIterable {
             case .outages: OutagesRun.run(seed: seed, sink: sink)
             case .gaps: GapScene.run(seed: seed, sink: sink)
             case .care: CareScene.run(seed: seed, sink: sink)
+            case .large: LargeRun.run(seed: seed, sink: sink)
             case .gates: GatesRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)

@@ -165,7 +165,7 @@ extension ProductWorld {
             let stopsAt = now + (bots[bot].fault?.kind == .hangs ? 5 : 0)
             bots[bot].run?.stopsAt = stopsAt
         case .unavailable(let seconds): bots[bot].due[call] = now + Double(seconds)
-        case .done, .resize, .claimed: break
+        case .done, .resize, .claimed, .inLine: break
         }
     }
 

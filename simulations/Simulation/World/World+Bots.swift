@@ -90,13 +90,25 @@ extension World {
     /// Passes a request about shards to a host, as its HTTP server does. `shardAnswers` gets the answer.
     @discardableResult
     mutating func send(_ request: ShardRequest, to host: Int) -> RequestID {
+        let numbered = number(request, at: host)
+        input(.shard(numbered.id, request, fresh: numbered.fresh), to: host)
+        return numbered.id
+    }
+
+    /// The same for the requests of an `exec`.
+    mutating func send(together requests: [ShardRequest?], to host: Int) -> [RequestID?] {
+        let numbered = requests.map { $0.map { number($0, at: host) } }
+        input(.shards(numbered.compactMap(\.self)), to: host)
+        return numbered.map { $0?.id }
+    }
+
+    private mutating func number(_ request: ShardRequest, at host: Int) -> ShardInput.Request {
         requestCount += 1
         let id = RequestID(Self.firstRequest / 2 + requestCount)
         let fresh = withUnsafeBytes(of: random.next().littleEndian) {
             SessionID(wall(at: host), random: Array($0))
         }
-        input(.shard(id, request, fresh: fresh), to: host)
-        return id
+        return (id, request, fresh)
     }
 
     mutating func leaseSecret() -> LeaseSecret {

@@ -1,0 +1,115 @@
+import GossipCore
+import Membership
+import ShardRunner
+
+/// A large bot with 16 shards a process starts, and goes through a cut, a starved coordinator and a dead host. The seeds
+/// 1024 and 4096 have so many shards, and all others 320. Odd seeds have short leases.
+struct LargeRun {
+    /// Datagrams a second for each host, over any two seconds.
+    private static let trafficMax = 50
+
+    private var world: ProductWorld
+    private var peak = 0
+
+    static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
+        let (shards, hosts, buckets) = [1_024: (1_024, 8, 16), 4_096: (4_096, 64, 64)][seed] ?? (320, 4, 16)
+        var world = ProductWorld(
+            seed: seed, hosts: hosts, shards: shards, buckets: buckets, identifies: shards * 5)
+        world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 16) }
+        (world.sink, world.checker.identifiesMax) = (sink, shards * 5)
+        (world.hosted.hasShortLeases, world.hosted.code.startSpan) = (!seed.isMultiple(of: 2), 4_000)
+        world.run(seconds: 30)
+        var run = LargeRun(world: world)
+        run.start()
+        run.cut()
+        run.starve()
+        run.loseHost()
+        return run.world.outcome(seed: seed)
+    }
+
+    /// Discord's limit for so many identifies, in seconds.
+    private func limit(_ shards: Int) -> Double { Double(shards * 5) / Double(world.buckets) }
+
+    private static func answering(_ world: ProductWorld) -> Int {
+        world.hosted.programs.reduce(0) {
+            $0 + ($1.program.isOpen(at: world.mesh.monotonic(at: $1.at.host)) ? $1.program.served.count : 0)
+        }
+    }
+
+    private mutating func start() {
+        for host in world.hosts.indices { world.startExec(host) }
+        let seconds = waitForAll(within: limit(world.shards) * 1.25, "the start")
+        world.facts.count("start, per cent of the limit", Int(seconds / limit(world.shards) * 100))
+        expectStarts(of: world.shards)
+        world.run(seconds: 10)
+        let calm = traffic(seconds: 10)
+world.facts.count("datagrams a second, calm", calm)
+    }
+
+    private mutating func cut() {
+        world.partition(sides: world.hosts.indices.map { UInt8($0 % 4) })
+        watch(seconds: 26)
+        world.heal()
+        watch(seconds: 20)
+        world.facts.count("datagrams a second, around a cut", peak)
+        expect(peak <= Self.trafficMax * world.hosts.count, "a cut causes \(peak) datagrams a second")
+        waitForAll(within: 0, "the return from a cut")
+        expectStarts(of: world.shards)
+    }
+
+    /// Whichever node coordinates runs for a tenth of the time, while one process has to start again.
+    private mutating func starve() {
+        guard let victim = world.hosted.programs.first?.at else { return }
+        world.endProgram(victim)
+        for _ in 0..<40 {
+            if let host = world.coordinator { world.mesh.pause(host, for: .milliseconds(1_800)) }
+            world.run(seconds: 2)
+            expect(Self.answering(world) >= world.shards - 16, "a slow coordinator has cost a healthy lease")
+        }
+        waitForAll(within: 15, "a start under a slow coordinator")
+        expectStarts(of: world.shards + 16)
+    }
+
+    private mutating func loseHost() {
+        let host = world.coordinator ?? 0
+        let shards = world.hosted.execs[host].programs.count * 16
+        world.cutPower(of: host)
+        let lease = world.hosted.hasShortLeases ? 25.0 : 85
+        let seconds = waitForAll(within: lease + 5 + Double(shards / 16) * 6.25, "the failover")
+        world.facts.count("seconds after the coordinator's host died", Int(seconds))
+        expectStarts(of: world.shards + 16 + shards)
+    }
+
+    @discardableResult
+    private mutating func waitForAll(within seconds: Double, _ name: String) -> Double {
+        let began = world.now
+        world.run(seconds: seconds) { Self.answering($0) == $0.shards }
+        expect(Self.answering(world) == world.shards, "\(name) takes over \(seconds) s")
+        return world.now - began
+    }
+
+    private mutating func expectStarts(of shards: Int) {
+        let (starts, identifies) = (world.facts.counts["starts"] ?? 0, world.checker.identifies.count)
+        expect(
+            starts * 16 == shards && identifies == shards,
+            "\(starts) starts and \(identifies) identifies for \(shards) shards")
+    }
+
+    private mutating func watch(seconds: Int) {
+        for _ in 0..<seconds / 2 { peak = max(peak, traffic(seconds: 2)) }
+    }
+
+    private mutating func traffic(seconds: Int) -> Int {
+        let before = sent
+        world.run(seconds: Double(seconds))
+        return (sent - before) / seconds
+    }
+
+    private var sent: Int {
+        world.mesh.hosts.reduce(0) { $0 + Int($1.process?.roster.node.traffic.sentDatagrams ?? 0) }
+    }
+
+    private mutating func expect(_ holds: Bool, _ fault: String) {
+        if !holds { world.checker.fail("INV-16: \(fault)", world.now) }
+    }
+}
