@@ -1,10 +1,12 @@
 import GossipCore
+import Sharding
 
 /// Messages by which a node copies the `Logbook` of another.
 ///
 /// ```
-/// 144 ask    after varint
+/// 144 ask    after varint | reads packs 1
 /// 145 page   after, until varint | rest 1 | records, each: varint length, bytes
+/// 146 page   the same with its records as a `Pack`
 /// ```
 enum HistoryMessage: Hashable, Sendable {
     /// What follows a page.
@@ -14,9 +16,9 @@ enum HistoryMessage: Hashable, Sendable {
         case onRequest
     }
 
-    case ask(after: UInt64)
+    case ask(after: UInt64, readsPacks: Bool = false)
     /// The records whose positions are above `after`, up to `until`.
-    case page(after: UInt64, until: UInt64, Rest, [[UInt8]])
+    case page(after: UInt64, until: UInt64, Rest, [[UInt8]], isPacked: Bool = false)
 
     /// Bytes of a page's records. Such a page also passes a path that drops large datagrams.
     static let pageBytes = HistoryRecord.bytesMax
@@ -24,15 +26,20 @@ enum HistoryMessage: Hashable, Sendable {
     var encoded: [UInt8] {
         var writer = PayloadWriter()
         switch self {
-        case .ask(let after):
+        case .ask(let after, let readsPacks):
             writer.byte(144)
             writer.varint(after)
-        case .page(let after, let until, let rest, let records):
-            writer.byte(145)
+            if readsPacks { writer.byte(1) }
+        case .page(let after, let until, let rest, let records, let isPacked):
+            writer.byte(isPacked ? 146 : 145)
             writer.varint(after)
             writer.varint(until)
             writer.byte(rest.rawValue)
-            for record in records { writer.bytes(record) }
+            var pack = Pack()
+            for record in records {
+                if isPacked { pack.add(record) } else { writer.bytes(record) }
+            }
+            writer.fixed(pack.bytes)
         }
         return writer.bytes
     }
@@ -41,17 +48,19 @@ enum HistoryMessage: Hashable, Sendable {
         var reader = PayloadReader(encoded)
         guard let kind = reader.byte(), let after = reader.varint() else { return nil }
         if kind == 144 {
-            self = .ask(after: after)
+            self = .ask(after: after, readsPacks: reader.flag() == true)
             return
         }
-        guard kind == 145, let until = reader.varint(), let rest = reader.byte().flatMap(Rest.init) else {
+        guard kind == 145 || kind == 146, let until = reader.varint(),
+            let rest = reader.byte().flatMap(Rest.init)
+        else {
             return nil
         }
-        var records: [[UInt8]] = []
+        guard var records = kind == 146 ? Pack.items(from: &reader) : [] else { return nil }
         while reader.remaining > 0 {
             guard let record = reader.bytes(max: Self.pageBytes) else { return nil }
             records.append(record)
         }
-        self = .page(after: after, until: until, rest, records)
+        self = .page(after: after, until: until, rest, records, isPacked: kind == 146)
     }
 }

@@ -1,4 +1,5 @@
 import Membership
+import Sharding
 package import GossipCore
 
 /// Copies the logbooks of other nodes, and lets them copy this node's.
@@ -11,6 +12,8 @@ package struct HistorySync: Sendable {
         var heardAt: Instant
         /// Whether its last answer held all that this node lacked.
         var isExhausted = false
+        /// The pages that have overtaken an earlier one, by where they begin.
+        var early: [UInt64: [UInt8]] = [:]
     }
 
     /// Up to which position each node's logbook was copied.
@@ -53,14 +56,25 @@ package struct HistorySync: Sendable {
         _ bytes: [UInt8], from sender: NodeID, _ book: inout Logbook, time: WallTime, at now: Instant
     ) -> [Message] {
         switch HistoryMessage(encoded: bytes) {
-        case .ask(let after): return answer(after, book, at: now).map { (sender, $0.encoded) }
-        case .page(let after, let until, let rest, let records):
+        case .ask(let after, let readsPacks):
+            return answer(after, book, isPacked: readsPacks, at: now).map { (sender, $0.encoded) }
+        case .page(let after, let until, let rest, let records, _):
             // After a lost page, the next request starts at the gap.
-            guard sources[sender] != nil, after == cursors[sender] ?? 0 else { return [] }
+            guard let waiting = sources[sender]?.early.count else { return [] }
+            guard after == cursors[sender] ?? 0 else {
+                if after > cursors[sender] ?? 0, waiting < Self.pagesPerAnswer {
+                    sources[sender]?.early[after] = bytes
+                }
+                return []
+            }
             for record in records.compactMap(HistoryRecord.init) { book.merge(record, at: time) }
             cursors[sender] = until
             sources[sender]?.heardAt = now
             sources[sender]?.isExhausted = rest == .nothing
+            if rest != .furtherPages { sources[sender]?.early = [:] }
+            if let next = sources[sender]?.early.removeValue(forKey: until) {
+                return receive(next, from: sender, &book, time: time, at: now)
+            }
             guard rest == .onRequest, let source = sources[sender]?.retry.ask([sender], at: now) else {
                 return []
             }
@@ -70,10 +84,12 @@ package struct HistorySync: Sendable {
     }
 
     private func question(to node: NodeID) -> Message {
-        (node, HistoryMessage.ask(after: cursors[node] ?? 0).encoded)
+        (node, HistoryMessage.ask(after: cursors[node] ?? 0, readsPacks: true).encoded)
     }
 
-    private mutating func answer(_ cursor: UInt64, _ book: Logbook, at now: Instant) -> [HistoryMessage] {
+    private mutating func answer(_ cursor: UInt64, _ book: Logbook, isPacked: Bool, at now: Instant)
+        -> [HistoryMessage]
+    {
         let second = now.nanoseconds / 1_000_000_000
         if sent.second != second { sent = (second, 0) }
         // The reader knew a former logbook of this node.
@@ -82,22 +98,30 @@ package struct HistorySync: Sendable {
         let pagesMax = max(1, min(Self.pagesPerAnswer, Self.pagesPerSecond - sent.pages))
         var pages: [HistoryMessage] = []
         var (after, until, records, size) = (cursor, cursor, [[UInt8]](), 0)
+        var pack = Pack()
         defer { sent.pages += pages.count }
         for entry in book.entries(after: cursor) {
             let bytes = entry.record.encoded
-            if size + bytes.count + 2 > HistoryMessage.pageBytes {
+            let fits =
+                isPacked
+                ? pack.add(bytes, bytesMax: HistoryMessage.pageBytes)
+                : size + bytes.count + 2 <= HistoryMessage.pageBytes
+            if !fits {
                 let isLast = pages.count + 1 == pagesMax
                 // Over the quota, the reader is left to its retry.
                 let isInvited = isLast && pagesMax == Self.pagesPerAnswer
                 pages.append(
-                    .page(after: after, until: until, isInvited ? .onRequest : .furtherPages, records))
+                    .page(
+                        after: after, until: until, isInvited ? .onRequest : .furtherPages, records,
+                        isPacked: isPacked))
                 if isLast { return pages }
-                (after, records, size) = (until, [], 0)
+                (after, records, size, pack) = (until, [], 0, Pack())
+                pack.add(bytes)
             }
             records.append(bytes)
             (until, size) = (entry.position, size + bytes.count + 2)
         }
-        pages.append(.page(after: after, until: until, .nothing, records))
+        pages.append(.page(after: after, until: until, .nothing, records, isPacked: isPacked))
         return pages
     }
 }

@@ -158,7 +158,8 @@ struct BotRequests: Sendable {
         guard let request = requests[key], request.asked.contains(sender) else { return (nil, nil) }
         let voters = voters
         if self[route: request.application].isUnanswered(at: now) { resumed = request.application }
-        self[route: request.application].onAnswer(from: sender, voters, at: now)
+        self[route: request.application].onAnswer(
+            from: sender, isFirstTry: request.repetitions == 0, voters, at: now)
         guard key == Self.key(of: number) else { return (nil, nil) }
         if request.question.isPeriodic {
             let askedAt = request.time(of: number % (1 << Self.repetitionBits)) ?? request.since

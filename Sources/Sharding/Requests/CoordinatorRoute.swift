@@ -62,10 +62,12 @@ struct CoordinatorRoute: Sendable {
 
     mutating func onQuestion(at now: Instant) { unansweredSince = unansweredSince ?? now }
 
-    mutating func onAnswer(from sender: NodeID, _ voters: [NodeID], at now: Instant) {
+    /// - Parameter isFirstTry: whether no other way was tried. Such an answer does not prolong a detour.
+    mutating func onAnswer(from sender: NodeID, isFirstTry: Bool = false, _ voters: [NodeID], at now: Instant)
+    {
         (unansweredSince, checksDue) = (nil, [:])
         guard sender != coordinator else { return detour = nil }
-        if relay(at: now) != sender { detour = (sender, now) }
+        if relay(at: now) != sender, !isFirstTry || detour?.voter != sender { detour = (sender, now) }
         if let place = voters.filter({ $0 != coordinator }).firstIndex(of: sender) { turn = UInt64(place) }
     }
 

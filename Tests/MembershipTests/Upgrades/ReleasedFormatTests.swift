@@ -103,7 +103,7 @@ struct ReleasedFormatTests {
         for bytes in messages {
             let message = try #require(HistoryMessage(encoded: bytes))
             #expect(message.encoded == bytes)
-            guard case .page(_, _, _, let page) = message else { continue }
+            guard case .page(_, _, _, let page, _) = message else { continue }
             for bytes in page {
                 let record = try #require(HistoryRecord(encoded: bytes))
                 #expect(record.encoded == bytes)
