@@ -272,6 +272,25 @@ struct HostTests {
         #expect(ShardBlock.identity(of: shards, size: size, count: 10, application: "default") == identity)
     }
 
+    @Test("A large bot starts near Discord's limit, and its traffic stays small", arguments: [2, 3])
+    func large(seed: UInt64) { #expect(ProductStory.large.perform(seed: seed).violation == nil) }
+
+    @Test("A message of a host does not undo the one that has overtaken it")
+    func overtakenMessage() {
+        var world = ProductWorld(nodes: 1, shards: 1)
+        func isUp(after state: HostedCluster.State, run: UInt64, serial: UInt64) -> Bool? {
+            var message = HostMessage()
+            message.clusters = [HostedCluster(identity: "shard-0", fleet: "asia", shards: [0], state: state)]
+            (message.run, message.serial) = (run, serial)
+            world.mesh.input(.host(ProductWorld.application, message), to: 0)
+            world.run(seconds: 1)
+            return world.mesh.picture(0)?.fleets.first?.clusters.first?.isUp
+        }
+        #expect(isUp(after: .up, run: 1, serial: 8) == true)
+        #expect(isUp(after: .down, run: 1, serial: 7) == true)
+        #expect(isUp(after: .down, run: 2, serial: 1) == false)
+    }
+
     @Test("A damaged message of a host is refused or harmless")
     func damagedMessages() {
         var world = ProductWorld(nodes: 1, shards: 8, each: 4)

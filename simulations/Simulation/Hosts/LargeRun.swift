@@ -5,8 +5,8 @@ import ShardRunner
 /// A large bot with 16 shards a process starts, and goes through a cut, a starved coordinator and a dead host. The seeds
 /// 1024 and 4096 have so many shards, and all others 320. Odd seeds have short leases.
 struct LargeRun {
-    /// Datagrams a second for each host, over any two seconds.
-    private static let trafficMax = 50
+    /// Datagrams a second for each host, over any ten seconds. That covers a new coordinator, which reads all slots once.
+    private static let trafficMax = 75
 
     private var world: ProductWorld
     private var peak = 0
@@ -23,6 +23,7 @@ struct LargeRun {
         run.start()
         run.cut()
         run.starve()
+        run.delayPermit()
         run.loseHost()
         return run.world.outcome(seed: seed)
     }
@@ -43,12 +44,14 @@ struct LargeRun {
         expectStarts(of: world.shards)
         world.run(seconds: 10)
         let calm = traffic(seconds: 10)
-world.facts.count("datagrams a second, calm", calm)
+        world.facts.count("datagrams a second, calm", calm)
+        expect(
+            calm <= Self.trafficMax / 3 * world.hosts.count, "a calm bot causes \(calm) datagrams a second")
     }
 
     private mutating func cut() {
         world.partition(sides: world.hosts.indices.map { UInt8($0 % 4) })
-        watch(seconds: 26)
+        watch(seconds: 30)
         world.heal()
         watch(seconds: 20)
         world.facts.count("datagrams a second, around a cut", peak)
@@ -70,6 +73,15 @@ world.facts.count("datagrams a second, calm", calm)
         expectStarts(of: world.shards + 16)
     }
 
+    /// Two processes start again, and the first permits reach their `exec` after the turn.
+    private mutating func delayPermit() {
+        for (address, _) in world.hosted.programs.prefix(2) { world.endProgram(address) }
+        world.hosted.permitLag = .seconds(3)
+        waitForAll(within: 25, "a start with a late permit")
+        expect(world.hosted.permitLag == .zero, "no permit was late")
+        expectStarts(of: world.shards + 48)
+    }
+
     private mutating func loseHost() {
         let host = world.coordinator ?? 0
         let shards = world.hosted.execs[host].programs.count * 16
@@ -77,7 +89,7 @@ world.facts.count("datagrams a second, calm", calm)
         let lease = world.hosted.hasShortLeases ? 25.0 : 85
         let seconds = waitForAll(within: lease + 5 + Double(shards / 16) * 6.25, "the failover")
         world.facts.count("seconds after the coordinator's host died", Int(seconds))
-        expectStarts(of: world.shards + 16 + shards)
+        expectStarts(of: world.shards + 48 + shards)
     }
 
     @discardableResult
@@ -96,7 +108,7 @@ world.facts.count("datagrams a second, calm", calm)
     }
 
     private mutating func watch(seconds: Int) {
-        for _ in 0..<seconds / 2 { peak = max(peak, traffic(seconds: 2)) }
+        for _ in 0..<seconds / 10 { peak = max(peak, traffic(seconds: 10)) }
     }
 
     private mutating func traffic(seconds: Int) -> Int {

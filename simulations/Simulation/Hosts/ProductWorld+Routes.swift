@@ -105,6 +105,14 @@ extension ProductWorld {
         if isOpen, request.questions.contains(where: { $0.map { mesh.shardAnswers[$0] == nil } ?? false }) {
             return nil
         }
+        if hosted.permitLag > .zero, case .exchange(let exchange) = request.body,
+            zip(exchange.calls, request.questions).contains(where: {
+                $0.ticket != 0 && $1.flatMap { mesh.shardAnswers[$0] } == .done
+            })
+        {
+            guard mesh.monotonic(at: host) - request.sentAt >= hosted.permitLag else { return nil }
+            hosted.permitLag = .zero
+        }
         let answers = request.questions.map { $0.flatMap { mesh.shardAnswers.removeValue(forKey: $0) } }
         var reset = ShardRefusal(status: nil, text: "The node gives no answer.")
         reset.isSilence = request.boot == nil

@@ -65,6 +65,8 @@ struct HostedBot {
     /// `--failover fast`.
     var hasShortLeases = false
     var usesArgus = false
+    /// How long the next answer with a permit takes.
+    var permitLag = Instant.Span.zero
     /// Whether the nodes bind only loopback.
     var isLoopbackOnly = false
     /// How many programs have been started on each shard.
