@@ -1,6 +1,6 @@
 """Measures Rollcall beside serf: a mass start, crashes, returns and idle cost.
 
-    benchmarks/run crash [--agent PATH] [--nodes N] [--rounds N]
+    benchmarks/run crash [--agent PATH] [--nodes N] [--rounds N] [--only-start]
 
 Method
 - A round runs a new mesh of each program, one after the other, so that neither takes processor time from the other. Both
@@ -103,12 +103,14 @@ def lone_start(kind: type[Mesh], program: str) -> float:
         return mesh.processor_seconds() * 1e3
 
 
-def measure(mesh: Mesh, count: int, figures: Figures) -> None:
+def measure(mesh: Mesh, count: int, figures: Figures, *, only_start: bool) -> None:
     begin = time.monotonic()
     mesh.add(count)
     mesh.wait_until_all_list_all()
     figures["start"].append(time.monotonic() - begin)
     figures["start cost"].append(mesh.processor_seconds())
+    if only_start:
+        return
     settle(mesh)
     cost, received = idle(mesh)
     figures["idle cost"].append(cost * 1e3)
@@ -129,6 +131,7 @@ def main() -> None:
     parser.add_argument("--agent", type=Path, default=os.environ["ROLLCALL_AGENT"])
     parser.add_argument("--nodes", type=int, default=100)
     parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--only-start", action="store_true", help="measure only the lone start and the mass start (1 minute)")
     arguments = parser.parse_args()
     programs: list[tuple[type[Mesh], str]] = [
         (Serf, shutil.which("serf") or sys.exit("serf is not installed")), (Rollcall, str(arguments.agent.resolve()))]
@@ -137,12 +140,14 @@ def main() -> None:
         for kind, program in programs:
             figures[kind]["lone"] += [lone_start(kind, program) for _ in range(5)]
             with TemporaryDirectory(prefix="rollcall-bench-") as directory, closing(kind(program, Path(directory))) as mesh:
-                measure(mesh, arguments.nodes, figures[kind])
+                measure(mesh, arguments.nodes, figures[kind], only_start=arguments.only_start)
             print(kind.__name__, {row: text(values[-1]) for row, values in figures[kind].items()}, file=sys.stderr)
         programs.reverse()
     print(f"| {arguments.nodes} nodes, median of {arguments.rounds} rounds | serf | Rollcall | ratio |")
     print("| --- | ---: | ---: | ---: |")
     for row, title in ROWS.items():
+        if not figures[Rollcall][row]:
+            continue
         own = statistics.median(figures[Rollcall][row])
         other = statistics.median(figures[Serf][row]) if figures[Serf][row] else None
         cells = ("", text(own), "") if other is None else (text(other), text(own), f"{own / other:.2f}")

@@ -1,6 +1,6 @@
 """Measures `member-agent start` beside the ShardingManager of discord.js, which must be in NODE_PATH.
 
-    benchmarks/run manager [--shards N] [--crashes N]
+    benchmarks/run manager [--shards N] [--crashes N] [--only-crash]
 
 Method
 - Each runs the same bot with one shard in a process, at its default settings, against a fake Discord of its own with
@@ -10,6 +10,7 @@ Method
 - start: from the command. crash: from the SIGKILL of one process, as the median of several processes, 7 s apart.
 - memory: of all processes but the bots, once all run. PSS divides shared pages among their users, and
   RSS counts them for each.
+- --only-crash gives each shard its own identify bucket, so that the start is short and crashes can be 1 s apart.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ if (process.env.ROLLCALL_EXEC) require("%s").attach(client);
 client.on("messageCreate", (message) => message.channel.send(message.content).catch(() => {}));
 client.login();
 """
-MANAGER = 'new (require("discord.js").ShardingManager)("%s", { totalShards: %d, token: process.env.DISCORD_TOKEN }).spawn();'
+MANAGER = 'new (require("discord.js").ShardingManager)("%s", { totalShards: %d, token: process.env.DISCORD_TOKEN }).spawn(%s);'
 
 
 def answered(fake: Fake, guilds: list[int], since: float) -> float:
@@ -69,10 +70,10 @@ def mebibytes(processes: list[int], field: str) -> float:
     return sum(int(line.split()[1]) for line in lines if line.startswith(f"{field}:")) / 1024
 
 
-def measure(is_rollcall: bool, directory: Path, shards: int, crashes: int) -> list[float]:
-    fake = Fake(directory, shards=shards, guilds=shards, max_concurrency=1, global_limit=1000)
+def measure(is_rollcall: bool, directory: Path, shards: int, crashes: int, only_crash: bool) -> list[float]:
+    fake = Fake(directory, shards=shards, guilds=shards, max_concurrency=shards if only_crash else 1, global_limit=1000)
     (directory / "bot.js").write_text(BOT % (ROOT / "clients/discord.js"))
-    (directory / "manager.js").write_text(MANAGER % (directory / "bot.js", shards))
+    (directory / "manager.js").write_text(MANAGER % (directory / "bot.js", shards, "{ delay: 0 }" if only_crash else ""))
     bot = BotProcess("bot", directory, fake.url, {
         "NODE_OPTIONS": f"--require {ROOT}/Tests/Discord/towards_fake.js", "ROLLCALL_DISCORD_URL": f"{fake.url}/api/v10",
         "ROLLCALL_STATE_DIR": str(directory / "state"), "ROLLCALL_HTTP": f"127.0.0.1:{free_port()}",
@@ -93,7 +94,7 @@ def measure(is_rollcall: bool, directory: Path, shards: int, crashes: int) -> li
             shard, since = shard_of(victim), time.monotonic()
             os.kill(victim, signal.SIGKILL)
             returns.append(answered(fake, [shard or 0], since))
-            time.sleep(7)
+            time.sleep(1 if only_crash else 7)
         return [start, statistics.median(returns), *memory]
     finally:
         bot.kill()
@@ -105,16 +106,18 @@ def main() -> None:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--shards", type=int, default=16)
     parser.add_argument("--crashes", type=int, default=5)
+    parser.add_argument("--only-crash", action="store_true")
     arguments = parser.parse_args()
     columns = []
     for is_rollcall in (False, True):
         with TemporaryDirectory(prefix="rollcall-bench-") as directory:
-            columns.append(measure(is_rollcall, Path(directory), arguments.shards, arguments.crashes))
+            columns.append(measure(is_rollcall, Path(directory), arguments.shards, arguments.crashes, arguments.only_crash))
     print(f"| {arguments.shards} shards | ShardingManager | Rollcall | ratio |\n| --- | ---: | ---: | ---: |")
-    rows = ["until all guilds get answers, s", "the same after a crash, s", "memory beside the bots (PSS), MiB",
+    rows = ["until all guilds get answers, s", "after a crash, until its guild gets answers, s", "memory beside the bots (PSS), MiB",
             "the manager, or the node and `exec` without guards (RSS), MiB"]
     for title, other, own in zip(rows, *columns, strict=True):
-        print(f"| {title} | {other:.2f} | {own:.2f} | {own / other:.2f} |")
+        if title == rows[1] or not arguments.only_crash:
+            print(f"| {title} | {other:.2f} | {own:.2f} | {own / other:.2f} |")
 
 
 if __name__ == "__main__":

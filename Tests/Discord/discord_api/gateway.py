@@ -175,7 +175,7 @@ class Gateway:
             return await self.refuse(connection, "bucket", None, **fields)
         delay = random.random() * self.settings.skew_ms / 1000
         session = Session(f"{next(self.numbers):032x}", shard, shards, data["intents"], connection=connection, delay=delay)
-        self.state.sessions[session.id] = session
+        self.state.add_session(session)
         connection.session = session
         self.state.log("ready", connection)
         guilds = self.state.guilds(shard, shards)
@@ -208,7 +208,7 @@ class Gateway:
             await each.close(protocol.BAD_TOKEN)
 
     async def resume(self, connection: Connection, data: dict) -> None:
-        self.state.expire_sessions()
+        self.state.expire_sessions(self.state.sessions.values())
         session = self.state.sessions.get(data.get("session_id") or "")
         self.state.log("resume", connection, session=data.get("session_id"))
         if data.get("token") != self.settings.token:

@@ -6,7 +6,7 @@ import json
 import time
 import zlib
 from collections import defaultdict, deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -189,6 +189,8 @@ class State:
         self.settings = settings
         self.file = log.open("a", buffering=1)
         self.sessions: dict[str, Session] = {}
+        self._by_shard: dict[int, dict[int, list[Session]]] = defaultdict(lambda: defaultdict(list))
+        """By the number of shards, and then the shard. It may still list sessions that have ended."""
         self.connections: set[Connection] = set()
         self.left_guilds: set[int] = set()
         self.day_ends: float | None = None
@@ -221,8 +223,22 @@ class State:
             self.day_ends, self.settings.remaining = now + 86_400, self.settings.total
         return self.day_ends - now
 
-    def expire_sessions(self) -> None:
-        for session in list(self.sessions.values()):
+    def add_session(self, session: Session) -> None:
+        self.sessions[session.id] = session
+        self._by_shard[session.shards][session.shard].append(session)
+
+    def sessions_of(self, guild: int | None) -> list[Session]:
+        """The sessions that get the events of a guild, oldest first. The cost does not grow with the number of shards."""
+        found = []
+        for shards, by_shard in self._by_shard.items():
+            sessions = by_shard[(guild or 0) % shards]
+            sessions[:] = [each for each in sessions if each.id in self.sessions]
+            found += sessions
+        self.expire_sessions(found)
+        return sorted((each for each in found if each.id in self.sessions), key=lambda each: each.id)
+
+    def expire_sessions(self, sessions: Iterable[Session]) -> None:
+        for session in list(sessions):
             if session.connection is None and time.monotonic() - session.left_at > self.settings.resume_ms / 1000:
                 del self.sessions[session.id]
                 self.log("expired", session=session.id, shard=session.shard)

@@ -82,8 +82,7 @@ class Traffic:
         await self.deliver("leave", next(self.numbers), guild, "GUILD_DELETE", GUILDS, {"id": str(guild << 22)})
 
     async def deliver(self, kind: str, number: int, guild: int | None, event: str, intent: int, data: Any) -> None:
-        self.state.expire_sessions()
-        heard = [each for each in self.state.sessions.values() if each.has(guild) and each.intents & intent == intent]
+        heard = [each for each in self.state.sessions_of(guild) if each.intents & intent == intent]
         self.state.log(kind, id=number, guild=guild, sessions=len(heard))
         for session in heard:
             if session.delay == 0:
