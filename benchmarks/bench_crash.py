@@ -131,7 +131,7 @@ def main() -> None:
     parser.add_argument("--agent", type=Path, default=os.environ["ROLLCALL_AGENT"])
     parser.add_argument("--nodes", type=int, default=100)
     parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--only-start", action="store_true", help="measure only the lone start and the mass start (1 minute)")
+    parser.add_argument("--only-start", action="store_true", help="measure only the lone start and the mass start")
     arguments = parser.parse_args()
     programs: list[tuple[type[Mesh], str]] = [
         (Serf, shutil.which("serf") or sys.exit("serf is not installed")), (Rollcall, str(arguments.agent.resolve()))]

@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import math
+import os
 import re
 import resource
 import subprocess
@@ -30,7 +31,8 @@ SHARDS_A_PROCESS = 16
 CONCURRENCY = 16
 IDENTIFIES_A_DAY = 20_000
 STALL_SECONDS = 150
-NOTING_START = ["sh", "-c", r'echo "{\"event\": \"start\", \"shards\": \"$SHARDS/$SHARD_COUNT\"}" >>"$NOTES"; exec "$@"', "-"]
+NOTING_START = [
+    "sh", "-c", r'echo "{\"event\": \"start\", \"shards\": \"$SHARDS/$SHARD_COUNT\"}" >>"$NOTES"; exec "$@"', "-"]
 """Also counts a process that is stopped while Python still loads."""
 
 
@@ -65,6 +67,7 @@ class Run:
             host.bot.command = [*host.node.prefix, "prlimit", "--nofile=1024:", *runner, *NOTING_START, python, towards_fake,
                                 str(Path(__file__).with_name("large_bot.py"))]
             host.bot.environment["NOTES"] = str(notes)
+            host.node.prefix.insert(0, "setsid")
         self.coordinator, self.operator = stage.hosts[:2]
         self.dead: Machine | None = None
         self.costs: Costs | None = None
@@ -90,8 +93,11 @@ class Run:
     def death(self) -> float:
         self.recover()
         shards = {host: self.record.connected(self.size.shards, host=host.node.host) for host in self.stage.hosts
-                  if host not in (self.coordinator, self.operator)}
+                  if host is not self.coordinator}
+        if not any(shards.values()):
+            raise PhaseFailed("no host but the coordinator's has shards")
         self.dead = max(shards, key=lambda host: shards[host])
+        self.choose_operator()
         self.begin(shards[self.dead])
         self.dead.power_off()
         self.record.read()
@@ -116,9 +122,14 @@ class Run:
         with contextlib.suppress(AssertionError, OSError, LookupError, StopIteration):
             node = self.stage.coordinator()
             self.coordinator = next(host for host in self.stage.hosts if host.node is node)
-            self.operator = next(host for host in self.stage.hosts if host.node is not node)
+            self.choose_operator()
             return True
         return False
+
+    def choose_operator(self) -> None:
+        """Chooses the host on which commands run."""
+        self.operator = next(host for host in (self.operator, *self.stage.hosts)
+                             if host not in (self.coordinator, self.dead))
 
     def recover(self) -> None:
         """Brings back what an earlier phase has killed, or has left unfinished."""
@@ -148,7 +159,7 @@ class Run:
         self.recover()
         if had_dead:
             # The host's `exec` offers its room only when its node has rejoined.
-            self.wait(lambda: False, 10)
+            time.sleep(10)
         check = [word for word in words if word != "--wait"]
         self.wait(lambda: self.command(*check, "--dry-run").wait(60) == 0, 60, every=3)
         self.begin(shards)
@@ -180,9 +191,9 @@ class Run:
         while not self.wait(is_done, 2):
             self.costs.sample()
             now = time.monotonic()
-            progress = (f"after {now - self.began_at:.0f} s, {self.record.connected(shards)} of {shards} shards are connected, "
-                        f"{self.record.connected(shards, since=self.began_at)} of them anew")
-            if now - max(self.began_at, self.record.last_connected_at) > STALL_SECONDS:
+            progress = (f"after {now - self.began_at:.0f} s, {self.record.connected(shards)} of {shards} shards are "
+                        f"connected, {self.record.connected(shards, since=self.began_at)} of them anew")
+            if now - max(self.began_at, self.record.last_connected_at, self.record.last_closed_at) > STALL_SECONDS:
                 raise PhaseFailed(f"stalled: {progress}")
             if now - self.began_at > self.given.patience * self.limit + STALL_SECONDS:
                 raise PhaseFailed(f"too slow: {progress}")
@@ -192,7 +203,7 @@ class Run:
 
     def follow_connections(self) -> float:
         self.follow(self.is_whole, self.size.shards)
-        return self.record.last_connected_at
+        return max(self.record.last_connected_at, self.began_at)
 
     def measure(self, phase: Callable[[Run], float]) -> dict[str, str]:
         self.costs, faults = None, []
@@ -204,6 +215,8 @@ class Run:
             ended_at = time.monotonic()
             faults.append(str(error) or repr(error))
         figures = self.times_and_costs(ended_at)
+        if faults:
+            figures["multiple of the limit"] = "-"
         faults += [f"{name} of {host.name} has ended" for host in self.stage.hosts if host is not self.dead
                    for name, process in (("the node", host.node.process), ("`exec`", host.bot.process))
                    if not is_running(process)]
@@ -215,7 +228,8 @@ class Run:
         until = time.monotonic()
         # A shard handles messages in order. So an earlier one that is still missing after this is lost, and not late.
         self.wait(lambda: self.record.answering(shards, until) == shards, 10 + shards / self.given.rate, every=1)
-        return {"result": f"FAILED: {'; '.join(faults)}" if faults else "done"} | figures | self.record.take_figures(shards, until)
+        figures |= self.record.take_figures(shards, until)
+        return {"result": f"FAILED: {'; '.join(faults)}" if faults else "done"} | figures
 
     def times_and_costs(self, ended_at: float) -> dict[str, str]:
         if self.costs is None:
@@ -225,7 +239,8 @@ class Run:
                    "multiple of the limit": f"{seconds / self.limit:.2f}",
                    "until the last new connection, s": f"{max(self.record.last_connected_at - self.began_at, 0):.1f}"}
         figures |= self.costs.figures(former, self.operator)
-        return figures | {"same coordinator at the end": "yes" if self.find_coordinator() and self.coordinator is former else "no"}
+        is_same = self.find_coordinator() and self.coordinator is former
+        return figures | {"same coordinator at the end": "yes" if is_same else "no"}
 
 
 PHASES = {"start": Run.start, "deploy": Run.deploy, "death": Run.death, "growth": Run.growth}
@@ -239,6 +254,10 @@ def measure(directory: Path, size: Size, given: argparse.Namespace) -> bool:
     # The fake Discord inherits this limit, and has a socket for each old and each new shard.
     _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+    # Linux can share the cores by session. Each node and each `exec` has one. The fake Discord must not wait behind them.
+    os.setsid()
+    with contextlib.suppress(OSError):
+        Path("/proc/self/autogroup").write_text("-10")
     columns: dict[str, dict[str, str]] = {}
     with contextlib.closing(Machines(directory, size.hosts, shards=SHARDS_A_PROCESS, max_shards=size.shards,
                                      max_concurrency=CONCURRENCY, identifies_per_day=IDENTIFIES_A_DAY)) as stage:
@@ -262,7 +281,7 @@ def read_size(text: str) -> Size:
         size = Size(*map(int, text.split(":")))
         if 0 < size.shards < size.grown and 3 <= size.hosts <= 64:
             return size
-    raise argparse.ArgumentTypeError(f"use {', '.join(SIZES)} or SHARDS:GROWN:HOSTS, with 0 < SHARDS < GROWN and 3 to 64 hosts")
+    raise argparse.ArgumentTypeError("use 160, 1024 or SHARDS:GROWN:HOSTS, with 0 < SHARDS < GROWN and 3 to 64 hosts")
 
 
 def read_arguments() -> argparse.Namespace:
@@ -270,7 +289,7 @@ def read_arguments() -> argparse.Namespace:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("sizes", nargs="*", type=read_size, default=list(SIZES.values()), metavar="SIZE",
                         help="160, 1024, or SHARDS:GROWN:HOSTS such as 32:48:3 (default: 160 1024)")
-    parser.add_argument("--skip", action="append", default=[], choices=list(PHASES)[1:], help="leave out a phase; repeatable")
+    parser.add_argument("--skip", action="append", default=[], choices=list(PHASES)[1:], help="leave out a phase")
     parser.add_argument("--rate", type=int, default=160, help="messages a second to the whole bot (default: 160)")
     parser.add_argument("--patience", type=float, default=3,
                         help=f"a phase fails after so many times Discord's limit, plus {STALL_SECONDS} s (default: 3)")
@@ -291,7 +310,8 @@ def main() -> bool:
     for index, size in enumerate(given.sizes):
         logs = tempfile.mkdtemp(prefix=f"bench-large-{size.shards}-")
         print(f"The logs are in {logs}", flush=True)
-        codes.append(subprocess.run([*ISOLATED, sys.executable, __file__, "--inside", logs, str(index), *sys.argv[1:]]).returncode)
+        command = [*ISOLATED, sys.executable, __file__, "--inside", logs, str(index), *sys.argv[1:]]
+        codes.append(subprocess.run(command).returncode)
     return not any(codes)
 
 

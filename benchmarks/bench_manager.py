@@ -34,7 +34,9 @@ if (process.env.ROLLCALL_EXEC) require("%s").attach(client);
 client.on("messageCreate", (message) => message.channel.send(message.content).catch(() => {}));
 client.login();
 """
-MANAGER = 'new (require("discord.js").ShardingManager)("%s", { totalShards: %d, token: process.env.DISCORD_TOKEN }).spawn(%s);'
+MANAGER = """
+new (require("discord.js").ShardingManager)("%s", { totalShards: %d, token: process.env.DISCORD_TOKEN }).spawn(%s);
+"""
 
 
 def answered(fake: Fake, guilds: list[int], since: float) -> float:
@@ -113,8 +115,8 @@ def main() -> None:
         with TemporaryDirectory(prefix="rollcall-bench-") as directory:
             columns.append(measure(is_rollcall, Path(directory), arguments.shards, arguments.crashes, arguments.only_crash))
     print(f"| {arguments.shards} shards | ShardingManager | Rollcall | ratio |\n| --- | ---: | ---: | ---: |")
-    rows = ["until all guilds get answers, s", "after a crash, until its guild gets answers, s", "memory beside the bots (PSS), MiB",
-            "the manager, or the node and `exec` without guards (RSS), MiB"]
+    rows = ["until all guilds get answers, s", "after a crash, until its guild gets answers, s",
+            "memory beside the bots (PSS), MiB", "the manager, or the node and `exec` without guards (RSS), MiB"]
     for title, other, own in zip(rows, *columns, strict=True):
         if title == rows[1] or not arguments.only_crash:
             print(f"| {title} | {other:.2f} | {own:.2f} | {own / other:.2f} |")

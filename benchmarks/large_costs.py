@@ -32,8 +32,8 @@ class Meter:
     def sample(self) -> None:
         with contextlib.suppress(OSError, IndexError):
             counts = Path(f"/proc/{self._pid}/net/dev").read_text().partition(f"{self._device}:")[2].split()
-            self._samples.append(
-                Sample(time.monotonic(), processor_seconds(self._pid), resident_mib(self._pid), int(counts[8]), int(counts[9])))
+            self._samples.append(Sample(time.monotonic(), processor_seconds(self._pid), resident_mib(self._pid),
+                                        int(counts[8]), int(counts[9])))
 
     def figures(self) -> tuple[float, float, float, float]:
         """Percent of a core, the most MiB, and KB and packets a second."""

@@ -22,7 +22,7 @@ class Record:
         self._starts: Counter[str] = Counter()
         self._identifies: Counter[tuple[int, int]] = Counter()
         self._refused = 0
-        self.last_connected_at = 0.0
+        self.last_connected_at = self.last_closed_at = 0.0
 
     def _new_events(self) -> Iterator[Event]:
         for log, offset in self._offsets.items():
@@ -51,6 +51,7 @@ class Record:
                     self.last_connected_at = event["at"]
                 case "close":
                     self._connections.pop(event["connection"], None)
+                    self.last_closed_at = event["at"]
 
     def connected(self, size: int, *, since: float = 0, host: str | None = None) -> int:
         """How many shards of a pool of this size have a connection."""
