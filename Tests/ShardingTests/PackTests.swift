@@ -5,7 +5,8 @@ import Testing
 
 @Suite("Messages that travel together")
 struct PackTests {
-    private let (own, coordinator) = (NodeID(high: 0, low: 1), NodeID(high: 0, low: 2))
+    private let own = NodeID(high: 0, low: 1)
+    private let coordinator = NodeID(high: 0, low: 2)
     private let application = ApplicationID(name: "bot")
 
     /// Of four clusters, with the figures that `exec` sends.
