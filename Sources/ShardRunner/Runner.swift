@@ -6,7 +6,7 @@ import Membership
 package struct Runner: Sendable {
     package struct Settings: Sendable {
         /// How many shards the program gets, if so many are free.
-        var shardsMax: Int
+        package var shardsMax: Int
         var wantsShortLease: Bool
         var watchdog: Instant.Span
         var hasHealthCheck: Bool

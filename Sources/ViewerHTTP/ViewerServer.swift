@@ -53,7 +53,8 @@ package struct ViewerServer: Service {
             .serverChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandlers(
-                        AcceptLimit(OpenFiles.connectionsMax),
+                        // Without it, a node that is out of files would spin.
+                        AcceptBackoffHandler(), AcceptLimit(OpenFiles.connectionsMax),
                         connections.makeServerChannelHandler(channel: channel))
                 }
             }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipRuntime
+import NIOCore
 import ShardRunner
 
 #if canImport(Glibc)
@@ -15,6 +16,8 @@ import ShardRunner
 @main
 struct MemberAgent: ParsableCommand {
     static let version = "0.6.0"
+    /// For event loops and signals, whose libraries end the process if they get no file.
+    private static let filesMin = 40
 
     static let configuration = CommandConfiguration(
         commandName: "member-agent",
@@ -60,6 +63,14 @@ struct MemberAgent: ParsableCommand {
         defaultSubcommand: RunCommand.self)
 
     static func main() async {
+        #if os(Linux)
+            // Swift finds the arguments through /proc. Without them, any command would run a node.
+            guard !CommandLine.arguments.isEmpty, FileAccess.exists("/proc/self/stat") else {
+                StandardError.write(
+                    line: "member-agent: Cannot run without /proc. Mount it: `mount -t proc proc /proc`.")
+                end(1)
+            }
+        #endif
         do throws(StartError) {
             let arguments = Array(CommandLine.arguments.dropFirst())
             switch CommandLine.arguments.first {
@@ -72,6 +83,8 @@ struct MemberAgent: ParsableCommand {
             end(error.exitCode)
         }
         RunSettings.Host.silenceDispatch()
+        // The default is a loop for each core, and each loop takes three open files.
+        NIOSingletons.groupLoopCountSuggestion = 2
         do {
             try await perform(Array(CommandLine.arguments.dropFirst()))
         } catch {
@@ -81,6 +94,7 @@ struct MemberAgent: ParsableCommand {
     }
 
     private static func perform(_ arguments: [String]) async throws {
+        if let cause = FileLimit.shortage(of: filesMin) { throw Failure.failed(cause) }
         if let flags = RunFlags(plain: arguments.dropFirst(arguments.first == "run" ? 1 : 0)) {
             return try await RunCommand.run(flags)
         }

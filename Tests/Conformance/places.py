@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 
 import shards
@@ -34,11 +35,12 @@ BOT = CHANNEL + "connect()\ntime.sleep(600)"
 
 
 class Places:
-    def __init__(self, node: AgentPlane, log: Path, program: str, *flags: str, **variables: str) -> None:
+    def __init__(self, node: AgentPlane, log: Path, program: str, *flags: str, prefix: Sequence[str] = (),
+                 **variables: str) -> None:
         self.log = log
         environment = clean_environment({"ROLLCALL_URL": node.url, "SECRET_KEY": shards.SECRET} | variables)
         with log.open("wb") as output:
-            self.process = subprocess.Popen([agent_binary(), "exec", *flags, "--", sys.executable, "-c", program],
+            self.process = subprocess.Popen([*prefix, agent_binary(), "exec", *flags, "--", sys.executable, "-c", program],
                                             env=environment, stdout=output, stderr=output)
 
     def said(self) -> str:

@@ -230,6 +230,8 @@ def test_exec_feeds_the_watchdog_of_systemd_also_as_a_spare(host):
     (["exec", "--processes", "auto", "--max-processes", "0"], "--max-processes must be"),
     (["exec", "--restart", "never"], "on-failure or always"),
     (["exec", "--processes", "2", "--health-url", "http://127.0.0.1:1/"], "cannot share one --health-url"),
+    (["exec", "--ready-http", "127.0.0.1:9188"], "--ready-http needs --processes"),
+    (["exec", "--processes", "1", "--ready-http", "9188"], "--ready-http must be"),
     (["start"], "Set DISCORD_TOKEN")])
 def test_mistakes_get_advice(tmp_path, words, advice):
     done = subprocess.run([agent_binary(), *words, "--", "true"], capture_output=True, text=True, timeout=30,

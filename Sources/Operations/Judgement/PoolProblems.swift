@@ -138,7 +138,12 @@ enum PoolProblems {
             : pool.spares > 0
                 ? "Read the bot's log there. A spare takes over within \(evidence.takeoverSeconds) s of its last beat."
                 : "Read the bot's log there, and restart it, or start it on another host."
-        let start: Phrase = wait ?? "Start \(.count(unknown, "more process", "more processes")) of the bot."
+        let room: Phrase =
+            pool.spares > 0
+            ? ""
+            : " Under \(command: "member-agent exec"), add a host, or raise --processes, --max-processes or --shards."
+        let start: Phrase =
+            wait ?? "Start \(.count(unknown, "more process", "more processes")) of the bot.\(room)"
         return [
             Problem(
                 .botDown, pool.name, .down, shards: offline, .list(what),

@@ -37,6 +37,8 @@ package final class ChannelSocket {
     package let path: String
     private let listener: Int32
     private var connections: [Connection] = []
+    /// Whether a connection waits that cannot be accepted. The listener stays readable meanwhile.
+    private var isOutOfFiles = false
 
     /// - Returns: nil if the socket cannot be made.
     package init?(in directory: SocketDirectory) {
@@ -50,12 +52,12 @@ package final class ChannelSocket {
     /// Those on which input would be read at once.
     package var descriptors: [Int32] {
         connections.filter { !$0.isSpent }.map(\.descriptor)
-            + (connections.count < Self.connectionsMax ? [listener] : [])
+            + (connections.count < Self.connectionsMax && !isOutOfFiles ? [listener] : [])
     }
 
     /// Whether lines wait to be read or written, although `descriptors` may have no input.
     var hasBacklog: Bool {
-        connections.contains { $0.isSpent || !$0.reader.wantsBytes || !$0.unsent.isEmpty }
+        isOutOfFiles || connections.contains { $0.isSpent || !$0.reader.wantsBytes || !$0.unsent.isEmpty }
     }
 
     /// Call it when there is input, and once a tick while it `hasBacklog`.
@@ -65,9 +67,10 @@ package final class ChannelSocket {
     package func poll(ready: [Int32]?, isLast: Bool) -> (
         messages: [ChannelMessage], hasEnded: Bool, forCalls: [Int32]
     ) {
-        while ready?.contains(listener) != false, connections.count < Self.connectionsMax,
-            case let new = accept(listener, nil, nil), new >= 0
-        {
+        while ready?.contains(listener) != false, connections.count < Self.connectionsMax {
+            let new = accept(listener, nil, nil)
+            isOutOfFiles = new < 0 && (errno == EMFILE || errno == ENFILE)
+            guard new >= 0 else { break }
             GuardSocket.keepToItself(new)
             GuardSocket.waitNoMore(new)
             connections.append(Connection(descriptor: new))

@@ -34,6 +34,7 @@ struct ClusterProcess: Sendable {
 
     /// Whether it has the right to its events.
     var holdsCluster: Bool { told.map { $0.state != .lost && $0.state != .standby } ?? false }
+    var isDown: Bool { told?.state == .down || told?.state == .lost }
     private var isUp: Bool { told?.state == .up || told?.state == .unreported }
 
     /// Tells the node of a change at once, and otherwise along with the beats.

@@ -32,6 +32,8 @@ struct ClusterRestarts: Sendable {
 
     init(restartsAlways: Bool) { policy = RestartPolicy(isAlways: restartsAlways, hasRun: false) }
 
+    var hasOnlyFailed: Bool { !policy.hasRun && records.values.contains { $0.failures > 0 } }
+
     subscript(identity: String) -> Record? { records[identity] }
 
     /// The adapter is still there, so a program that was silent has hung.

@@ -23,6 +23,8 @@ package struct Host: Sendable {
         }
     }
 
+    package var readiness: HostReadiness { clusters?.readiness ?? .unheard }
+
     package var nextTick: Instant {
         tickedAt.nextMultiple(of: clusters?.isCalm == true ? Self.calmPeriod : Runner.tickPeriod)
     }

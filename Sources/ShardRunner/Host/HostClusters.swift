@@ -48,11 +48,18 @@ struct HostClusters: Sendable {
         (self.settings, fleet, fallbacks) = (settings, settings.fleet, Fallbacks(settings))
         host = ClusterClaim.host(instance: settings.instance, run: run)
         failures = FailureReports(run: run)
-        share = HostShare(limit, shardsEach: settings.runner.shardsMax)
+        share = HostShare(limit, shardsEach: settings.runner.shardsMax, filesAllow: settings.filesAllow)
         restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
     }
 
     var isCalm: Bool { restless.isEmpty }
+
+    var readiness: HostReadiness {
+        guard phase == .running else { return .stopping }
+        guard share.isHeard else { return .unheard }
+        if restarts.hasOnlyFailed { return .failing }
+        return processes.contains(where: \.isDown) ? .connecting : .ready
+    }
 
     mutating func handle(_ event: Host.Event, at now: Instant, _ outbox: inout HostOutbox) {
         guard phase != .ended else { return }
@@ -123,6 +130,7 @@ struct HostClusters: Sendable {
         if facts.grantsClusters, !fallbacks.keeper.isAlone { outbox.turns = outbox.turns ?? [] }
         hasAdapter = hasAdapter || facts.hasAdapter
         share.take(facts)
+        if let text = share.newShortage() { outbox.effects.append(.log(.warning, text)) }
         silentStarts.take(facts)
         failures.take(news)
         restarts.policy.isProven = restarts.policy.isProven || facts.hasProof

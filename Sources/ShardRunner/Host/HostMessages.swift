@@ -6,6 +6,8 @@ extension Host {
         package var runner: Runner.Settings
         /// nil without `--processes`.
         package var limit: HostShare.Limit?
+        /// How many processes fit the limit of open files.
+        package var filesAllow = Int.max
         /// Of the host; without `--processes`, of its one cluster.
         package var name: String
         package var instance: String?

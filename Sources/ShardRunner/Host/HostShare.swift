@@ -6,6 +6,14 @@ package struct HostShare: Sendable {
     package enum Limit: Hashable, Sendable {
         case fixed(Int)
         case automatic(cap: Int)
+
+        package var count: Int {
+            switch self {
+            case .fixed(let count), .automatic(let count): count
+            }
+        }
+
+        var flag: String { if case .fixed = self { "--processes" } else { "--max-processes" } }
     }
 
     /// Hosts that start together take their shares within this time.
@@ -21,8 +29,23 @@ package struct HostShare: Sendable {
     private var nodes = 1
     /// When the pool first gave this host a cluster, or said that it has none.
     private var answeredAt: Instant?
+    private var wasDrained = false
+    private let ceiling: ProcessCeiling
+    private var wasShort = false
 
-    init(_ limit: Limit, shardsEach: Int) { (self.limit, self.shardsEach) = (limit, shardsEach) }
+    init(_ limit: Limit, shardsEach: Int, filesAllow: Int) {
+        (self.limit, self.shardsEach) = (limit, shardsEach)
+        ceiling = ProcessCeiling(limit, filesAllow: filesAllow, shardsEach: shardsEach)
+    }
+
+    /// Whether a claim has had an answer that no retry would change.
+    var isHeard: Bool { answeredAt != nil || wasDrained }
+
+    /// - Returns: what to set, once each time that the pool outgrows its hosts.
+    mutating func newShortage() -> String? {
+        let text = ceiling.shortage(shards: shards ?? 0, hosts: nodes)
+        return exchange(&wasShort, with: text != nil) ? nil : text
+    }
 
     mutating func take(_ facts: HostFacts) {
         nodes = max(facts.nodes, 1)
@@ -37,6 +60,7 @@ package struct HostShare: Sendable {
         case .refused(let refusal)
         where refusal.status == 404 || refusal.status == 503 && !refusal.isHostDrained:
             doubtsSize = true
+        case .refused(let refusal) where refusal.isHostDrained: wasDrained = true
         case .refused, .renewed, .done, .inLine: break
         }
     }
@@ -44,11 +68,11 @@ package struct HostShare: Sendable {
     /// How many processes the host may run: twice its even share. That is room for the loss of a host, or for twice the shards.
     func capacity(running: Int) -> Int {
         switch limit {
-        case .fixed(let count): return count
-        case .automatic(let cap):
+        case .fixed: return ceiling.count
+        case .automatic:
             // A node may have no bots. Then the others run more than their share.
             let hosts = min(nodes, Self.divide(clusters, by: max(running, 1)))
-            return min(cap, Self.divide(2 * clusters, by: hosts))
+            return min(ceiling.count, Self.divide(2 * clusters, by: hosts))
         }
     }
 

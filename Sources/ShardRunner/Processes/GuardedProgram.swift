@@ -35,6 +35,8 @@ package final class GuardedProgram {
         lifelines: Lifelines?, name: String?, among children: ChildProcesses
     ) throws(Failure) {
         self.children = children
+        var environment = environment
+        environment[ProgramStart.filesVariable] = "\(FileLimit.inherited)"
         var output: [Int32] = []
         defer { for descriptor in output { close(descriptor) } }
         do throws(Errno) {
@@ -50,9 +52,14 @@ package final class GuardedProgram {
             GuardSocket.waitNoMore(own)
             GuardSocket.send(UInt64(max(patience.nanoseconds, 0)), to: own)
             GuardSocket.send(end.nanoseconds, to: own)
-            guardian = try ProcessStart.spawn(
-                ProcessStart.ownExecutable, [ProgramGuard.name] + command, environment, socket: other,
-                passing: lifelines?.anchor, output: output)
+            do throws(Errno) {
+                guardian = try ProcessStart.spawn(
+                    ProcessStart.ownExecutable, [ProgramGuard.name] + command, environment, socket: other,
+                    passing: lifelines?.anchor, output: output)
+            } catch {
+                GuardSocket.end(own)
+                throw error
+            }
             children.guards.insert(guardian)
         } catch {
             throw .failed("Cannot start a process: \(error).")

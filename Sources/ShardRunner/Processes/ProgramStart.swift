@@ -17,6 +17,8 @@ package enum ProgramStart {
     package static let name = "rollcall-start"
     /// Names the working directory. The program does not get this variable.
     static let directoryVariable = "ROLLCALL_START_IN"
+    /// Has the soft limit of open files. The program does not get it either.
+    static let filesVariable = "ROLLCALL_START_FILES"
 
     /// Becomes the program.
     /// - Parameter arguments: the process id of the guard, and the command.
@@ -32,6 +34,10 @@ package enum ProgramStart {
             setenv("PWD", directory, 1)
             unsetenv(directoryVariable)
         }
+        if let count = getenv(filesVariable).flatMap({ Int(String(cString: $0)) }) {
+            FileLimit.setSoft(count)
+        }
+        unsetenv(filesVariable)
         let command = arguments.dropFirst()
         var copies = command.map { strdup($0) } + [nil]
         execvp(command.first ?? "", &copies)

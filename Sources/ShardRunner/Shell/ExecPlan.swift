@@ -8,6 +8,8 @@ package protocol ExecPlan: Sendable {
     var environment: [String: String] { get }
     var check: HealthCheck.Target? { get }
     var node: any NodeLink { get }
+    /// Is called at each tick; nil without `--ready-http`.
+    var onReadiness: (@Sendable (HostReadiness) -> Void)? { get }
 
     /// Takes the name of the next process.
     func name(after former: ProcessName?) -> ProcessName

@@ -82,7 +82,8 @@ package final class HealthCheck {
         case .command(let command):
             let arguments = [
                 "sh", "-c",
-                #"exec </dev/null >/dev/null; cd -- "${\#(ProgramStart.directoryVariable):-.}"; "# + command,
+                #"exec </dev/null >/dev/null; cd -- "${\#(ProgramStart.directoryVariable):-.}"; "#
+                    + "ulimit -Sn \(FileLimit.inherited); " + command,
             ]
             guard let process = try? ProcessStart.spawn("/bin/sh", arguments, environment) else {
                 return .finished(.failed(closeCode: nil))

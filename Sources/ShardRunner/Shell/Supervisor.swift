@@ -26,9 +26,12 @@ package final class Supervisor {
     /// `RunningProgram.patience`, where there is a hurry.
     private var patience: [Host.ProcessID: Instant.Span] = [:]
     private var exitCode: Int32?
+    private var isOutOfFiles = false
+    private var filesCheckedAt = Instant.zero
     private var measuredAt = Instant.zero
     private var releasedAt = Clocks.monotonic()
 
+    private static let filesPeriod = Instant.Span.seconds(2)
     private static let measurePeriod = Instant.Span.seconds(15)
     private static let releasePeriod = Instant.Span.seconds(60)
 
@@ -108,6 +111,8 @@ package final class Supervisor {
         guard now >= due else { return }
         handle(.tick)
         service.feedWatchdog(at: now)
+        plan.onReadiness?(host.readiness)
+        if now - filesCheckedAt >= Self.filesPeriod { checkFiles(at: now) }
         if now - measuredAt >= Self.measurePeriod, !programs.isEmpty {
             let table = ProcessTable()
             for (id, running) in programs { handle(.usage(id, running.program.usage(in: table))) }
@@ -117,6 +122,13 @@ package final class Supervisor {
             plan.releaseMemory()
             releasedAt = now
         }
+    }
+
+    private func checkFiles(at now: Instant) {
+        filesCheckedAt = now
+        let isShort = FileLimit.isWithin(FileLimit.filesForBeats)
+        guard !exchange(&isOutOfFiles, with: isShort), isShort else { return }
+        log.error("Too many open files, so starts and new connections fail. \(FileLimit.remedy).")
     }
 
     private func handle(_ event: Host.Event) {
@@ -163,8 +175,12 @@ package final class Supervisor {
     }
 
     private func start(_ id: Host.ProcessID, _ launch: Host.Launch) -> Runner.Input {
-        while names.count <= launch.index { names.append(plan.name(after: names.last)) }
         do {
+            // Otherwise the program could start without its channel.
+            if let cause = FileLimit.shortage(of: FileLimit.filesPerProgram + FileLimit.filesForBeats) {
+                throw Failure.failed("Cannot start a process. \(cause)")
+            }
+            while names.count <= launch.index { names.append(plan.name(after: names.last)) }
             // A lifeline that the program has not inherited would close while it runs.
             guard let lifelines = lifelines(of: id) else {
                 throw Failure.failed("Cannot start a process: too many open files.")

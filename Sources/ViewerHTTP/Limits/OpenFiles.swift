@@ -18,7 +18,8 @@ enum OpenFiles {
     static func raise() {
         var limit = rlimit()
         guard getrlimit(resource, &limit) == 0 else { return }
-        let wanted = rlim_t(ViewerLimits.connectionsMax + ViewerLimits.filesReserved)
+        let wanted = rlim_t(
+            ViewerLimits.connectionsMax + ViewerLimits.filesReserved + ViewerLimits.otherSockets)
         guard limit.rlim_cur < wanted else { return }
         limit.rlim_cur = min(wanted, limit.rlim_max)
         setrlimit(resource, &limit)

@@ -15,6 +15,8 @@ enum ViewerLimits {
     static let backlog: Int32 = 256
     /// Open files that are reserved for the rest of the node: its store, its socket, its logs.
     static let filesReserved = 128
+    /// Lifelines, and connections for calls to other nodes. The limit of open files is raised for them too.
+    static let otherSockets = 8_192
     /// The length of the header `Rollcall-Instance`. The name of a pod has at most 63 bytes.
     static let instanceBytesMax = 128
     /// Connections that have not shown a right secret yet. The other places are for those that have.

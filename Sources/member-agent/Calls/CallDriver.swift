@@ -49,6 +49,11 @@ final class CallDriver: CallService, @unchecked Sendable {
     func listen(at address: Address, log: Logger) async {
         let bootstrap = ServerBootstrap(group: loop)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+            .serverChannelInitializer { [loop] channel in
+                loop.makeCompletedFuture {
+                    try channel.pipeline.syncOperations.addHandler(AcceptBackoffHandler())
+                }
+            }
             .childChannelOption(.socketOption(.so_keepalive), value: 1)
             .childChannelInitializer { [self] channel in loop.makeCompletedFuture { try accept(channel) } }
         do {

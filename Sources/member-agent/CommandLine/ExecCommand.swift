@@ -1,4 +1,5 @@
 import ArgumentParser
+import GossipRuntime
 import ShardRunner
 
 struct ExecCommand: AsyncParsableCommand {
@@ -48,12 +49,29 @@ struct ExecCommand: AsyncParsableCommand {
             """, valueName: "path"))
     var shardSecretFile: String?
 
+    @Option(
+        help: .init(
+            """
+            Answer GET /readyz at this address, such as [::]:9188: with 200 while this host can take clusters, and its own \
+            are connected. It needs --processes.
+            """, valueName: "host:port"))
+    var readyHttp: String?
+
     @OptionGroup var options: ProgramOptions
 
     func run() async throws { try await run(options.source(named: "exec")) }
 
     func run(_ source: ProgramSource) async throws {
         let sidecar = Sidecar(http: http, shardSecretFile: shardSecretFile)
-        try await ProgramOptions.run(options.plan(source, sidecar, client: source.first.environment))
+        var plan = try options.plan(source, sidecar, client: source.first.environment)
+        if let readyHttp {
+            guard plan.limit != nil else { throw Failure.usage("--ready-http needs --processes.") }
+            guard let endpoint = Endpoint(TypedText.value(readyHttp)), endpoint.port != 0 else {
+                throw Failure.usage(
+                    "--ready-http must be an address with a port, such as 127.0.0.1:9188 or [::]:9188.")
+            }
+            plan.onReadiness = try await ReadinessServer(at: endpoint).show
+        }
+        try await ProgramOptions.run(plan)
     }
 }

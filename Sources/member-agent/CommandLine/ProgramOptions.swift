@@ -18,8 +18,6 @@ import Sharding
 
 /// The program, and the flags that `exec` and `start` share.
 struct ProgramOptions: ParsableArguments {
-    private static let processesMax = 256
-
     @Option(
         help: .init(
             """
@@ -28,8 +26,11 @@ struct ProgramOptions: ParsableArguments {
             """, valueName: "count|auto"))
     var processes: String?
 
-    @Option(help: .init("The most programs that `--processes auto` runs.", valueName: "count"))
-    var maxProcesses = 32
+    @Option(
+        help: .init(
+            "The most programs that `--processes auto` runs. [default: 32, for `start` 256]",
+            valueName: "count"))
+    var maxProcesses: Int?
 
     @Option(
         help: .init(
@@ -112,6 +113,9 @@ struct ProgramOptions: ParsableArguments {
     @Argument(parsing: .postTerminator, help: "The program and its arguments, after --.")
     var program: [String] = []
 
+    /// Whether the user has given a number of processes.
+    var hasOwnLimit: Bool { maxProcesses != nil || processes.flatMap { Int($0) } != nil }
+
     /// - Parameter command: for messages.
     func source(named command: String) throws(Failure) -> ProgramSource {
         guard !program.isEmpty || envFile != nil else {
@@ -122,11 +126,12 @@ struct ProgramOptions: ParsableArguments {
 
     /// - Parameters:
     ///   - usual: stands in for `--processes`.
+    ///   - usualCap: stands in for `--max-processes`.
     ///   - usualRestLimit: stands in for `--rest-limit`.
     ///   - usualRestart: stands in for `--restart`.
     ///   - variables: those that name the node and its secret.
     func plan(
-        _ source: ProgramSource, otherwise usual: String? = nil, usualRestLimit: Int = 0,
+        _ source: ProgramSource, otherwise usual: String? = nil, usualCap: Int = 32, usualRestLimit: Int = 0,
         usualRestart: String = "on-failure", _ sidecar: Sidecar, client variables: [String: String]
     ) throws -> ProgramPlan {
         let environment = source.first.environment
@@ -150,7 +155,7 @@ struct ProgramOptions: ParsableArguments {
         guard ["on-failure", "always"].contains(restart) else {
             throw Failure.usage("--restart must be on-failure or always.")
         }
-        let (limit, check) = (try limit(processes ?? usual), try healthCheck())
+        let (limit, check) = (try limit(processes ?? usual, cap: maxProcesses ?? usualCap), try healthCheck())
         guard limit == nil || healthUrl == nil else {
             throw Failure.usage(
                 "Several programs cannot share one --health-url. Use --health-command, with $ROLLCALL_PROCESS_INDEX in the port."
@@ -163,12 +168,24 @@ struct ProgramOptions: ParsableArguments {
         runner.restartsAlways = restart == "always"
         runner.stopTimeout = try Self.span(stopTimeout, of: "--stop-timeout")
         runner.finishTimeout = try Self.span(finishTimeout, of: "--finish-timeout")
+        let filesAllow = FileLimit.raise()
+        guard filesAllow > 0 else {
+            throw Failure.failed(
+                "Too few open files are allowed to run a program. \(FileLimit.remedy) to 1024.")
+        }
+        if let limit, limit.count > filesAllow, hasOwnLimit {
+            StandardError.write(
+                line:
+                    "member-agent: Only \(filesAllow) of \(limit.count) processes can run. \(FileLimit.remedy)."
+            )
+        }
         let client = try sidecar.client(variables).keepingConnections()
         return ProgramPlan(
             source: source, runner: runner, limit: limit, check: check,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 },
             environment: environment, sidecar: sidecar, client: client,
-            restLimit: restLimit == 0 ? nil : restLimit, counter: CountReader(environment))
+            restLimit: restLimit == 0 ? nil : restLimit, counter: CountReader(environment),
+            filesAllow: filesAllow)
     }
 
     /// Runs the programs, and ends this process.
@@ -181,6 +198,7 @@ struct ProgramOptions: ParsableArguments {
         signal(SIGPIPE, SIG_IGN)
         // If it were ignored, as some parents leave it, nobody would learn that a program has ended.
         signal(SIGCHLD, SIG_DFL)
+        CallRelay.prepare()
         let code = try await Supervisor.run(plan, beside: node)
         NamedOutput.finish()
         MemberAgent.end(code)
@@ -193,13 +211,13 @@ struct ProgramOptions: ParsableArguments {
         return .seconds(seconds)
     }
 
-    private func limit(_ text: String?) throws(Failure) -> HostShare.Limit? {
-        let range = 1...Self.processesMax
-        guard range.contains(maxProcesses) else {
+    private func limit(_ text: String?, cap: Int) throws(Failure) -> HostShare.Limit? {
+        let range = 1...ProcessCeiling.processesMax
+        guard range.contains(cap) else {
             throw .usage("--max-processes must be from 1 to \(range.upperBound).")
         }
         guard let text else { return nil }
-        if text.lowercased() == "auto" { return .automatic(cap: maxProcesses) }
+        if text.lowercased() == "auto" { return .automatic(cap: cap) }
         guard let count = Int(text), range.contains(count) else {
             throw .usage("--processes must be auto, or from 1 to \(range.upperBound).")
         }

@@ -90,11 +90,18 @@ struct StartCommand: AsyncParsableCommand {
             http: own["ROLLCALL_HTTP"].flatMap { $0.hasPrefix("https:") ? $0 : nil }
                 ?? "\(settings.http.onThisHost)", shardSecretFile: nil)
         var plan = try options.plan(
-            source, otherwise: "auto", usualRestLimit: 50, usualRestart: "always", sidecar, client: own)
+            source, otherwise: "auto", usualCap: ProcessCeiling.processesMax, usualRestLimit: 50,
+            usualRestart: "always", sidecar, client: own)
         plan.cleansToken = true
         own.merge(state.chooseModes(for: settings)) { $1 }
         // With a name, the host need not wait for its former leases after a power cut. No other host can have that name here.
         plan.instance = plan.instance ?? plan.argusIdentity ?? RunSettings.Host.current(environment: own).name
-        try await ProgramOptions.run(plan) { [own, state] in LocalNode(own, state: state, region: region) }
+        // A later change of --shards renames the clusters, so a new bot has to fit. One that has run is better partly up.
+        let ceiling = (state.settings == nil && !options.hasOwnLimit ? plan.limit : nil).map {
+            ProcessCeiling($0, filesAllow: plan.filesAllow, shardsEach: plan.runner.shardsMax)
+        }
+        try await ProgramOptions.run(plan) { [own, state] in
+            LocalNode(own, state: state, region: region, ceiling: ceiling)
+        }
     }
 }

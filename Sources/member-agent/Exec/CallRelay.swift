@@ -11,6 +11,9 @@ final class CallRelay: Sendable {
 
     private static let thread = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 
+    /// NIO ends the process if it lacks the files for an event loop, so the loop is made while there are some.
+    static func prepare() { _ = thread }
+
     /// - Parameter descriptor: of the program's connection, which ends with the relay.
     init(_ descriptor: Int32, to client: ShardClient) {
         let (node, secret) = (client.nodes[client.chosenNode], client.secret)

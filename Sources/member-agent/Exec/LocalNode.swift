@@ -31,10 +31,11 @@ final class LocalNode: OwnNode {
     private var isStopping = false
 
     /// - Parameter environment: has all settings of the node.
-    init(_ environment: [String: String], state: StartedState, region: String) {
+    /// - Parameter ceiling: the start fails if the bot needs more processes.
+    init(_ environment: [String: String], state: StartedState, region: String, ceiling: ProcessCeiling?) {
         (self.environment, self.state) = (environment, state)
         let progress = progress
-        Task { await LocalNode.watch(progress, state, region: region) }
+        Task { await LocalNode.watch(progress, state, region: region, ceiling) }
     }
 
     var isReady: Bool { progress.phase.withLock { $0 == .ready } }
@@ -55,12 +56,15 @@ final class LocalNode: OwnNode {
             ProcessLog.write(line: "The node ended with \(code). It starts again.")
         }
         if process == nil, !isStopping, now >= restartAt {
-            process = try? GuardedProgram(
-                [ProcessStart.ownExecutable, "run"], environment, patience: Self.stopPatience,
-                until: Self.never,
-                lifelines: nil, name: "node", among: children)
             restartAt = now + Self.restartPause
-            if process == nil { return false }
+            do {
+                process = try GuardedProgram(
+                    [ProcessStart.ownExecutable, "run"], environment, patience: Self.stopPatience,
+                    until: Self.never, lifelines: nil, name: "node", among: children)
+            } catch {
+                ProcessLog.write(line: "member-agent: The node did not start. \(error)")
+                return false
+            }
         }
         return progress.phase.withLock { $0 != .failed }
     }
@@ -72,7 +76,9 @@ final class LocalNode: OwnNode {
     }
 
     /// Prints the address of the view, and then its headline and each problem once they have lasted.
-    private static func watch(_ progress: Progress, _ state: StartedState, region: String) async {
+    private static func watch(
+        _ progress: Progress, _ state: StartedState, region: String, _ ceiling: ProcessCeiling?
+    ) async {
         let (begin, formerAccess) = (Clocks.monotonic(), LocalAccess(in: state.directory))
         var (said, seen, shards, askedAt) = ([String](), [String: Instant](), Int?.none, Instant.zero)
         while true {
@@ -95,6 +101,10 @@ final class LocalNode: OwnNode {
                 let judgement = try? NodeClient.decode(JudgementAnswer.self, from: answer)
             else { continue }
             if shards == nil {
+                if let text = ceiling?.shortage(shards: size, hosts: 1) {
+                    ProcessLog.write(line: "member-agent: \(text)")
+                    return progress.phase.withLock { $0 = .failed }
+                }
                 ProcessLog.write(line: "The view: http\(access.isSecure ? "s" : "")://\(access.http)/")
                 ProcessLog.write(line: "The bot has \(size) shard\(size == 1 ? "" : "s"). Ctrl-C stops it.")
                 progress.phase.withLock { $0 = .ready }

@@ -18,6 +18,9 @@ struct ProgramPlan: ExecPlan {
     var counter: CountReader?
     /// Whether the program gets DISCORD_TOKEN without quotes and `Bot `. Some libraries without an adapter need the prefix.
     var cleansToken = false
+    /// How many processes fit the limit of open files.
+    var filesAllow = Int.max
+    var onReadiness: (@Sendable (HostReadiness) -> Void)?
 
     /// The identity that the environment has for Argus.
     var argusIdentity: String? {
@@ -47,6 +50,7 @@ struct ProgramPlan: ExecPlan {
         (settings.learnsNodes, settings.hasToken) = (client.nodes.count == 1, counter != nil)
         (settings.boot, settings.hardware) = (ThisHost.boot, ThisHost.hardware)
         settings.bot = counter?.bot ?? 0
+        settings.filesAllow = filesAllow
         return settings
     }
 

@@ -33,6 +33,7 @@ extension Agent {
         { _ in
             loops.disk.submit { _ in UnusedCode.release() }
         }
+        let files = OpenFilesWatch.start(on: loops.gossip.next(), log: log)
         let leave: @Sendable () -> Void = {
             loops.disk.submit { _ in agent.directory.markAsLeft(log: log) }
             ending.begin()
@@ -66,6 +67,7 @@ extension Agent {
             throw error
         }
         releases.cancel()
+        files.cancel()
         await agent.stop()
         await loops.stop()
     }

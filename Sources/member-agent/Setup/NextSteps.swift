@@ -61,7 +61,7 @@ struct NextSteps {
 
                 To run the bot again, set SECRET_KEY to the token in \(setup.directory)/worker.token, and run:
 
-                  member-agent exec --processes auto --restart always --rest-limit 50 -- PROGRAM
+                  member-agent exec --processes auto --max-processes 256 --restart always --rest-limit 50 -- PROGRAM
                 """)
     }
 

@@ -1,0 +1,11 @@
+/// Whether a rollout may go on to the next host (docs/containers.md).
+package enum HostReadiness: Sendable {
+    /// No coordinator has answered yet, so none knows of the room here.
+    case unheard
+    /// The program has failed, and has never been connected here.
+    case failing
+    /// One of its clusters is down.
+    case connecting
+    case ready
+    case stopping
+}
