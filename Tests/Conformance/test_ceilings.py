@@ -42,7 +42,8 @@ def open_files(pid: int) -> int:
 @pytest.mark.parametrize(("count", "size", "limit"), [(128, 32, 160), pytest.param(1024, 16, 1024, marks=pytest.mark.long)])
 def test_files_grow_with_processes_and_a_killed_exec_frees_all_shards(host: Host, count: int, size: int, limit: int) -> None:
     node = host.node_with(count, max_concurrency=count, max_seconds=600)
-    places = host.run(CLUSTER, f"--processes={count // size}", f"--shards={size}", prefix=["prlimit", f"--nofile=64:{limit}"])
+    places = host.run(CLUSTER, f"--processes={count // size}", f"--shards={size}",
+                      prefix=["prlimit", f"--nofile=64:{limit}"])
     places.wait_said(f"may open (64, {limit}) False", count // size, within=180)
     eventually("all clusters are up", lambda: len(host.guilds()) == count // size, within=60, every=0.5)
     print("open files of exec and the node:", open_files(places.process.pid), open_files(node.process.pid))
@@ -86,8 +87,8 @@ def test_a_node_without_files_names_the_cause_and_recovers(host: Host) -> None:
 
 @pytest.mark.parametrize(("words", "limit"), [(["run"], 16), (["status"], 8), (["exec", "--", "true"], 64)])
 def test_a_limit_that_is_too_low_is_named_at_once(words: list[str], limit: int) -> None:
-    done = subprocess.run(["prlimit", f"--nofile={limit}", agent_binary(), *words], capture_output=True, text=True, timeout=30,
-                          env=clean_environment())
+    done = subprocess.run(["prlimit", f"--nofile={limit}", agent_binary(), *words], capture_output=True, text=True,
+                          timeout=30, env=clean_environment())
     assert done.returncode == 1 and f"Raise the limit of {limit} open files" in done.stderr
 
 

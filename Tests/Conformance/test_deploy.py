@@ -13,12 +13,13 @@ import pytest
 import yaml
 
 from containers import Node
-from deploy_files import KEDA, KUBERNETES, Compose, Kubernetes, Nomad, manifests
-from fakes import DISCORD_BOT, TOKEN
+from deploy_files import KEDA, KUBERNETES, NOMAD, Compose, Kubernetes, Nomad, manifests
+from fakes import TOKEN
 from planes import ROOT, agent_binary
 from sites import Site, check_wrong_group_key, needs_root, patiently
 
 ARGUS_BOT = ROOT / "examples/argus_bot.py"
+SHARDED_BOT = ROOT / "examples/sharded_bot.py"
 
 
 @pytest.fixture
@@ -44,7 +45,16 @@ def test_all_files_use_the_image_of_this_version():
     version = subprocess.run([agent_binary(), "--version"], check=True, capture_output=True, text=True).stdout.strip()
     images = {Kubernetes().sidecar["image"], Compose().services["rollcall"]["image"],
               Nomad().tasks["rollcall"]["config"][0]["image"]}
+    for language in ("python", "node"):
+        images.add(re.findall(r"FROM (\S+) AS rollcall", (ROOT / f"deploy/images/{language}.Dockerfile").read_text())[0])
     assert images == {f"rollcall:{version}"}
+
+
+def test_the_grace_periods_cover_a_handover_and_a_stop():
+    for deployment in (Kubernetes(), Nomad(), Compose()):
+        [seconds] = re.findall(r"--stop-timeout=(\d+)s", " ".join(deployment.entrypoint))
+        assert deployment.grace_seconds >= 2 * int(seconds) + 10
+    assert f'max_kill_timeout = "{Nomad().grace_seconds}s"' in NOMAD.read_text()
 
 
 def test_nomad_keeps_its_secrets_private_and_does_not_restart_all_nodes_for_a_new_one():
@@ -79,11 +89,13 @@ def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, new_fake, plat
     site = deploy(platform(TOKEN))
     first = site.nodes[0]
     discord = site.fake
-    bots = {node.name: site.bot(node, DISCORD_BOT, discord) for node in site.nodes}
-    site.bot(first, ARGUS_BOT, new_fake(host="0.0.0.0", shards=1))
+    assert not site.deployment.is_bot_ready(first.machine)
+    bots = {node.name: site.bot(node, SHARDED_BOT, discord) for node in site.nodes}
+    site.bot(first, ARGUS_BOT, new_fake(host="0.0.0.0", shards=1), has_entrypoint=False)
 
     patiently("two bots have a shard", lambda: len(site.holders()) == 2)
     patiently("one of them is connected", discord.live)
+    patiently("the spare is ready", lambda: any(site.deployment.is_bot_ready(node.machine) for node in site.nodes))
     assert first.native("/v1/scale")["wished_replicas"] == 2
     assert {node.status()["without_majority"] for node in site.nodes} == {"witness"}
     if autoscaler := {Kubernetes: keda_replicas, Nomad: nomad_replicas}.get(platform):

@@ -20,20 +20,25 @@ host = test_places.host
 
 def children(pid: int) -> list[int]:
     """With those that have ended and are not reaped yet."""
-    return [int(it) for it in subprocess.run(["pgrep", "--parent", str(pid)], capture_output=True, timeout=30).stdout.split()]
+    found = subprocess.run(["pgrep", "--parent", str(pid)], capture_output=True, timeout=30)
+    return [int(it) for it in found.stdout.split()]
 
 
 @needs_root
 def test_without_proc_it_refuses_to_start(tmp_path: Path) -> None:
-    done = subprocess.run(["unshare", "--mount", "--net", "sh", "-c", 'mount -t tmpfs none /proc && exec "$0" keygen', agent_binary()],
-                          env=clean_environment({"ROLLCALL_STATE_DIR": str(tmp_path)}), capture_output=True, text=True, timeout=30)
+    script = 'mount -t tmpfs none /proc && exec "$0" keygen'
+    done = subprocess.run(["unshare", "--mount", "--net", "sh", "-c", script, agent_binary()], capture_output=True,
+                          env=clean_environment({"ROLLCALL_STATE_DIR": str(tmp_path)}), text=True, timeout=30)
     assert done.returncode == 1 and "without /proc" in done.stderr and not list(tmp_path.iterdir())
 
 
 @needs_root
 def test_as_process_1_it_reaps_orphans_and_stops_at_sigterm(host: Host) -> None:
     host.node_with(1)
-    program = "import signal\nsignal.signal(signal.SIGTERM, lambda *_: sys.exit(print('has saved')))\nconnect()\ntime.sleep(600)"
+    program = """import signal
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(print("has saved")))
+connect()
+time.sleep(600)"""
     places = host.run(CHANNEL + program, "--processes=auto", prefix=first_process.PREFIX)
     places.wait_said("runs as")
     [first] = children(places.process.pid)

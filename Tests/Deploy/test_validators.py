@@ -5,53 +5,17 @@ from __future__ import annotations
 import json
 import secrets
 import shutil
-import subprocess
 from contextlib import ExitStack
-from pathlib import Path
 
 import pytest
 import yaml
 
-from containers import Host, hosts
+from containers import Host
 from deploy_files import COMPOSE, KUBERNETES, NOMAD, Compose, Nomad, header_commands
-from networks import available
-from planes import ROOT
+from deploy_tools import Tools, needs_tools
 from waiting import eventually
 
-TOOLS = ROOT / ".build/deploy-tools"
-pytestmark = [
-    pytest.mark.skipif(not (TOOLS / "installed").exists(), reason="needs micromamba, for Tests/Deploy/install"),
-    pytest.mark.skipif(not available(), reason="needs root and network namespaces"),
-]
-
-
-class Tools:
-    """Runs the tools in a network of their own, without the developer's settings."""
-
-    def __init__(self, directory: Path, cleanup: ExitStack) -> None:
-        self.directory, self.cleanup = directory, cleanup
-        self.environment = {"HOME": str(directory), "PATH": f"{TOOLS}/bin:/usr/bin:/bin"}
-        cleanup.enter_context(hosts({}, "10.0.0.254"))
-
-    def run(self, *command: object, succeeds: bool = True) -> str:
-        """Returns the output, or the errors of a command that must fail."""
-        done = subprocess.run(list(map(str, command)), cwd=self.directory, env=self.environment, capture_output=True,
-                              text=True, timeout=120)
-        assert (done.returncode == 0) == succeeds, done.stdout + done.stderr
-        return done.stdout if succeeds else done.stdout + done.stderr
-
-    def serve(self, *command: str) -> None:
-        process = subprocess.Popen(command, cwd=self.directory, env=self.environment)
-        self.cleanup.callback(process.wait)
-        self.cleanup.callback(process.kill)
-
-    def write(self, name: str, text: str) -> Path:
-        (self.directory / name).write_text(text)
-        return self.directory / name
-
-    def changed(self, path: Path, old: str, new: str) -> Path:
-        assert old in path.read_text()
-        return self.write(f"changed-{path.name}", path.read_text().replace(old, new))
+pytestmark = needs_tools
 
 
 @pytest.fixture
@@ -93,24 +57,7 @@ def test_a_kube_apiserver_accepts_the_manifests_in_a_strict_dry_run(tools):
 
 
 def test_a_nomad_server_accepts_the_job(tools):
-    tools.write("server.hcl", f"""
-        data_dir = "{tools.directory}/nomad"
-        disable_update_check = true
-        bind_addr = "10.0.0.254"
-        server {{
-          enabled = true
-          bootstrap_expect = 1
-        }}
-        consul {{
-          auto_advertise = false
-          server_auto_join = false
-          client_auto_join = false
-        }}
-        """)
-    tools.environment |= {"NOMAD_ADDR": "http://10.0.0.254:4646"}
-    tools.serve("nomad", "agent", "-config=server.hcl")
-    eventually("the server leads", lambda: tools.run("nomad", "job", "status"), within=60, every=0.5)
-
+    tools.start_nomad_server()
     assert tools.run("nomad", "job", "validate", NOMAD).strip() == "Job validation successful"
     tools.run("nomad", "fmt", "-check", NOMAD)
     tools.run(*header_commands(NOMAD)[0])

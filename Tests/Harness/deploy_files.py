@@ -6,6 +6,9 @@ import json
 import re
 import secrets
 import shlex
+import subprocess
+from contextlib import closing, suppress
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
@@ -47,11 +50,21 @@ def header_secrets(path: Path, discord_token: str) -> dict[str, str]:
     return {name: values[value] for name, value in pairs}
 
 
+def answers(host: Host, port: int, path: str) -> bool:
+    with closing(HTTPConnection(host.address, port, timeout=10)) as connection, suppress(ConnectionError):
+        connection.request("GET", path)
+        return connection.getresponse().status == 200
+    return False
+
+
 class Deployment:
     """A deploy file, for the hosts in `addresses`."""
 
     addresses: dict[str, str]
     gateway = "10.0.0.254"
+    entrypoint: list[str]
+    """The command of the bot's container, up to its program."""
+    grace_seconds: int
 
     def nodes(self, hosts: list[Host], directory: Path) -> list[Node]:
         """Prepares a node for each host."""
@@ -61,6 +74,10 @@ class Deployment:
         raise NotImplementedError
 
     def bot_variables(self, host: Host) -> dict[str, str]:
+        raise NotImplementedError
+
+    def is_bot_ready(self, host: Host) -> bool:
+        """Runs the probe of the bot's container."""
         raise NotImplementedError
 
     @property
@@ -82,6 +99,11 @@ class Kubernetes(Deployment):
         name, net = self.objects["StatefulSet"]["metadata"]["name"], "fd00::" if ipv6 else "10.0.0."
         self.addresses = {f"{name}-{i}": f"{net}{i + 1}" for i in range(self.spec["replicas"])}
         self.gateway = f"{net}254"
+        self.entrypoint, self.grace_seconds = self.bot["command"], self.pod["terminationGracePeriodSeconds"]
+
+    def is_bot_ready(self, host: Host) -> bool:
+        probe = self.bot["readinessProbe"]["httpGet"]
+        return answers(host, {it["name"]: it["containerPort"] for it in self.bot["ports"]}[probe["port"]], probe["path"])
 
     @property
     def readiness(self) -> tuple[int, str]:
@@ -160,12 +182,20 @@ class Nomad(Deployment):
         self.secrets = header_secrets(NOMAD, discord_token)
         [clients] = [it["value"].split(",") for it in self.group["constraint"] if "value" in it]
         self.addresses = {f"client-{i}": clients[i] for i in range(self.group["count"])}
+        self.entrypoint = self.tasks["bot"]["config"][0]["entrypoint"]
+        self.grace_seconds = int(self.tasks["bot"]["kill_timeout"].removesuffix("s"))
+
+    def is_bot_ready(self, host: Host) -> bool:
+        return answers(host, *self.check("bot"))
 
     @property
     def readiness(self) -> tuple[int, str]:
         """The port and the path that a deployment waits for."""
+        return self.check("rollcall")
+
+    def check(self, name: str) -> tuple[int, str]:
         assert self.group["update"][0]["health_check"] == "checks"
-        [service] = self.group["service"]
+        [service] = [it for it in self.group["service"] if it["name"] == name]
         return labelled(self.group["network"][0]["port"])[service["port"]]["static"], service["check"][0]["path"]
 
     @property
@@ -206,6 +236,13 @@ class Compose(Deployment):
         self.discord_token = discord_token
         self.dotenv: dict[str, dict[str, str]] = {}
         self.printed = ""
+        self.entrypoint = self.services["bot"]["entrypoint"]
+        self.grace_seconds = int(self.services["bot"]["stop_grace_period"].removesuffix("s"))
+
+    def is_bot_ready(self, host: Host) -> bool:
+        form, *command = self.services["bot"]["healthcheck"]["test"]
+        assert form == "CMD"
+        return subprocess.run([*host.prefix, *command], capture_output=True, timeout=10).returncode == 0
 
     @property
     def read_token(self) -> str:

@@ -7,11 +7,12 @@ from pathlib import Path
 
 import pytest
 
+import first_process
 from containers import Node, hosts
 from deploy_files import Deployment, Kubernetes, Nomad
 from fakes import BotProcess, Fake
 from networks import available
-from planes import clean_environment
+from planes import ROOT, agent_binary, clean_environment
 from stage import Stage
 from waiting import eventually, throughout
 
@@ -35,11 +36,16 @@ class Site(Stage):
                 node.launch()
             self.cleanup = cleanup.pop_all()
 
-    def bot(self, node: Node, program: Path, discord: Fake) -> BotProcess:
+    def bot(self, node: Node, program: Path, discord: Fake, *, has_entrypoint: bool = True) -> BotProcess:
+        name, *words = self.deployment.entrypoint
+        assert name == "member-agent"
+        entrypoint = [*first_process.PREFIX, str(agent_binary()), *words] if has_entrypoint else []
         url = discord.seen_from(self.deployment.gateway)
         bot = self.new_bot(node, program, name=f"{program.stem}-{node.name}",
-                           prefix=[*node.machine.prefix, "env", f"--chdir={node.directory}"])
-        bot.environment = clean_environment({"FAKE_DISCORD": url, "DISCORD_TOKEN": "", "no_proxy": "*"})
+                           prefix=[*node.machine.prefix, "env", f"--chdir={node.directory}", *entrypoint])
+        bot.environment = clean_environment({"FAKE_DISCORD": url, "DISCORD_TOKEN": "", "no_proxy": "*",
+                                             "ROLLCALL_DISCORD_URL": f"{url}/api/v10",
+                                             "PYTHONPATH": str(ROOT / "clients/adapters")})
         bot.environment.pop("CLUSTER_ID", None)
         bot.environment |= self.deployment.bot_variables(node.machine)
         return bot.start()

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 from debian import get, run
+from planes import ROOT
 from waiting import eventually
 
 
@@ -29,6 +31,13 @@ def container(buildah, package):
 def test_it_refuses_to_start_without_secrets(buildah, container):
     started = run(*buildah, "run", container, "--", "member-agent", "run", check=False)
     assert started.returncode != 0 and "ROLLCALL_TOKEN" in started.stderr
+
+
+def test_it_has_the_files_that_the_images_of_bots_copy(buildah, container):
+    root = Path(run(*buildah, "mount", container).stdout.strip())
+    paths = [path for file in (ROOT / "deploy/images").iterdir()
+             for path in re.findall(r"--from=rollcall /(\S+)", file.read_text())]
+    assert paths and [path for path in paths if not (root / path).exists()] == []
 
 
 def test_it_runs_a_node_but_not_as_root(buildah, container):

@@ -1,5 +1,5 @@
-# A bot with a node beside it, on each of your hosts. Three hosts make two shards and a spare. See docs/containers.md.
-# Change what is marked with "your", and leave out --max-shards if your bot chooses its shards itself.
+# A bot under `member-agent exec` with a node beside it, on each of your hosts. See docs/containers.md.
+# Build the bot's image from a file in deploy/images, and change what is marked with "your".
 #
 #   echo "ARGUS_CLUSTER_ID=$(hostname)" >>.env                          # on every host
 #   docker compose run --rm --user root rollcall init --max-shards 2    # on the first host, with your shards
@@ -22,18 +22,37 @@ services:
 
   bot:
     image: bot # your bot
+    # `exec` is process 1: it reaps orphans and handles signals, so the container needs no init.
+    entrypoint:
+      - member-agent
+      - exec
+      - --processes=auto
+      - --restart=always
+      - --rest-limit=50
+      - --stop-timeout=60s
+      - --ready-http=127.0.0.1:9188
+      - --
+    command: [python, bot.py] # your program
     network_mode: host
     restart: unless-stopped
-    init: true
-    # The bot stops before its node: it finishes its handlers and gives its shard back.
+    # The bot stops before its node.
     depends_on: [rollcall]
-    stop_grace_period: 30s
+    # Twice --stop-timeout and 10 s: the clusters move to other hosts, and then the programs end.
+    stop_grace_period: 130s
+    healthcheck:
+      # Slim images have bash, but no curl.
+      test:
+        - CMD
+        - bash
+        - -c
+        - exec 3<>/dev/tcp/127.0.0.1/9188 && printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && grep -q '200 OK' <&3
+      interval: 5s
+      start_period: 15m
     environment:
       DISCORD_TOKEN: ${DISCORD_TOKEN-}
-      # For rollcall-discord.
       ROLLCALL_URL: http://127.0.0.1:9190
       SECRET_KEY: ${ARGUS_FLEET_TOKEN-}
-      # For argus-dpy.
+      # Only for a bot with argus-dpy.
       ARGUS_CLUSTER_ID: ${ARGUS_CLUSTER_ID:?add a unique name for this bot to .env}
       ARGUS_FLEET_URL: http://127.0.0.1:9190
       ARGUS_FLEET_TOKEN: ${ARGUS_FLEET_TOKEN-}

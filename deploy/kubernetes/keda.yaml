@@ -18,7 +18,7 @@ spec:
   advanced:
     scalingModifiers:
       formula: shards + 1 # your spares
-      target: "1"
+      target: "1" # your shards for each pod
       metricType: AverageValue
     horizontalPodAutoscalerConfig:
       behavior:

@@ -1,5 +1,5 @@
-# A bot with two shards and a spare: three pods, each with a node beside the bot. See docs/containers.md.
-# Change what is marked with "your". Then make the secrets, once:
+# A bot under `member-agent exec`: three pods that share its shards, each with a node. See docs/containers.md.
+# Build the bot's image from a file in deploy/images, and change what is marked with "your". Then make the secrets, once:
 #
 #   WORKER=$(openssl rand -hex 24) READ=$(openssl rand -hex 24)
 #   kubectl create secret generic rollcall --from-literal=discord-token="$DISCORD_TOKEN" \
@@ -36,14 +36,14 @@ spec:
     matchLabels:
       app: bot
 ---
-# A StatefulSet, because its pods have lasting names and disks: so each cluster keeps its number.
+# A StatefulSet, because its pods have lasting names and disks: so each node keeps its vote.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: bot
 spec:
   serviceName: rollcall
-  replicas: 3 # your shards plus a spare; at least 3
+  replicas: 3 # your pods; at least 3
   podManagementPolicy: Parallel
   # A rollout waits this long after each pod, so that its bot can connect, or its readiness probe can fail.
   minReadySeconds: 15
@@ -55,8 +55,8 @@ spec:
       labels:
         app: bot
     spec:
-      # The bot finishes its handlers and gives its shard back. Then the node leaves.
-      terminationGracePeriodSeconds: 45
+      # Twice --stop-timeout and 10 s: the clusters move to other pods, and the programs end. Then the node has 15 s.
+      terminationGracePeriodSeconds: 145
       securityContext:
         fsGroup: 10001
         # Otherwise each start makes the node's key readable for the group.
@@ -76,10 +76,9 @@ spec:
           env:
             - {name: ROLLCALL_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: ROLLCALL_REGION, value: default} # your region
-            # Only for a new mesh. Remove it if your bot chooses its shards itself.
+            # Only for a new mesh. Later, use `member-agent resize`.
             - {name: ROLLCALL_MAX_SHARDS, value: "2"} # your shards
             - {name: ROLLCALL_FAILOVER, value: fast}
-            # The witness needs a bot under `member-agent exec --processes`. Others stop without a majority (docs/hosts.md).
             - {name: ROLLCALL_WITHOUT_MAJORITY, value: witness}
             # IPv4, and IPv6 if there is any. The node finds the pod's address itself.
             - {name: ROLLCALL_GOSSIP, value: "[::]:9189"}
@@ -124,12 +123,28 @@ spec:
       containers:
         - name: bot
           image: bot # your bot
+          # `exec` is process 1: it reaps orphans and handles signals.
+          command:
+            - member-agent
+            - exec
+            - --processes=auto
+            - --restart=always
+            - --rest-limit=50
+            - --stop-timeout=60s
+            - --ready-http=[::]:9188
+            - --
+          args: [python, bot.py] # your program
+          ports:
+            - {name: ready, containerPort: 9188}
+          # The next pod stops only when this one can take its clusters.
+          readinessProbe:
+            httpGet: {path: /readyz, port: ready}
+            periodSeconds: 2
           env:
             - {name: DISCORD_TOKEN, valueFrom: {secretKeyRef: {name: rollcall, key: discord-token}}}
-            # For rollcall-discord.
             - {name: ROLLCALL_URL, value: "http://127.0.0.1:9190"}
             - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: rollcall, key: worker-token}}}
-            # For argus-dpy.
+            # Only for a bot with argus-dpy.
             - {name: ARGUS_CLUSTER_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: ARGUS_FLEET_URL, value: "http://127.0.0.1:9190"}
             - {name: ARGUS_FLEET_GROUP, value: default} # your region

@@ -1,5 +1,8 @@
-# A bot with two shards and a spare: three Nomad clients, each with a node beside the bot. See docs/containers.md.
-# Change what is marked with "your". Then make the secrets, once:
+# A bot under `member-agent exec`: three Nomad clients that share its shards, each with a node. See docs/containers.md.
+# Build the bot's image from a file in deploy/images, and change what is marked with "your".
+#
+# Set max_kill_timeout = "130s" in the `client` block of each Nomad client. Its default of 30 s would cut a handover short.
+# Then make the secrets, once:
 #
 #   WORKER=$(openssl rand -hex 24) READ=$(openssl rand -hex 24)
 #   nomad var put nomad/jobs/bot discord_token="$DISCORD_TOKEN" \
@@ -10,7 +13,7 @@
 # The nodes accept the lists in worker_tokens and read_tokens. Bots send worker_token. Give $READ to browsers and Prometheus.
 job "bot" {
   group "bot" {
-    count = 3 # your shards plus a spare; at least 3
+    count = 3 # your number of clients; at least 3
 
     # Raise this after you change a secret, and run the job again. The templates restart nothing, because they would restart
     # all nodes at once.
@@ -22,7 +25,7 @@ job "bot" {
       distinct_hosts = true
     }
 
-    # With the Nomad Autoscaler, and Prometheus as its APM: a process for each shard, and a spare. Each needs a client.
+    # With the Nomad Autoscaler, and Prometheus as its APM: a client for each shard, and a spare.
     scaling {
       enabled = false
       min     = 3
@@ -45,11 +48,15 @@ job "bot" {
       value     = "10.0.0.1,10.0.0.2,10.0.0.3" # your clients
     }
 
-    # One process at a time, so that a majority of the voters stays.
+    # One client at a time, so that a majority of the voters stays.
     update {
       max_parallel     = 1
       health_check     = "checks"
       min_healthy_time = "15s"
+
+      # The first start of a large bot waits for Discord's identify limit.
+      healthy_deadline  = "15m"
+      progress_deadline = "20m"
     }
 
     # A node that cannot join, or has not taken over the vote of a lost disk, stops the deployment.
@@ -66,6 +73,20 @@ job "bot" {
       }
     }
 
+    # The next client stops only when this one can take its clusters.
+    service {
+      name     = "bot"
+      provider = "nomad"
+      port     = "ready"
+
+      check {
+        type     = "http"
+        path     = "/readyz"
+        interval = "2s"
+        timeout  = "2s"
+      }
+    }
+
     # Keep the ports static: ROLLCALL_JOIN and the bot name them. Open the first for UDP and TCP.
     network {
       mode = "host"
@@ -74,6 +95,9 @@ job "bot" {
       }
       port "http" {
         static = 9190
+      }
+      port "ready" {
+        static = 9188
       }
     }
 
@@ -115,10 +139,9 @@ job "bot" {
         # Otherwise the first client would found a second mesh if it lost its disk and could not reach the others.
         ROLLCALL_BOOTSTRAP_EXPECT = "3"
 
-        # Only for a new mesh. Remove it if your bot chooses its shards itself.
+        # Only for a new mesh. Later, use `member-agent resize`.
         ROLLCALL_MAX_SHARDS = "2" # your shards
 
-        # The witness needs a bot under `member-agent exec --processes`. Others stop without a majority (docs/hosts.md).
         ROLLCALL_WITHOUT_MAJORITY = "witness"
         ROLLCALL_FAILOVER         = "fast"
       }
@@ -169,13 +192,28 @@ job "bot" {
     task "bot" {
       driver = "docker"
 
-      # The bot finishes its handlers and gives its shard back.
-      kill_timeout = "30s"
+      # Twice --stop-timeout and 10 s: the clusters move to other clients, and then the programs end.
+      kill_timeout = "130s"
+
+      # Other drivers send SIGINT, which stops `exec` without a handover.
+      kill_signal = "SIGTERM"
 
       config {
         image        = "bot" # your bot
-        init         = true
         network_mode = "host"
+
+        # `exec` is process 1: it reaps orphans and handles signals, so the container needs no init.
+        entrypoint = [
+          "member-agent", "exec", "--processes=auto", "--restart=always", "--rest-limit=50", "--stop-timeout=60s",
+          "--ready-http=[::]:9188", "--",
+        ]
+        args = ["python", "bot.py"] # your program
+      }
+
+      # In a rollout, a client runs up to twice its even share of the processes.
+      resources {
+        cpu    = 500
+        memory = 1024 # your bot's need
       }
 
       template {
@@ -191,10 +229,9 @@ job "bot" {
       }
 
       env {
-        # For rollcall-discord.
         ROLLCALL_URL = "http://127.0.0.1:9190"
 
-        # For argus-dpy.
+        # Only for a bot with argus-dpy.
         ARGUS_CLUSTER_ID  = "bot-${NOMAD_ALLOC_INDEX}"
         ARGUS_FLEET_URL   = "http://127.0.0.1:9190"
         ARGUS_FLEET_GROUP = "${node.datacenter}"

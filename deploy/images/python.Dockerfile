@@ -1,0 +1,15 @@
+# The image of a Python bot, with member-agent and the adapter. Copy this file into the bot's folder as Dockerfile, list
+# .env in .dockerignore, and run `docker build --tag bot .`. See docs/containers.md.
+FROM rollcall:0.6.0 AS rollcall
+
+# member-agent needs glibc 2.35 or newer, so it does not run on Alpine.
+FROM python:3.13-slim-bookworm
+COPY --from=rollcall /usr/bin/member-agent /usr/bin/
+COPY --from=rollcall /usr/share/rollcall/adapters/python /opt/rollcall-adapter
+WORKDIR /bot
+COPY requirements.txt ./
+RUN pip install --no-cache-dir --requirement requirements.txt /opt/rollcall-adapter
+COPY . ./
+USER 10001
+ENTRYPOINT ["member-agent", "exec", "--processes=auto", "--restart=always", "--"]
+CMD ["python", "bot.py"]
