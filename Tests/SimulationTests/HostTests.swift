@@ -275,6 +275,17 @@ struct HostTests {
     @Test("A large bot starts near Discord's limit, and its traffic stays small", arguments: [2, 3])
     func large(seed: UInt64) { #expect(ProductStory.large.perform(seed: seed).violation == nil) }
 
+    @Test("Every node knows the room of each of 20 hosts")
+    func manyHosts() {
+        var world = ProductWorld(nodes: 20, shards: 2)
+        world.start(0..<20, apart: 0)
+        for host in world.hosts.indices { world.mesh.request(at: host) { .look($0, nil) } }
+        world.run(seconds: 3)
+        for host in world.hosts.indices {
+            #expect(world.mesh.picture(host)?.pools.first?.health.sparePlaces.count == 20)
+        }
+    }
+
     @Test("A message of a host does not undo the one that has overtaken it")
     func overtakenMessage() {
         var world = ProductWorld(nodes: 1, shards: 1)

@@ -31,7 +31,7 @@ struct PoolBoard: Sendable {
     /// How often a coordinator looks for changes to tell.
     private static let period = Instant.Span.milliseconds(200)
 
-    /// Shards times followers. 64 followers of 2,000 shards take 3 MB a second.
+    /// Shards times followers. 64 followers of 2,000 shards take 3 MB a second, and a sixth of that in packs.
     private static let rowsMax = 128_000
 
     /// - Parameter boot: random at each start.
@@ -107,7 +107,7 @@ extension PoolBoard {
             return effects.append(.send(to: node, FollowMessage.full(.pool(application)).encoded))
         }
         let table = tables[application] ?? PoolTable()
-        let places = Self.rowsMax / max(1, table.shardCount)
+        let places = Self.rowsMax * (isPacked ? 6 : 1) / max(1, table.shardCount)
         let answers = feed.answer(
             node, run: run, after: after, places: places, isPacked: isPacked, at: moment.now
         ) { key in

@@ -5,6 +5,8 @@ import Sharding
 struct PoolTable: Sendable {
     private var summary: PoolSummary?
     private var holdings: [Int: ShardHolding] = [:]
+    /// By page.
+    private var places: [Int: [PoolHealth.SparePlace]] = [:]
     private var coordinator: NodeID?
     /// The shards that the coordinator has named so far, while it sends its whole table; nil at other times.
     private var told: Set<Int>?
@@ -12,7 +14,7 @@ struct PoolTable: Sendable {
     private var freedAt: WallTime?
 
     /// The coordinator begins to send its whole table.
-    mutating func begin() { told = [] }
+    mutating func begin() { (told, places) = ([], [:]) }
 
     /// The whole table has been sent. Shards that it did not name are free.
     mutating func complete() {
@@ -82,6 +84,9 @@ struct PoolTable: Sendable {
         case .pool(let summary):
             self.summary = summary
             return nil
+        case .places(let page, let more):
+            places[page] = more
+            return nil
         case .free(let shard):
             guard holdings.removeValue(forKey: shard) != nil else { return nil }
             freedAt = wall
@@ -110,6 +115,11 @@ struct PoolTable: Sendable {
         pool.coordinator = coordinator.map { node($0).name ?? $0.description }
         pool.term = summary?.term
         pool.health = summary?.health ?? .unknown
+        // A place that has changed its page is on both until their next rows have come.
+        var named = Set(pool.health.sparePlaces.map(\.node))
+        pool.health.sparePlaces += places.sorted { $0.key < $1.key }.flatMap(\.value).filter {
+            named.insert($0.node).inserted
+        }
         pool.resize = summary?.resize
         pool.lastRelease = summary?.lastRelease
         pool.idleSince = summary?.idleSince

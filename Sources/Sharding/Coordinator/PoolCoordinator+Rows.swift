@@ -6,12 +6,20 @@ extension PoolCoordinator {
     /// - Parameter all: whether to include every row, for a reader that begins anew within a term.
     mutating func takeChanges(all: Bool) -> [Int] {
         if all { changed.formUnion([ShardRow.poolKey] + (0..<leases.reach).filter { leases[$0] != nil }) }
+        if changed.contains(ShardRow.poolKey) {
+            placePages = max(
+                placePages, (supervisor.health.sparePlaces.count - 1) / PoolHealth.sparePlacesMax)
+            changed.formUnion(ShardRow.poolKey - placePages..<ShardRow.poolKey)
+        }
         defer { changed.removeAll(keepingCapacity: true) }
         return changed.sorted()
     }
 
     /// The present row of a shard, or of the pool.
     func row(_ key: Int, _ record: PoolRecord?, at moment: Moment) -> ShardRow {
+        if key < ShardRow.poolKey {
+            return .places(page: ShardRow.poolKey - key, places(on: ShardRow.poolKey - key))
+        }
         guard key != ShardRow.poolKey else {
             var discord = record?.discord
             // Include the identifies that this coordinator took and has not given out yet.
@@ -21,7 +29,7 @@ extension PoolCoordinator {
                 WallTime(milliseconds: moment.wall.milliseconds - min(moment.wall.milliseconds, $0))
             }
             var health = supervisor.health
-            health.guilds = guildTotal
+            (health.guilds, health.sparePlaces) = (guildTotal, places(on: 0))
             return .pool(
                 PoolSummary(
                     size: size, term: term, discord: discord, resize: progress, idleSince: idleSince,
@@ -40,6 +48,12 @@ extension PoolCoordinator {
             holding.report.gateway = .starting
         }
         return .held(holding)
+    }
+
+    private func places(on page: Int) -> [PoolHealth.SparePlace] {
+        Array(
+            supervisor.health.sparePlaces.dropFirst(page * PoolHealth.sparePlacesMax).prefix(
+                PoolHealth.sparePlacesMax))
     }
 
     func idleMilliseconds(at now: Instant) -> UInt64? {

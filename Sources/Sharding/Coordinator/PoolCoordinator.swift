@@ -79,6 +79,8 @@ struct PoolCoordinator: Sendable {
     var released: Set<Int> = []
     /// Shards that changed since the last `takeChanges`. `ShardRow.poolKey` stands for the pool itself.
     var changed: Set<Int> = [ShardRow.poolKey]
+    /// The most rows that the places of spares have needed beside the pool's.
+    var placePages = 0
 
     /// A request to connect is dropped when its node has not repeated it for this long. Nodes repeat it twice
     /// a second.

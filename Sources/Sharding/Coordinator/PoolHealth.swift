@@ -45,7 +45,7 @@ package struct PoolHealth: Hashable, Sendable {
     /// The first `loopsMax`.
     package var loops: [Loop] = []
     package var spares = 0
-    /// The first `sparePlacesMax`. A coordinator below feature level 3 names none.
+    /// Those beyond `sparePlacesMax` travel in rows of their own. A coordinator below feature level 3 names none.
     package var sparePlaces: [SparePlace] = []
     /// A coordinator below feature level 3 has none.
     package var guilds: GuildTotal?

@@ -69,14 +69,14 @@ struct PoolSupervisor: Sendable {
             at: now)
         let (former, spares) = (health, failover.spareCounts(at: now))
         let room = standbys.room == 0 ? [:] : failover.spareCounts(ableTo: .succeed, at: now)
-        // Those with the most room are the ones that an action looks for.
+        // An earlier release sees only the first ones.
         let places = spares.sorted { (room[$1.key] ?? 0, $0.key) < (room[$0.key] ?? 0, $1.key) }
         health = PoolHealth(
             assumedBudget: budget.shown(pacer), fatalCode: failover.fatalCode,
             isMassFailure: failover.isMassFailure,
             refusedToken: discord.refused.min(), stall: resizeWatch.stall,
             loops: Array(backoff.loops.prefix(PoolHealth.loopsMax)), spares: spares.values.reduce(0, +),
-            sparePlaces: places.prefix(PoolHealth.sparePlacesMax).map {
+            sparePlaces: places.map {
                 PoolHealth.SparePlace(node: $0.key, count: $0.value, room: room[$0.key] ?? 0)
             }, standbys: standbys)
         return health == former ? ended : ended + [ShardRow.poolKey]

@@ -5,6 +5,8 @@ package enum ShardRow: Hashable, Sendable {
     case pool(PoolSummary)
     case held(ShardHolding)
     case free(shard: Int)
+    /// The places of spares that do not fit the pool's row. Pages count from 1.
+    case places(page: Int, [PoolHealth.SparePlace])
 
     /// The key of the row about the pool itself.
     static let poolKey = -1
@@ -14,6 +16,7 @@ package enum ShardRow: Hashable, Sendable {
         case .pool: Self.poolKey
         case .held(let holding): holding.session.shard
         case .free(let shard): shard
+        case .places(let page, _): Self.poolKey - page
         }
     }
 }
@@ -93,6 +96,7 @@ package struct ShardHolding: Hashable, Sendable {
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
 ///          if known: process 4 | readiness
 /// 3 free   shard varint
+/// 4 places page, count varint | each: node 16, spares and room varint
 /// ```
 /// The sender's clock lets the receiver translate the other times to its own clock.
 extension ShardRow {
@@ -136,6 +140,13 @@ extension ShardRow {
         case .free(let shard):
             writer.byte(3)
             writer.varint(UInt64(shard))
+        case .places(let page, let places):
+            writer.byte(4)
+            writer.varint(UInt64(page))
+            writer.list(places) { writer, place in
+                writer.node(place.node)
+                for number in [place.count, place.room] { writer.varint(UInt64(number)) }
+            }
         }
         return writer.bytes
     }
@@ -179,8 +190,22 @@ extension ShardRow {
         case 3:
             guard let shard = reader.varint(), shard < PoolSize.shardsMax else { return nil }
             self = .free(shard: Int(shard))
+        case 4:
+            guard let page = reader.varint(max: UInt64(PoolSize.shardsMax)), page > 0,
+                let places = reader.list(max: PoolHealth.sparePlacesMax, { PoolHealth.SparePlace(from: &$0) })
+            else { return nil }
+            self = .places(page: Int(page), places)
         default: return nil
         }
+    }
+}
+
+extension PoolHealth.SparePlace {
+    fileprivate init?(from reader: inout PayloadReader) {
+        guard let node = reader.node(), let count = reader.varint(), let room = reader.varint() else {
+            return nil
+        }
+        self.init(node: node, count: Int(count), room: Int(room))
     }
 }
 
