@@ -46,10 +46,13 @@ extension PoolCoordinator {
         if claim.abilities.contains(.returning) {
             return clusters.first { !$0.shards.contains(where: leases.isFree) }
         }
+        // A program that ends in the instant of its SIGTERM frees its shards before its host can tell its new load.
+        let leased = clusters.contains { released.contains($0.shards[0]) } ? leasedByHost : nil
         let wanted = clusters.lazy.filter { [leases, failover = supervisor.failover] cluster in
             claim.accepts(cluster.shards)
                 && !(cluster.shards.allSatisfy(leases.isFree)
-                    && failover.prefersAnother(to: connect.spare, for: cluster.shards, at: now))
+                    && failover.prefersAnother(
+                        to: connect.spare, for: cluster.shards, leased: leased, at: now))
         }
         // A cluster whose identifies are slowed down must not keep the others from starting.
         func rank(_ cluster: ClusterChoice.Cluster) -> Int {
@@ -65,6 +68,14 @@ extension PoolCoordinator {
         }
         if clusters.isEmpty { changed.formUnion(resize.clear(due, &leases, at: now)) }
         return nil
+    }
+
+    private var leasedByHost: [UInt64: Int] {
+        (0..<leases.reach).reduce(into: [:]) {
+            if let lease = leases[$1], lease.phase == .held || lease.phase == .granting {
+                $0[lease.instance, default: 0] += 1
+            }
+        }
     }
 
     private mutating func answer(_ granted: [Lease], to connect: Connect, _ size: PoolSize, at now: Instant)

@@ -156,14 +156,21 @@ struct Failover: Sendable {
     }
 
     /// Whether a spare with a better record, or a host with fewer shards, is about to ask for this cluster.
-    func prefersAnother(to host: Spare, for shards: [Int], at now: Instant) -> Bool {
+    /// - Parameter leased: the shards of each host, if one may have given some back since its last claim.
+    func prefersAnother(to host: Spare, for shards: [Int], leased: [UInt64: Int]? = nil, at now: Instant)
+        -> Bool
+    {
+        func load(_ claim: ClusterClaim) -> Int {
+            leased.map { min(claim.load, $0[claim.host] ?? 0) } ?? claim.load
+        }
         let own = record(of: host)
         return spares.contains { other, askedAt in
             guard let claim = other.claim else {
                 return shards.count == 1 && now - askedAt < Self.eagerSpareLife && record(of: other) < own
             }
             guard now - askedAt < Self.claimLife, claim.accepts(shards) else { return false }
-            return record(of: other) < own || record(of: other) == own && claim.load < host.claim?.load ?? 0
+            return record(of: other) < own
+                || record(of: other) == own && load(claim) < host.claim.map(load) ?? 0
         }
     }
 
