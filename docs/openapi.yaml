@@ -1016,6 +1016,7 @@ paths:
         - {name: shard, in: query, description: Give either this or `all`., schema: {type: integer}}
         - {name: all, in: query, schema: {const: true}}
         - {name: soak, in: query, description: "How long each shard must stay up, from `1s` to `1h`.", schema: {type: string, default: 5s}}
+        - &parallel {name: parallel, in: query, description: "How many clusters may be under way at once, after the first. By default half of them, at most 8, and one without standbys.", schema: {type: integer, minimum: 1}}
         - &standby {name: standby, in: query, description: Stop each bot before the next one starts., schema: {const: false}}
         - {$ref: "#/components/parameters/Timeout"}
         - {$ref: "#/components/parameters/Force"}
@@ -1036,6 +1037,7 @@ paths:
       security: *host
       parameters:
         - {name: application, in: path, required: true, schema: {type: string}, example: default}
+        - *parallel
         - {$ref: "#/components/parameters/Timeout"}
         - {$ref: "#/components/parameters/Force"}
       responses:
@@ -1051,9 +1053,10 @@ paths:
     post:
       tags: [operating]
       operationId: evacuate
-      summary: Drain this node, and move its shards to spares one by one.
+      summary: Drain this node, and move its shards to spares.
       security: *host
       parameters:
+        - *parallel
         - *standby
         - {$ref: "#/components/parameters/Timeout"}
         - {$ref: "#/components/parameters/Force"}
@@ -2399,6 +2402,7 @@ components:
         state: {enum: [running, done, failed, cancelled]}
         done: {type: integer, description: Shards.}
         total: {type: integer}
+        seconds_left: {type: integer, description: "An estimate, while shards move."}
         message: {type: string, description: "What it waits for, or how it ended."}
         steps: {type: array, items: {type: string}, description: A sentence for each finished step.}
       additionalProperties: false
@@ -2468,6 +2472,15 @@ components:
           required: [shards, ready_shards]
           properties: {shards: {type: integer}, ready_shards: {type: integer}}
         loading_guilds: {type: integer, description: "The guilds that bots and standbys have yet to load, if there are any."}
+        progress:
+          type: object
+          description: "Only in `/v1/shards`, during a start, a rolling restart or a resize."
+          required: [kind, done, total]
+          properties:
+            kind: {enum: [start, restart, resize]}
+            done: {type: integer, description: Shards.}
+            total: {type: integer}
+            seconds_left: {type: integer, description: "An estimate. It is left out while a start lacks processes, or a resize has stalled."}
         restart_led_by: {type: [string, "null"], description: The node that leads a rolling restart.}
         should_grow: {type: boolean, description: Whether that is more than it has.}
         largest_guild_count: {type: [integer, "null"], description: "Guilds on the fullest shard. Discord allows 2,500."}

@@ -67,8 +67,6 @@ struct HostTests {
     )
     func rollingRestart() throws {
         var world = ProductWorld(nodes: 3, shards: 6)
-        // If a program ends in the instant of its SIGTERM, its shard can be free before the coordinator knows its host's load.
-        world.hosted.code.stopSpan = 200
         world.start(0..<3, apart: 30)
         #expect(world.loads == [6, 0, 0])
         var options = Rollout.Options()
@@ -182,6 +180,11 @@ struct HostTests {
         "Hosts restart, stop and deploy their programs as the manual says",
         arguments: CareScene.allCases.indices)
     func care(seed: Int) { #expect(ProductStory.care.perform(seed: UInt64(seed)).violation == nil) }
+
+    @Test(
+        "Several clusters move at once, within their bound and until the first failure",
+        arguments: DeployScene.allCases.indices)
+    func deploys(seed: Int) { #expect(ProductStory.deploys.perform(seed: UInt64(seed)).violation == nil) }
 
     @Test("Each event has one handler, however late and mixed up the gates get it")
     func gates() {

@@ -48,6 +48,11 @@ extension Rollout {
         package var isForced = false
         /// False for a version that cannot run beside the former one.
         package var allowsStandbys = true
+        /// How many clusters may be under way at once, after the first. nil for half of them, up to `usualParallelMax`, and
+        /// for one without standbys.
+        package var parallel: Int?
+
+        var firstSoak: Instant.Span { soak * Rollout.firstSoakFactor }
 
         package init() {}
     }
@@ -66,6 +71,8 @@ extension Rollout {
     package static let soakSeconds = 5
     /// The first shard of a rolling restart soaks this much longer.
     package static let firstSoakFactor = 3
+    /// With a turn every 5.6 s, so many clusters use all turns if each needs 45 s to start, load and soak.
+    package static let usualParallelMax = 8
 
     static let voteIsNeeded = """
         the majority needs the vote of this node, and no other can take it. One must run that is admitted, not drained, and \
@@ -101,7 +108,7 @@ extension Rollout {
             }
         case .rebalance:
             let moves = pools.flatMap { pool in
-                check.plan(pool, emptied: nil).balancing.map {
+                check.plan(pool, emptied: nil).balancing().map {
                     "S\(pool.name(of: $0.process).dropFirst()) would move to \(check.name(of: $0.to))"
                 }
             }
@@ -138,14 +145,14 @@ extension Rollout {
     static func whyNoStandbys(
         for holders: [ShardPool.Holder], in pool: ShardPool, _ goal: Goal, _ options: Options,
         _ check: StepCheck
-    ) -> String? {
-        guard options.allowsStandbys else { return "standbys are turned off" }
+    ) -> NoStandbys? {
+        guard options.allowsStandbys else { return .turnedOff }
         return check.whyNoStandbys(for: holders, in: pool, emptied: goal == .evacuate ? check.own : nil)
     }
 
     /// Says how shards change hands.
     /// - Parameter reason: why that is without standbys.
-    static func manner(_ reason: String?, verb: String = "will") -> String {
+    static func manner(_ reason: NoStandbys?, verb: String = "will") -> String {
         reason.map { "Each bot \(verb) stop before the next one starts, because \($0)" }
             ?? "Standbys \(verb) take over without a gap"
     }
@@ -213,8 +220,8 @@ extension Rollout {
         case .rebalance:
             guard let pool = pools.first, !pool.sessions.isEmpty else { return nil }
             let plan = check.plan(pool, emptied: nil)
-            return plan.inability(of: pool.sessions)
-                ?? check.identifies(plan.balancing.reduce(0) { $0 + $1.process.count }, in: pool)?.reason
+            return plan.inability(of: pool.sessions)?.description
+                ?? check.identifies(plan.balancing().reduce(0) { $0 + $1.process.count }, in: pool)?.reason
         case .drain: return check.drain ?? vote
         case .leave: return check.leave ?? vote
         case .resize(_, let shards, let mode):

@@ -2,209 +2,257 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Follows the shards that a restart or an evacuation takes from their bots: the present one until it has soaked, and all
-/// former ones until the end.
+/// Follows the shards that an action takes from their bots: those under way until they have soaked, and all former ones until
+/// the end.
 struct ShardMoves: Sendable {
-    enum Progress {
-        /// The bot still has the shard.
-        case asking(ShardRequest, awaited: String)
-        case waiting(String)
-        case soaking(String)
-        /// With a sentence for each shard that has moved.
-        case done([String])
-        case failed(String)
-    }
+    private typealias Sessions = [Int: ShardPool.Holder]
+    private typealias Awaited = (shards: [Int], step: Wait.Step)
 
-    private struct Key: Hashable, Comparable {
-        var application: String
-        var shard: Int
-
-        static func < (left: Key, right: Key) -> Bool {
-            (left.application, left.shard) < (right.application, right.shard)
-        }
-    }
-
-    private struct Move {
-        var application: String
-        var holder: ShardPool.Holder
-        var reason: LeaveReason
-        /// nil if the bot stops before the next one starts.
-        var standbys: StandbyOrder?
-        /// nil if no bot is expected to take the shard.
-        var soak: Instant.Span?
-        /// The sessions that ran before. Any may belong to the same process.
-        var running: [Int: WallTime]
-        /// The shards whose bots reported a connection. For these it is not enough that the next bot beats.
-        var connected: Set<Int>
-        /// Shards that have moved before, and may go along.
-        var excused: [Int]
-        var hadFatalCode: Bool
-        var stableSince: Instant?
-    }
-
-    /// The node of the last bot on the shard that is awaited, or that has failed.
-    private(set) var lastHome: String?
-    private var move: Move?
-    private var isStandingBy = false
-    /// The shard whose bot has been asked to leave, and has not done so yet.
-    private(set) var leaving: String?
+    /// The oldest first. All are of one pool.
+    private(set) var underWay: [ProcessMove] = []
+    private(set) var application: ApplicationID?
+    /// The sessions that ran before these moves. Any may belong to a process that moves, so the oldest move awaits them all.
+    private var former: Sessions = [:]
     /// The bots that have connected a shard since it moved.
-    private var successors: [Key: ShardPool.Holder] = [:]
-
+    private var successors: [ApplicationID: Sessions] = [:]
+    /// How long the last move of each pool took, without its soak. A pool that is listed has proved the code.
+    private var spans: [ApplicationID: Instant.Span] = [:]
     /// Changes whenever the next bots get on with loading their guilds.
-    private(set) var loading: [Int] = []
+    private var loading: [Int] = []
+    /// Tells its standbys from those of former actions.
+    private let serial: UInt32
+
+    /// Programs that start in the same instant only delay the first of them.
+    private static let stagger = Instant.Span.seconds(1)
+    /// A host takes an order, and the pool shows that, within this time.
+    private static let newsSpan = Instant.Span.seconds(3)
+
+    init(at wall: WallTime) { serial = max(UInt32(truncatingIfNeeded: wall.milliseconds), 1) }
+
+    var isEmpty: Bool { underWay.isEmpty }
+    var hasMoved: Bool { !spans.isEmpty }
+    var shards: Set<Int> { Set(underWay.flatMap(\.shards)) }
+
+    // MARK: Beginning
+
+    /// Without standbys, each further move is a further outage, so the operator has to ask for it.
+    private func bound(in pool: ShardPool, _ options: Rollout.Options) -> Int {
+        guard underWay.allSatisfy(\.holder.isOfCluster) else { return 1 }
+        return options.parallel ?? (underWay.contains { $0.way == .stop } ? 1 : pool.usualParallel)
+    }
+
+    func admitsAnother(in pool: ShardPool, _ input: ActionInput) -> Bool {
+        guard let oldest = underWay.first, let newest = underWay.last else { return true }
+        guard spans[pool.application] != nil else { return false }
+        guard underWay.count < bound(in: pool, input.options) else { return false }
+        // `StepCheck` counts the spares that a stopping bot needs only when it has left.
+        guard input.now - newest.beganAt >= Self.stagger, newest.way != .stop || newest.hasLeft else {
+            return false
+        }
+        // The progress of ever new moves would hide one that is stuck.
+        guard input.now - oldest.beganAt < input.options.timeout + input.options.soak else { return false }
+        return shards.union(pool.holders.lazy.filter(\.isRunning).map(\.shard)).isSuperset(of: former.keys)
+    }
 
     mutating func begin(
-        _ holder: ShardPool.Holder, in pool: ShardPool, _ reason: LeaveReason, standbys: StandbyOrder?,
-        soak: Instant.Span?
+        _ holder: ShardPool.Holder, in pool: ShardPool, _ way: ProcessMove.Way, soak: Instant.Span?,
+        _ input: ActionInput
     ) {
+        precondition(isEmpty || application == pool.application, "moves of two pools overlap")
+        precondition(!shards.contains(holder.shard), "a shard moves twice at once")
+        let (process, members) = (holder.report.process, pool.shards(ofProcessOf: holder))
         // A process with a free place may have taken a shard before its own turn came.
-        let process = holder.report.process
         let excused = pool.sessions.filter {
             $0.report.process == process && (process != 0 || $0.home == holder.home)
-                && successors.removeValue(forKey: Key(application: pool.name, shard: $0.shard)) != nil
+                && successors[pool.application]?.removeValue(forKey: $0.shard) != nil
         }
-        let running = pool.sessions.filter { $0.isRunning || $0.shard == holder.shard }.map {
-            ($0.shard, $0.since)
+        if isEmpty { (application, former) = (pool.application, [:]) }
+        for other in isEmpty ? pool.sessions : members where other.isRunning || other.shard == holder.shard {
+            former[other.shard] = other
         }
-        move = Move(
-            application: pool.name, holder: holder, reason: reason, standbys: standbys, soak: soak,
-            running: Dictionary(running) { first, _ in first },
-            connected: Set(pool.sessions.filter { $0.shardState == .connected }.map(\.shard)),
-            excused: excused.map(\.shard),
-            hadFatalCode: pool.health.fatalCode != nil)
+        underWay.append(
+            ProcessMove(
+                holder: holder, shards: members.map(\.shard), way: way, soak: soak, beganAt: input.now,
+                excused: excused.map(\.shard), hadFatalCode: pool.health.fatalCode != nil))
     }
 
-    /// What has gone wrong with a shard that has moved; nil while all of them run.
-    mutating func trouble(in pools: [ShardPool]) -> Progress? {
-        var waiting: Progress?
-        lastHome = move == nil ? nil : lastHome
-        for pool in pools {
-            let sessions = Dictionary(pool.sessions.map { ($0.shard, $0) }) { first, _ in first }
-            for (key, successor) in successors.filter({ $0.key.application == pool.name }).sorted(by: {
-                $0.key < $1.key
-            }) {
-                let holder = sessions[key.shard]
-                guard holder?.since != successor.since || holder?.isRunning == false else { continue }
-                lastHome = successor.homeName
-                let name = pool.name(of: [key.shard])
-                guard holder?.since == successor.since else {
-                    return .failed("The new bot of \(name) has lost it again")
-                }
-                if let reason = Self.refusal(holder?.closeCode, of: name) { return .failed(reason) }
-                waiting = .waiting("\(name) to connect again")
-            }
-        }
-        return waiting
+    /// Standbys that are left over must not take over, now or in the next action. No session began at time zero.
+    func withdrawStandbys(_ log: inout ActionLog) {
+        guard let application, let node = underWay.compactMap(\.standbyNode).first else { return }
+        let order = StandbyOrder(serial: serial, node: node)
+        log.orders.append(.ask(.succeed(application, shard: 0, since: WallTime(milliseconds: 0), order)))
     }
 
-    /// Call it between `begin` and the end of that move, while there is no `trouble`.
-    mutating func follow(in pools: [ShardPool], at now: Instant) -> Progress {
-        guard let move, let pool = pools.first(where: { $0.name == move.application }) else {
-            return .done([])
-        }
-        let sessions = Dictionary(pool.sessions.map { ($0.shard, $0) }) { first, _ in first }
-        let (target, name) = (move.holder, pool.name(of: [move.holder]))
-        self.move?.stableSince = nil
-        lastHome = sessions[target.shard]?.homeName ?? lastHome
-        leaving = sessions[target.shard]?.since == target.since ? name : nil
-        isStandingBy = leaving != nil && move.standbys != nil
-        if isStandingBy, let order = move.standbys {
-            leaving = nil
-            return follow(order, for: target, in: pool)
-        }
-        if leaving != nil {
-            return .asking(
-                .release(pool.application, shard: target.shard, since: target.since, move.reason),
-                awaited: "the bot of \(name) to stop")
-        }
-        guard let soak = move.soak else { return finish(["S\(name.dropFirst()) has no bot"]) }
-        let shards = move.running.keys.sorted()
-        func isUp(_ holder: ShardPool.Holder) -> Bool {
-            holder.isRunning
-                && (holder.report.loadingGuilds == 0 || holder.since == move.running[holder.shard])
-                && (holder.shardState == .connected || !move.connected.contains(holder.shard))
-        }
-        let moved = shards.compactMap { sessions[$0] }.filter {
-            isUp($0) && $0.since != move.running[$0.shard]
-        }
-        for holder in moved { successors[Key(application: pool.name, shard: holder.shard)] = holder }
-        if let dark = ([target.shard] + shards).first(where: { sessions[$0].map(isUp) != true }) {
-            lastHome = sessions[dark]?.homeName ?? lastHome
-            let name = pool.name(of: [dark])
-            if let reason = failure(of: dark, sessions[dark], in: pool, move) { return .failed(reason) }
-            guard let holder = sessions[dark] else { return .waiting("a bot to take \(name)") }
-            guard holder.isRunning, holder.report.loadingGuilds > 0 else {
-                return .waiting("\(name) to connect")
+    // MARK: Following
+
+    /// Whether a shard that has moved has lost its connection. Nothing else goes on meanwhile.
+    func awaitsSuccessor(_ input: ActionInput, mayForce: Bool, _ log: inout ActionLog) throws(Fault) -> Bool {
+        var isWaiting = false
+        log.clues = []
+        for pool in input.pools {
+            guard let moved = successors[pool.application] else { continue }
+            let sessions = Self.sessions(of: pool)
+            let troubled = moved.values.filter {
+                sessions[$0.shard]?.since != $0.since || sessions[$0.shard]?.isRunning == false
             }
-            loading = [Int(holder.report.loadingGuilds)]
-            return .waiting("\(name) to load \(Phrase.count(loading[0], "guild", "guilds").plain)")
+            let leaving = underWay.filter {
+                $0.way == .stop && !$0.hasLeft && pool.application == application
+            }
+            for successor in troubled.sorted(by: { $0.shard < $1.shard }) {
+                let (holder, name) = (sessions[successor.shard], pool.name(of: [successor]))
+                log.clues = leaving.map { .leaving(pool.name(of: [$0.holder])) }
+                if let node = successor.homeName { log.clues.append(.lastBot(node: node)) }
+                guard holder?.since == successor.since else { throw .lostAgain(name) }
+                if let code = holder?.closeCode, code.isFatal { throw .closed(name, code) }
+                (isWaiting, log.wait) = (true, .shards(name, .reconnect, mayForce: mayForce))
+            }
         }
-        let since = move.stableSince ?? now
-        self.move?.stableSince = since
-        guard now - since >= soak else { return .soaking("\(name) to stay up for \(Int(soak.seconds)) s") }
-        if move.reason == .restart, target.report.process != 0,
+        return isWaiting
+    }
+
+    /// Takes each move one step further. The log tells what the oldest one waits for.
+    mutating func follow(in pool: ShardPool, _ input: ActionInput, mayForce: Bool, _ log: inout ActionLog)
+        throws(Fault)
+    {
+        precondition(!isEmpty && pool.application == application)
+        let (sessions, busy) = (Self.sessions(of: pool), shards)
+        try checkStandbys(in: pool, sessions, input, &log)
+        let summary = pool.health.standbys
+        var progress =
+            underWay.contains { $0.standbyNode != nil }
+            ? [summary.count, summary.ready, summary.loadingGuilds] : []
+        for place in underWay.indices.reversed() {
+            var move = underWay[place]
+            defer { (underWay[place], log.clues) = (move, move.clues(in: pool, input.check)) }
+            let watched =
+                move.shards.filter { former[$0] != nil }
+                + (place == 0 ? former.keys.filter { !busy.contains($0) } : [])
+            move.lastHome = sessions[move.holder.shard]?.homeName ?? move.lastHome
+            if sessions[move.holder.shard]?.since == move.holder.since {
+                log.wait = ask(for: &move, in: pool, input, &log)
+            } else if let (shards, step) = try follow(
+                &move, watched.sorted(), in: pool, sessions, input, &log)
+            {
+                log.wait = .shards(
+                    pool.name(of: shards), step, mayForce: mayForce && move.stage == .connecting)
+                if case .load(let guilds) = step { progress.append(guilds) }
+            }
+        }
+        if !progress.isEmpty, exchange(&loading, with: progress) != progress { log.onProgress(at: input.now) }
+        // Neither a soak nor the wait for Discord's turns is a lack of progress.
+        let soak =
+            underWay.contains { $0.hasLeft && $0.stage != .connecting } ? input.options.firstSoak : .zero
+        log.grace = max(log.grace, pool.lastTurn(of: busy) + soak)
+        log.timeLeft = pool.timeToMove(
+            log.total - log.done, atOnce: bound(in: pool, input.options),
+            each: (spans[pool.application] ?? ShardPool.usualStart) + input.options.soak)
+        underWay.removeAll { $0.stage == .done }
+    }
+
+    private mutating func checkStandbys(
+        in pool: ShardPool, _ sessions: Sessions, _ input: ActionInput, _ log: inout ActionLog
+    ) throws(Fault) {
+        let summary = pool.health.standbys
+        let waiting = underWay.filter {
+            $0.way != .stop && sessions[$0.holder.shard]?.since == $0.holder.since
+        }
+        if let failure = summary.failure, failure.serial == serial,
+            let move = waiting.first(where: { $0.shards.contains(failure.shard) }) ?? waiting.first
+        {
+            log.clues = move.clues(in: pool, input.check)
+            throw .standbyEnded(pool.name(of: move.shards))
+        }
+        guard summary.count >= waiting.reduce(0, { $0 + $1.shards.count }) else { return }
+        for (place, move) in underWay.enumerated()
+        where move.standbyNode != nil && input.now - move.beganAt >= Self.newsSpan {
+            underWay[place].stage = .standingBy
+        }
+    }
+
+    private func ask(
+        for move: inout ProcessMove, in pool: ShardPool, _ input: ActionInput, _ log: inout ActionLog
+    ) -> Wait {
+        let (shard, since) = (move.holder.shard, move.holder.since)
+        // A new coordinator can show a session again that seemed to be over.
+        if move.hasLeft { move.stage = .asking }
+        switch move.way {
+        case .stop:
+            let reason: LeaveReason = input.goal.kind == .restart ? .restart : .move
+            log.ask(
+                .release(pool.application, shard: shard, since: since, reason), last: &move.askedAt,
+                at: input.now)
+            return .shards(pool.name(of: [shard]), .stop)
+        case .standby(let node):
+            let order = StandbyOrder(serial: serial, node: node)
+            log.ask(
+                .succeed(pool.application, shard: shard, since: since, order), last: &move.askedAt,
+                at: input.now)
+            return .shards(pool.name(of: move.shards), move.standbyStep(pool.health.standbys))
+        }
+    }
+
+    /// Follows a move whose bot has left.
+    /// - Returns: nil when it is done.
+    private mutating func follow(
+        _ move: inout ProcessMove, _ watched: [Int], in pool: ShardPool, _ sessions: Sessions,
+        _ input: ActionInput,
+        _ log: inout ActionLog
+    ) throws(Fault) -> Awaited? {
+        let target = move.holder
+        guard let soak = move.soak else {
+            log.steps.append("S\(pool.name(of: [target]).dropFirst()) has no bot")
+            finish(&move, shards: 1, in: pool, at: input.now, &log)
+            return nil
+        }
+        let moved = watched.compactMap { sessions[$0] }.filter {
+            isUp($0) && $0.since != former[$0.shard]?.since
+        }
+        for holder in moved { successors[pool.application, default: [:]][holder.shard] = holder }
+        if let dark = ([target.shard] + watched).first(where: { sessions[$0].map(isUp) != true }) {
+            let holder = sessions[dark]
+            (move.stage, move.lastHome) = (.connecting, holder?.homeName ?? move.lastHome)
+            if holder?.since != former[dark]?.since, let fault = move.fault(of: dark, holder, in: pool) {
+                throw fault
+            }
+            guard let holder else { return ([dark], .grant) }
+            let guilds = Int(holder.report.loadingGuilds)
+            return ([dark], holder.isRunning && guilds > 0 ? .load(guilds: guilds) : .connect)
+        }
+        let since = if case .soaking(let since) = move.stage { since } else { input.now }
+        move.stage = .soaking(since: since)
+        guard input.now - since >= soak else { return (move.shards, .soak(soak)) }
+        if input.goal.kind == .restart, target.report.process != 0,
             sessions.values.contains(where: { $0.report.process == target.report.process })
         {
-            lastHome = target.homeName
-            return .failed("The bot of \(name) has not restarted")
+            move.lastHome = target.homeName
+            throw .notRestarted(pool.name(of: [target]))
         }
-        for shard in move.excused { successors[Key(application: pool.name, shard: shard)] = sessions[shard] }
-        return finish(
-            moved.map {
-                "S\(pool.name(of: [$0]).dropFirst()) is \($0.shardState.rawValue) at \($0.homeName ?? "another node")"
-            })
-    }
-
-    /// The bot still runs, and is not touched before its standbys are ready.
-    private mutating func follow(_ order: StandbyOrder, for holder: ShardPool.Holder, in pool: ShardPool)
-        -> Progress
-    {
-        let (summary, process) = (pool.health.standbys, pool.shards(ofProcessOf: holder))
-        let name = pool.name(of: process)
-        lastHome = nil
-        if let failure = summary.failure, failure.serial == order.serial {
-            return .failed(
-                "The standby for \(name) has ended before it was ready, and the former bot runs on")
+        for shard in move.excused { successors[pool.application]?[shard] = sessions[shard] }
+        for holder in moved { former[holder.shard] = holder }
+        log.steps += ShardPool.processes(of: moved).map {
+            "S\(pool.name(of: $0).dropFirst()) \($0.count == 1 ? "is" : "are") \($0[0].shardState.rawValue) at \($0[0].homeName ?? "another node")"
         }
-        loading = [summary.count, summary.ready, summary.loadingGuilds]
-        let awaited =
-            summary.count < process.count
-            ? "a standby for \(name)"
-            : summary.ready == summary.count
-                ? "the switch of \(name)"
-                : summary.loadingGuilds > 1
-                    ? "the standby for \(name) to load \(summary.loadingGuilds) guilds"
-                    : "the standby for \(name) to get ready"
-        return .asking(
-            .succeed(pool.application, shard: holder.shard, since: holder.since, order), awaited: awaited)
+        finish(&move, shards: moved.count, in: pool, at: input.now, &log)
+        return nil
     }
 
-    /// The identity of the cluster that is moving.
-    var cluster: String? { move?.holder.cluster?.identity }
-
-    /// The node of the standby that is awaited, or that has failed.
-    var standbyNode: NodeID? { isStandingBy ? move?.standbys?.node : nil }
-
-    /// Why a shard will not come back by itself.
-    private func failure(of shard: Int, _ holder: ShardPool.Holder?, in pool: ShardPool, _ move: Move)
-        -> String?
-    {
-        guard holder?.since != move.running[shard] else { return nil }
-        // A refused bot usually exits at once, and then only the pool remembers the code.
-        let isOfOther = pool.holders.contains { $0.shard != shard && $0.closeCode == pool.health.fatalCode }
-        let code = holder?.closeCode ?? (move.hadFatalCode || isOfOther ? nil : pool.health.fatalCode)
-        let name = pool.name(of: [shard])
-        if let reason = Self.refusal(code, of: name) { return reason }
-        return pool.health.loops.contains { $0.shard == shard } ? "The bot of \(name) keeps crashing" : nil
+    /// If the former bot reported its connection, it is not enough that the next one beats.
+    private func isUp(_ holder: ShardPool.Holder) -> Bool {
+        let before = former[holder.shard]
+        return holder.isRunning && (holder.report.loadingGuilds == 0 || holder.since == before?.since)
+            && (holder.shardState == .connected || before?.shardState != .connected)
     }
 
-    private static func refusal(_ code: CloseCode?, of name: String) -> String? {
-        code.flatMap { $0.isFatal ? "Discord refuses \(name) with close code \($0.number)" : nil }
+    private mutating func finish(
+        _ move: inout ProcessMove, shards: Int, in pool: ShardPool, at now: Instant, _ log: inout ActionLog
+    ) {
+        (move.stage, move.lastHome) = (.done, nil)
+        spans[pool.application] = now - (move.beganAt + (move.soak ?? .zero))
+        log.done = min(log.done + shards, log.total)
+        log.beginWait(at: now)
     }
 
-    private mutating func finish(_ sentences: [String]) -> Progress {
-        (move, lastHome) = (nil, nil)
-        return .done(sentences)
+    private static func sessions(of pool: ShardPool) -> Sessions {
+        Dictionary(pool.sessions.map { ($0.shard, $0) }) { first, _ in first }
     }
 }

@@ -11,8 +11,8 @@ struct StandbyPlan {
     private let isSupported: Bool
     private var shards: [NodeID: Int] = [:]
     private var room: [NodeID: Int] = [:]
-
-    static let noRoom = "the hosts have no room for standbys"
+    /// The shards that are moving already.
+    private var busy: Set<Int> = []
 
     /// - Parameter closed: the nodes that give out no shards.
     init(_ pool: ShardPool, closed: Set<NodeID>, level: FeatureLevel) {
@@ -21,14 +21,29 @@ struct StandbyPlan {
         for place in pool.health.sparePlaces where !closed.contains(place.node) {
             room[place.node] = place.room
         }
+        // The pool names only the first hosts with room. Under `--processes auto`, the others have even shares of the rest.
+        let (places, summary) = (pool.health.sparePlaces, pool.health.standbys)
+        let rest = summary.room - places.reduce(0) { $0 + $1.room }
+        let unnamed = Set(shards.keys).subtracting(places.map(\.node)).subtracting(closed)
+        for node in unnamed where rest > 0 && summary.isRoomElastic { room[node] = rest / unnamed.count }
+    }
+
+    /// Counts these moves as made.
+    mutating func include(_ moves: [ProcessMove]) {
+        let homes = Dictionary(pool.sessions.map { ($0.shard, $0.home) }) { first, _ in first }
+        for move in moves {
+            busy.formUnion(move.shards)
+            guard case .standby(let node) = move.way else { continue }
+            for home in move.shards.compactMap({ homes[$0] }) { shards[home, default: 0] -= 1 }
+            shards[node, default: 0] += move.shards.count
+            if move.stage == .asking { room[node, default: 0] -= move.shards.count }
+        }
     }
 
     /// Why none of these bots can have a standby, whatever the room.
-    func inability(of holders: [ShardPool.Holder]) -> String? {
-        guard holders.contains(where: \.report.hasGate) else {
-            return "standbys need `exec` and an adapter"
-        }
-        return isSupported ? nil : "standbys need feature level \(Feature.standbys.level.number)"
+    func inability(of holders: [ShardPool.Holder]) -> NoStandbys? {
+        guard holders.contains(where: \.report.hasGate) else { return .noAdapter }
+        return isSupported ? nil : .lowLevel
     }
 
     /// The node for the standby of one process: its own, or else the one with the fewest shards.
@@ -43,7 +58,7 @@ struct StandbyPlan {
     /// - Parameter isReturned: whether a process's place is free again for the next one.
     func hasRoom(for holders: [ShardPool.Holder], isReturned: Bool) -> Bool {
         var plan = self
-        for process in processes(of: holders) {
+        for process in ShardPool.processes(of: holders) {
             guard let node = plan.node(for: process) else { return false }
             if !isReturned { plan.apply((process, node)) }
         }
@@ -51,10 +66,12 @@ struct StandbyPlan {
     }
 
     /// The moves that even out the shards of the nodes, in order.
-    var balancing: [Move] {
+    func balancing(movesMax: Int = .max) -> [Move] {
         var (plan, moves) = (self, [Move]())
-        var left = processes(of: pool.sessions).filter { $0.allSatisfy { $0.report.hasGate && $0.isRunning } }
-        while let (index, node) = plan.bestMove(among: left) {
+        var left = ShardPool.processes(of: pool.sessions).filter {
+            $0.allSatisfy { $0.report.hasGate && $0.isRunning && !busy.contains($0.shard) }
+        }
+        while moves.count < movesMax, let (index, node) = plan.bestMove(among: left) {
             moves.append((left.remove(at: index), node))
             plan.apply(moves[moves.count - 1])
         }
@@ -82,10 +99,13 @@ struct StandbyPlan {
     func hasRoom(toGrowTo count: Int) -> Bool {
         pool.health.standbys.hasRoom(
             toGrowBy: count - (pool.size?.shards ?? 0),
-            largestProcess: processes(of: pool.sessions).map(\.count).max() ?? 0)
+            largestProcess: ShardPool.processes(of: pool.sessions).map(\.count).max() ?? 0)
     }
+}
 
-    private func processes(of holders: [ShardPool.Holder]) -> [[ShardPool.Holder]] {
+extension ShardPool {
+    /// These shards by process, in order.
+    static func processes(of holders: [ShardPool.Holder]) -> [[ShardPool.Holder]] {
         Dictionary(grouping: holders) { $0.report.process == 0 ? -1 - $0.shard : Int($0.report.process) }
             .values.sorted { $0[0].shard < $1[0].shard }
     }
@@ -97,21 +117,21 @@ extension StepCheck {
     }
 
     /// Why these bots have to stop before the next ones start; nil if standbys take over.
-    func whyNoStandbys(for holders: [ShardPool.Holder], in pool: ShardPool, emptied: NodeID?) -> String? {
+    func whyNoStandbys(for holders: [ShardPool.Holder], in pool: ShardPool, emptied: NodeID?) -> NoStandbys? {
         let plan = plan(pool, emptied: emptied)
         if let reason = plan.inability(of: holders) { return reason }
-        if pool.budget?.available ?? .max < holders.count { return "too few identifies are left today" }
+        if pool.budget?.available ?? .max < holders.count { return .fewIdentifies }
         let isReturned = emptied == nil && !holders.contains { drained.contains($0.home) }
-        return plan.hasRoom(for: holders, isReturned: isReturned) ? nil : StandbyPlan.noRoom
+        return plan.hasRoom(for: holders, isReturned: isReturned) ? nil : .noRoom
     }
 
     /// Why a resize that is meant to be live has to stop the bots; nil if it does not.
-    func whyNotLive(_ pool: ShardPool, to shards: Int) -> String? {
+    func whyNotLive(_ pool: ShardPool, to shards: Int) -> NoStandbys? {
         let holders = pool.sessions.filter { $0.report.switching == nil }
         guard pool.resize == nil, shards > pool.size?.shards ?? 0, !holders.isEmpty else { return nil }
         let plan = plan(pool, emptied: nil)
         guard let reason = plan.inability(of: holders) else {
-            return plan.hasRoom(toGrowTo: shards) ? nil : StandbyPlan.noRoom
+            return plan.hasRoom(toGrowTo: shards) ? nil : .noRoom
         }
         // The others can still change while they run.
         return holders.count == pool.sessions.count ? reason : nil

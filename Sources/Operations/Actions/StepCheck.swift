@@ -42,8 +42,10 @@ package struct StepCheck {
                     "most shards are not connected, so Discord might not let \(pool.name(of: group)) in again"
             )
         }
-        // A process with a free place may take a shard, and then identifies those that it has again.
-        let sizes = Dictionary(grouping: pool.sessions.map(\.report.process).filter { $0 != 0 }) { $0 }.values
+        // A process with a free place may take a shard, and then identifies those that it has again. A cluster never does.
+        let sizes = Dictionary(
+            grouping: pool.sessions.filter { !$0.isOfCluster }.map(\.report.process).filter { $0 != 0 }
+        ) { $0 }.values
             .map(\.count)
         let again = min(pool.sessions.count - group.count, group.count * (sizes.max() ?? 0))
         return spares(for: group, in: pool, emptied: emptied) ?? identifies(group.count + again, in: pool)
@@ -209,6 +211,11 @@ package struct StepCheck {
             follow `member-agent doctor`
             """
     }
+}
+
+extension ShardPool.Holder {
+    /// Whether `exec --processes` runs it, in a process whose shards come and go together.
+    var isOfCluster: Bool { report.cluster != 0 }
 }
 
 extension ShardPool {

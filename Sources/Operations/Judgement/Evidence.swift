@@ -168,7 +168,18 @@ struct Evidence {
 
     /// `Shard 3`, `Shards 0, 4 and 6 of music`, to begin a sentence.
     static func shards(_ shards: [Int], of pool: ShardPool) -> Phrase {
-        let list = Phrase.list(shards.map { "\($0)" }, shown: 8).plain
+        // A long list names the shards of each cluster as a range.
+        var runs: [[Int]] = []
+        for shard in shards {
+            if shards.count > 8, runs.last?.last == shard - 1 {
+                runs[runs.count - 1].append(shard)
+            } else {
+                runs.append([shard])
+            }
+        }
+        var parts: [Phrase] = runs.map { $0.count == 1 ? "\($0[0])" : "\($0[0]) to \($0[$0.count - 1])" }
+        if runs.count > 8 { parts = parts.prefix(7) + ["\(runs.dropFirst(7).joined().count) more"] }
+        let list = Phrase.list(parts, shown: 8).plain
         let suffix = pool.name == ShardApplication.defaultName ? "" : " of \(pool.name)"
         return "\(shards: (shards.count == 1 ? "Shard " : "Shards ") + list + suffix, of: pool)"
     }

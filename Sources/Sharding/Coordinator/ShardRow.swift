@@ -92,7 +92,7 @@ package struct ShardHolding: Hashable, Sendable {
 /// 1 pool   size and Discord's answer, each: 1 if there, then it | term varint
 ///          resize likewise: former, moved, missing, unable varint
 ///          idle since likewise: varint ms | clock varint ms | health
-/// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry, 8 former) | node 16 | cluster 8 | heard, end, free: varint ms | report
+/// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry, 8 former, 16 of a host's cluster) | node 16 | cluster 8 | heard, end, free: varint ms | report
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
 ///          if known: process 4 | readiness
 /// 3 free   shard varint
@@ -123,7 +123,7 @@ extension ShardRow {
             writer.session(holding.session)
             writer.byte(
                 (holding.isOver ? 1 : 0) | (holding.node == nil ? 0 : 2) | (holding.isRetry ? 4 : 0)
-                    | (holding.isFormer ? 8 : 0))
+                    | (holding.isFormer ? 8 : 0) | (holding.report.cluster == 0 ? 0 : 16))
             if let node = holding.node { writer.node(node) }
             writer.word64(holding.cluster)
             for time in [holding.heardAt, holding.endsAt, holding.freeAt] { writer.varint(time.milliseconds) }
@@ -238,5 +238,6 @@ extension ShardHolding {
         self.freeAt = WallTime(milliseconds: freeAt)
         turnAt = WallTime(milliseconds: 0)
         self.report = report
+        if flags & 16 != 0 { self.report.cluster = max(cluster, 1) }
     }
 }

@@ -11,6 +11,8 @@ extension PoolCoordinator {
     mutating func succeed(_ shard: Int, since: WallTime, _ order: StandbyOrder, at now: Instant)
         -> CoordinatorAnswer
     {
+        // No session began then. An action that has stopped withdraws its orders in this way.
+        if since.milliseconds == 0 { standbys.withdraw(order.serial) }
         guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
             return .notFound
         }

@@ -24,6 +24,11 @@ struct Standbys: Sendable {
             guard let report, now - heardAt < .seconds(2) else { return false }
             return report.hasGate && report.gateway == .connected && report.loadingGuilds == 0
         }
+
+        /// Whether its holder may have stopped handling events for good.
+        func mayBeSwitching(at now: Instant) -> Bool {
+            report?.progress.map { $0 != .idle } ?? isReady(at: now)
+        }
     }
 
     private struct Wish: Sendable {
@@ -38,6 +43,8 @@ struct Standbys: Sendable {
     private(set) var table: [Int: Standby] = [:]
     private(set) var failure: StandbySummary.Failure?
     private var wishes: [Int: Wish] = [:]
+    /// The serial of the last action that has stopped halfway.
+    private var withdrawn: UInt32?
     /// The shards that need a standby, those of one process together.
     private(set) var open: [Int] = []
     /// The place that got the last one. It gets the next ones too, so that a process is not split.
@@ -89,6 +96,12 @@ struct Standbys: Sendable {
         wishes[holder.shard] = Wish(holder: holder, askedAt: now)
         table[holder.shard]?.wantedAt = now
         return true
+    }
+
+    mutating func withdraw(_ serial: UInt32) { withdrawn = serial }
+
+    private func isWithdrawn(_ shard: Int) -> Bool {
+        wishes[shard]?.order.map { $0.serial == withdrawn || $0.serial == failure?.serial } ?? false
     }
 
     func isLeaving(_ shard: Int) -> Bool { wishes[shard].map { $0.order == nil } ?? false }
@@ -214,7 +227,7 @@ struct Standbys: Sendable {
         guard resize.isUnderWay else {
             return wishes[holder.shard].map { $0.holder == holder && now - $0.askedAt < Self.orderLife }
                 == true
-                && table[holder.shard]?.isReady(at: now) == true
+                && table[holder.shard]?.isReady(at: now) == true && !isWithdrawn(holder.shard)
         }
         return resize.isLive && resize.counts.isFormer(holder)
             && resize.counts.places(of: holder.shard).allSatisfy { table[$0]?.isReady(at: now) == true }
@@ -234,8 +247,8 @@ struct Standbys: Sendable {
         for (shard, standby) in table.sorted(by: { $0.key < $1.key }) {
             let hasMoved = leases[shard].map { $0.phase == .held && !resize.counts.isFormer($0.session) }
             let isWanted = resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Self.keepSpan
-            // A failed standby is of no use without the other shards of its order.
-            let isMoot = failure != nil && wishes[shard]?.order?.serial == failure?.serial
+            // The first failure ends all standbys of an action, except in the middle of a switch.
+            let isMoot = isWithdrawn(shard) && !standby.mayBeSwitching(at: now)
             if !isWanted || isMoot || !Self.fits(standby.session, standby.terms, resize) {
                 drop(shard, hasFailed: false, &leases, at: now)
             } else if now - standby.heardAt > (standby.report == nil ? Self.orderLife : Self.silence)
@@ -257,7 +270,7 @@ struct Standbys: Sendable {
         guard resize.isLive else {
             return wishes.filter {
                 now - $1.askedAt < Self.orderLife
-                    && $1.order.map { $0.serial != failure?.serial } ?? !$1.hasFailed
+                    && !isWithdrawn($0) && !$1.hasFailed
             }
             .keys.sorted()
         }

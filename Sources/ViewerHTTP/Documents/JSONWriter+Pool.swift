@@ -1,3 +1,4 @@
+import GossipCore
 import Membership
 import Operations
 import Sharding
@@ -72,6 +73,18 @@ extension JSONWriter {
                 json.key(text: state.rawValue)
                 json.number(count)
             }
+        }
+    }
+
+    /// The member `progress`, while the pool starts, restarts or changes its size.
+    mutating func progress(of pool: ShardPool) {
+        guard let progress = PoolProgress(pool) else { return }
+        key("progress")
+        object { json in
+            json.field("kind", progress.kind.rawValue)
+            json.field("done", progress.done)
+            json.field("total", progress.total)
+            if let left = progress.timeLeft { json.field("seconds_left", Int(left.seconds)) }
         }
     }
 

@@ -23,6 +23,7 @@ enum ShardsDocument {
                 for (pool, ages) in zip(picture.pools, observation.pools) {
                     json.object { json in
                         json.poolSummary(pool)
+                        json.progress(of: pool)
                         json.field("has_majority", picture.status.hasMajority)
                         json.field("coordinator", pool.coordinator)
                         json.key("term")

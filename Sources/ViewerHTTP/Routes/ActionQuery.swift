@@ -56,6 +56,12 @@ struct ActionQuery {
         options.soak = try span("soak", 1...3_600, "1s to 1h") ?? options.soak
         options.isForced = isForced
         options.allowsStandbys = target.first("standby") != "false"
+        if let text = target.first("parallel") {
+            guard let count = Int(text), (1...PoolSize.shardsMax).contains(count) else {
+                throw Mistake(text: "parallel must be 1 to \(PoolSize.shardsMax)")
+            }
+            options.parallel = count
+        }
         return options
     }
 

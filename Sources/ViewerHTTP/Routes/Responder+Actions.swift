@@ -115,6 +115,7 @@ extension Responder {
             json.field("state", rollout.state.rawValue)
             json.field("done", rollout.done)
             json.field("total", rollout.total)
+            if let left = rollout.timeLeft { json.field("seconds_left", Int(left.seconds)) }
             json.field("message", rollout.message)
             json.sentences("steps", rollout.steps)
         }

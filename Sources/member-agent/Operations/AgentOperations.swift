@@ -85,7 +85,7 @@ actor AgentOperations: OperationsService {
         guard action.rollout.state != .running else { return }
         let goal = action.rollout.goal
         // A refusal has changed nothing, and must not hide an earlier failure.
-        if !action.rollout.message.hasPrefix(Rollout.unchanged) {
+        if !action.rollout.isRefused {
             node.tell(
                 .actionEnded(
                     ActionResult(

@@ -19,6 +19,8 @@ enum ProductStory: String, CaseIterable {
     case bans
     /// Planned moves under the real logic of `exec`, with a death halfway.
     case standbys
+    /// Actions that move several clusters at once.
+    case deploys
     /// Faults and actions under the real logic of `exec`, judged by what Discord sees.
     case clusters
     /// Outages of nodes, hosts and their network, compared with fixed shards.
@@ -47,6 +49,7 @@ enum ProductStory: String, CaseIterable {
             case .failover: FailoverRun.run(seed: seed, sink: sink)
             case .bans: BansRun.run(seed: seed, sink: sink)
             case .standbys: StandbysRun.run(seed: seed, sink: sink)
+            case .deploys: DeployScene.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .outages: OutagesRun.run(seed: seed, sink: sink)
             case .gaps: GapScene.run(seed: seed, sink: sink)

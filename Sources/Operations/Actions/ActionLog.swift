@@ -1,0 +1,60 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// What the parts of an action read in one step.
+struct ActionInput {
+    let goal: Rollout.Goal
+    let options: Rollout.Options
+    /// Those that the action concerns.
+    let pools: [ShardPool]
+    let check: StepCheck
+    let now: Instant
+
+    /// The node that is being evacuated.
+    var emptied: NodeID? { goal == .evacuate ? check.own : nil }
+}
+
+/// What the parts of an action write: orders for the node, progress for the operator, and the clock of the timeout.
+struct ActionLog: Sendable {
+    var orders: [Rollout.Order] = []
+    var steps: [String] = []
+    /// In shards.
+    var done = 0
+    var total = 0
+    var timeLeft: Instant.Span?
+    var hasChanged = false
+    var wait = Wait.turn(after: nil)
+    /// Where to look if the action stops now.
+    var clues: [Clue] = []
+    /// The part of the present wait that is planned, and so is added to the timeout.
+    var grace = Instant.Span.zero
+    private var progressAt: Instant
+
+    /// The place of a bot that has just been succeeded is free again within this time.
+    private static let roomSpan = Instant.Span.seconds(15)
+    private static let repetition = Instant.Span.seconds(2)
+
+    init(at now: Instant) { progressAt = now }
+
+    func waited(at now: Instant) -> Instant.Span { now - progressAt }
+
+    mutating func onProgress(at now: Instant) { progressAt = now }
+
+    mutating func beginWait(at now: Instant) { (progressAt, grace) = (now, .zero) }
+
+    /// Sends a request, unless that was done a moment ago.
+    mutating func ask(_ request: ShardRequest, last askedAt: inout Instant?, at now: Instant) {
+        if let askedAt, now - askedAt < Self.repetition { return }
+        (askedAt, hasChanged) = (now, true)
+        orders.append(.ask(request))
+    }
+
+    /// Whether to wait a little longer for room, before the action does without standbys.
+    mutating func awaitsRoom(in pool: ShardPool, _ input: ActionInput) -> Bool {
+        if pool.health.standbys.isRoomComing { onProgress(at: input.now) }
+        guard waited(at: input.now) < min(Self.roomSpan, input.options.timeout / 2) else { return false }
+        wait = .room(isRequired: false)
+        return true
+    }
+}

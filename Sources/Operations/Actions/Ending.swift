@@ -1,0 +1,103 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// How an action has ended.
+enum Ending: Sendable {
+    case restarted, moved, balanced, drained, leaving
+    case evacuated(freeShards: Int)
+    case resizeBegun(ShardPool, from: Int, to: Int)
+    case cancelled
+    /// Nothing was changed.
+    case refused(String)
+    case stopped(Fault)
+    /// The node is drained, but the majority still needs it.
+    case drainedWithVote
+    case resizeUnanswered
+
+    var state: Rollout.State {
+        switch self {
+        case .restarted, .moved, .balanced, .drained, .leaving, .evacuated, .resizeBegun: .done
+        case .cancelled: .cancelled
+        case .refused, .stopped, .drainedWithVote, .resizeUnanswered: .failed
+        }
+    }
+
+    func message(of goal: Rollout.Goal, _ log: ActionLog, _ drain: NodeDrain) -> String {
+        let shards = Phrase.count(log.total, "shard", "shards").plain
+        let node = goal == .drain ? "This node gives out no more shards" : "No shard runs at this node"
+        switch self {
+        case .restarted: return "Restarted \(shards)"
+        case .moved: return "Moved \(shards)"
+        case .balanced: return Rollout.balanced
+        case .drained: return node + ". Its bots keep running until you stop them"
+        case .leaving: return "This node is leaving"
+        case .evacuated(let free):
+            let loss = free == 0 ? "" : ". \(Phrase.count(free, "shard has", "shards have").plain) no bot"
+            return node + ", and its host can be switched off" + loss
+        case .resizeBegun(let pool, let former, let count):
+            return Rollout.resizing(pool, from: former, to: count, verb: "goes").joined(separator: ". ")
+        case .cancelled: return goal.movesShards ? "Cancelled after \(log.done) of \(shards)" : "Cancelled"
+        case .refused(let reason): return Rollout.unchanged + reason
+        case .drainedWithVote: return "\(node). Do not stop it yet: \(Rollout.voteIsNeeded)"
+        case .resizeUnanswered:
+            return
+                "No coordinator has answered, so the resize may or may not have begun. `member-agent shards` tells"
+        case .stopped(let fault):
+            var sentences = ["Stopped after \(log.done) of \(shards)", fault.sentence(goal, log.wait)]
+            sentences += log.clues.map(\.sentence)
+            if log.wait.isForRestartedSpare {
+                sentences.append("Read the spares' logs. Those at a drained node do not count")
+            }
+            if goal == .evacuate {
+                sentences.append(
+                    drain.isOwn
+                        ? "The node gives out shards again"
+                        : "The node stays drained until `member-agent drain --undo`")
+            }
+            return sentences.joined(separator: ". ")
+        }
+    }
+}
+
+/// Why an action stops halfway. Shards come by name.
+enum Fault: Error {
+    case timeout(Instant.Span)
+    case resizeBegan
+    case standbyEnded(String)
+    case lostAgain(String)
+    case notRestarted(String)
+    case crashLoop(String)
+    case closed(String, CloseCode)
+
+    fileprivate func sentence(_ goal: Rollout.Goal, _ wait: Wait) -> String {
+        switch self {
+        case .timeout(let span): "Gave up waiting for " + wait.words(after: span)
+        case .resizeBegan:
+            "A resize has begun, and moves shards without a \(goal.kind). Repeat the command when it is over"
+        case .standbyEnded(let name):
+            "The standby for \(name) has ended before it was ready, and the former bot runs on"
+        case .lostAgain(let name): "The new bot of \(name) has lost it again"
+        case .notRestarted(let name): "The bot of \(name) has not restarted"
+        case .crashLoop(let name): "The bot of \(name) keeps crashing"
+        case .closed(let name, let code): "Discord refuses \(name) with close code \(code.number)"
+        }
+    }
+}
+
+/// What an operator should know about the move at which an action has stopped.
+enum Clue: Sendable {
+    case leaving(String)
+    case lastBot(node: String)
+    case standby(node: String, cluster: String?)
+
+    fileprivate var sentence: String {
+        switch self {
+        case .leaving(let name): "The bot of \(name) was already asked to stop, and still does"
+        case .lastBot(let node): "Read the log of the shard's last bot, at \(node)"
+        case .standby(let node, let cluster):
+            "Read the log of the standby, at \(node)"
+                + (cluster.map { ": `member-agent shards --why \($0)`" } ?? "")
+        }
+    }
+}

@@ -1,0 +1,68 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// Why each bot has to stop before the next one starts.
+enum NoStandbys: Equatable, CustomStringConvertible {
+    case turnedOff, noAdapter, lowLevel, fewIdentifies, noRoom
+
+    var description: String {
+        switch self {
+        case .turnedOff: "standbys are turned off"
+        case .noAdapter: "standbys need `exec` and an adapter"
+        case .lowLevel: "standbys need feature level \(Feature.standbys.level.number)"
+        case .fewIdentifies: "too few identifies are left today"
+        case .noRoom: "the hosts have no room for standbys"
+        }
+    }
+}
+
+/// Decides whether standbys take over: once for each pool, and then for each process.
+struct MoveManner: Sendable {
+    private var standbys: [ApplicationID: Bool] = [:]
+    /// False once it has waited in vain, so that a bot that is down is repaired without further delay.
+    private var awaitsConnections = true
+
+    private static let reconnectSpan = Instant.Span.seconds(15)
+
+    func isDecided(for pool: ShardPool) -> Bool { standbys[pool.application] != nil }
+    func usesStandbys(in pool: ShardPool) -> Bool { standbys[pool.application] == true }
+
+    /// - Returns: false while it waits for room.
+    mutating func decide(
+        for targets: [ShardPool.Holder], in pool: ShardPool, _ input: ActionInput, _ log: inout ActionLog
+    ) -> Bool {
+        if isDecided(for: pool) { return true }
+        let reason = Rollout.whyNoStandbys(for: targets, in: pool, input.goal, input.options, input.check)
+        if reason == .noRoom, log.awaitsRoom(in: pool, input) { return false }
+        standbys[pool.application] = reason == nil
+        log.steps.append(Rollout.manner(reason))
+        return true
+    }
+
+    /// - Returns: nil while the process of this shard has to wait.
+    mutating func way(
+        for holder: ShardPool.Holder, in pool: ShardPool, _ input: ActionInput, _ log: inout ActionLog
+    ) -> ProcessMove.Way? {
+        guard usesStandbys(in: pool), holder.report.hasGate else { return .stop }
+        let process = pool.shards(ofProcessOf: holder)
+        if process.contains(where: \.isRunning) {
+            if let node = input.check.plan(pool, emptied: input.emptied).node(for: process) {
+                return .standby(at: node)
+            }
+            if pool.health.standbys.isRoomComing { log.onProgress(at: input.now) }
+            log.wait = .room(isRequired: true)
+            return nil
+        }
+        let name = pool.name(of: process)
+        if awaitsConnections, !holder.isRetry,
+            log.waited(at: input.now) < min(Self.reconnectSpan, input.options.timeout / 2)
+        {
+            log.wait = .shards(name, .reconnect)
+            return nil
+        }
+        awaitsConnections = false
+        log.steps.append("The process of \(name) is not connected, so it stops without a standby")
+        return .stop
+    }
+}

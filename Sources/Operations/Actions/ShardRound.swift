@@ -1,0 +1,228 @@
+import GossipCore
+import Membership
+import Sharding
+
+/// Chooses the processes that a restart, an evacuation or a rebalance moves. The first one goes alone, and proves the code
+/// on the disks. After it, several clusters may be under way at once.
+struct ShardRound: Sendable {
+    enum Result {
+        case ended(Ending)
+        /// An evacuation is ready to drain the node, or has emptied it.
+        case needsVote
+    }
+
+    private enum Job {
+        case restart(RestartScope)
+        case evacuation(isDrained: Bool)
+        case rebalance
+    }
+
+    private enum Stage {
+        /// Spares that may not take a shard any more must drop out of the coordinator's count.
+        case settling
+        /// No move is under way.
+        case choosing
+        case moving
+    }
+
+    private var job: Job
+    private var stage = Stage.choosing
+    private var moves: ShardMoves
+    private var manner = MoveManner()
+    private let formerSize: Int?
+
+    /// Longer than the coordinator remembers a spare.
+    private static let settlingSpan = Instant.Span.seconds(7)
+
+    init(_ input: ActionInput, _ log: inout ActionLog) {
+        precondition(input.goal.movesShards)
+        moves = ShardMoves(at: input.check.picture.generatedAt)
+        formerSize = input.pools.first?.size?.shards
+        guard case .restart(_, let shard) = input.goal else {
+            job = input.goal == .evacuate ? .evacuation(isDrained: false) : .rebalance
+            return
+        }
+        let pool = input.pools[0]
+        job = .restart(RestartScope(shard: shard, of: pool, input, &log))
+        // A large deploy has no time to lose, and room under `exec` runs no code that would have to restart first.
+        let startsAtOnce =
+            pool.usualParallel > 1 && pool.spares == pool.health.standbys.room && pool.firstDarkShard == nil
+        if shard == nil, !startsAtOnce { stage = .settling }
+    }
+
+    private var restart: RestartScope? { if case .restart(let scope) = job { scope } else { nil } }
+
+    mutating func onDrained() {
+        guard case .evacuation(isDrained: false) = job else {
+            preconditionFailure("only an evacuation drains, and once")
+        }
+        (job, stage) = (.evacuation(isDrained: true), .settling)
+    }
+
+    func onEnd(_ state: Rollout.State, _ log: inout ActionLog) {
+        precondition(state != .done || moves.isEmpty, "an action has succeeded with a move under way")
+        moves.withdrawStandbys(&log)
+        restart?.announce(state, &log)
+    }
+
+    /// - Returns: nil while it goes on.
+    mutating func advance(_ input: ActionInput, _ log: inout ActionLog) -> Result? {
+        precondition(moves.isEmpty == (stage != .moving))
+        if input.goal != .evacuate,
+            input.pools.contains(where: { $0.resize != nil || $0.size?.shards != formerSize })
+        {
+            return .ended(.stopped(.resizeBegan))
+        }
+        let isRepairing = restart?.isRepairing == true && !input.options.isForced
+        do throws(Fault) {
+            if try moves.awaitsSuccessor(input, mayForce: isRepairing, &log) { return nil }
+            switch stage {
+            case .settling:
+                log.wait = .spares
+                if log.waited(at: input.now) >= Self.settlingSpan { enter(.choosing, input, &log) }
+            case .choosing:
+                if case .rebalance = job { return balance(input, &log) }
+                return choose(input, &log)
+            case .moving:
+                guard let pool = input.pools.first(where: { $0.application == moves.application }) else {
+                    return nil
+                }
+                try moves.follow(in: pool, input, mayForce: isRepairing, &log)
+                if moves.isEmpty {
+                    enter(.choosing, input, &log)
+                } else if !isRepairing, moves.admitsAnother(in: pool, input) {
+                    addMove(in: pool, input)
+                }
+            }
+        } catch {
+            return .ended(.stopped(error))
+        }
+        return nil
+    }
+
+    private mutating func enter(_ next: Stage, _ input: ActionInput, _ log: inout ActionLog) {
+        precondition(next != stage)
+        stage = next
+        log.beginWait(at: input.now)
+    }
+
+    private func targets(in pool: ShardPool, _ input: ActionInput) -> [ShardPool.Holder] {
+        guard let restart else { return pool.sessions.filter { $0.home == input.emptied } }
+        return pool.sessions.filter { restart.contains($0, isForced: input.options.isForced) }
+    }
+
+    // MARK: While no move is under way
+
+    private mutating func choose(_ input: ActionInput, _ log: inout ActionLog) -> Result? {
+        let left = input.pools.map { (pool: $0, shards: targets(in: $0, input)) }.filter {
+            !$0.shards.isEmpty
+        }
+        let count = left.reduce(0) { $0 + $1.shards.count }
+        var urgent: ShardPool.Holder?
+        if var scope = restart {
+            let free = scope.isRepairing ? max(log.total - (input.pools.first?.sessions.count ?? 0), 0) : 0
+            log.done = max(log.total - count - free, 0)
+            urgent = left.first?.shards.first { $0.shard == scope.shard || scope.needsRepair($0) }
+            defer { job = .restart(scope) }
+            if urgent == nil, scope.awaitsRepair(input, &log) { return nil }
+        } else {
+            log.total = log.done + count
+        }
+        guard let (pool, shards) = left.first else { return finish(input, &log) }
+        let holder = urgent ?? shards[0]
+        let lack = input.check.release(of: holder, in: pool, emptied: input.emptied)
+        if !input.options.isForced, lack != nil || restart?.needsSpare == true && pool.spares == 0 {
+            log.wait = lack.map(Wait.check) ?? .restartedSpare
+            return nil
+        }
+        if case .evacuation(isDrained: false) = job { return .needsVote }
+        // A process that has not logged in has not shown its adapter either.
+        if lack == nil, restart?.needsRepair(holder) != true || holder.report.hasGate {
+            guard manner.decide(for: shards, in: pool, input, &log) else { return nil }
+        }
+        guard let way = manner.way(for: holder, in: pool, input, &log) else { return nil }
+        let isFirst = restart != nil && !moves.hasMoved && count > pool.shards(ofProcessOf: holder).count
+        let soak = isFirst ? input.options.firstSoak : input.options.soak
+        moves.begin(holder, in: pool, way, soak: restart == nil && lack != nil ? nil : soak, input)
+        enter(.moving, input, &log)
+        return nil
+    }
+
+    private mutating func balance(_ input: ActionInput, _ log: inout ActionLog) -> Result? {
+        guard let pool = input.pools.first else { return nil }
+        let planned = input.check.plan(pool, emptied: nil).balancing()
+        log.total = log.done + planned.reduce(0) { $0 + $1.process.count }
+        guard let (process, node) = planned.first else {
+            // The places of a host that has just started are not all offered at once.
+            log.wait = .spares
+            return log.waited(at: input.now) < Self.settlingSpan ? nil : finish(input, &log)
+        }
+        if !input.options.isForced, let lack = input.check.release(of: process[0], in: pool, emptied: nil) {
+            log.wait = .check(lack)
+            return nil
+        }
+        moves.begin(process[0], in: pool, .standby(at: node), soak: input.options.soak, input)
+        enter(.moving, input, &log)
+        return nil
+    }
+
+    /// An action that has moved shards succeeds only when all shards run, whatever has stopped them.
+    private func finish(_ input: ActionInput, _ log: inout ActionLog) -> Result? {
+        log.timeLeft = nil
+        if restart?.shard == nil, moves.hasMoved || log.done > 0, !input.options.isForced {
+            for pool in input.pools where manner.isDecided(for: pool) || input.goal != .evacuate {
+                guard let dark = pool.firstDarkShard ?? input.check.firstUnprovenShard(of: pool) else {
+                    continue
+                }
+                log.wait = .shards(pool.name(of: [dark]), .connect, mayForce: true)
+                return nil
+            }
+        }
+        switch job {
+        case .evacuation: return .needsVote
+        case .rebalance: return .ended(moves.hasMoved ? .moved : .balanced)
+        case .restart(let scope):
+            log.steps += input.pools.compactMap {
+                Rollout.change(from: scope.formerVersions, to: input.check.versions(in: $0))
+            }
+            return .ended(.restarted)
+        }
+    }
+
+    // MARK: Beside other moves
+
+    /// Begins a further move if one lacks nothing. Any other waits until it can go alone.
+    private mutating func addMove(in pool: ShardPool, _ input: ActionInput) {
+        guard let (process, way) = furtherMove(in: pool, input), process[0].isOfCluster,
+            input.check.release(of: process[0], in: pool, emptied: input.emptied) == nil,
+            input.check.identifies(moves.shards.count + process.count, in: pool) == nil
+        else { return }
+        moves.begin(process[0], in: pool, way, soak: input.options.soak, input)
+    }
+
+    private func furtherMove(in pool: ShardPool, _ input: ActionInput) -> (
+        [ShardPool.Holder], ProcessMove.Way
+    )? {
+        var plan = input.check.plan(pool, emptied: input.emptied)
+        plan.include(moves.underWay)
+        if case .rebalance = job {
+            return plan.balancing(movesMax: 1).first.map { ($0.process, .standby(at: $0.to)) }
+        }
+        let busy = moves.shards
+        let load = Dictionary(moves.underWay.map { ($0.holder.home, 1) }, uniquingKeysWith: +)
+        // The hosts share the memory and the processor time that the starts take.
+        let processes = ShardPool.processes(of: targets(in: pool, input).filter { !busy.contains($0.shard) })
+            .filter { $0.allSatisfy(\.isRunning) }
+            .sorted { (load[$0[0].home] ?? 0, $0[0].shard) < (load[$1[0].home] ?? 0, $1[0].shard) }
+        guard manner.usesStandbys(in: pool) else { return processes.first.map { ($0, .stop) } }
+        for process in processes where process[0].report.hasGate {
+            // A host that is full of standbys has room again soon, and keeps its clusters.
+            let home = process[0].home
+            let mustLeave = home == input.emptied || input.check.drained.contains(home)
+            if let node = plan.node(for: process), node == home || mustLeave {
+                return (process, .standby(at: node))
+            }
+        }
+        return nil
+    }
+}
