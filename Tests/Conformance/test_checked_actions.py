@@ -41,6 +41,7 @@ def test_dry_runs_change_nothing_and_only_force_leaves_running_shards(new_mesh, 
         assert result(own, *command, "--dry-run") == ("possible", "This is possible now"), command
     assert "neither a multiple nor a divisor" in result(own, "resize", "3", "--dry-run")[1]
     assert "soak must be" in result(own, "restart", "--all", "--soak", "never")[1]
+    assert "parallel must be" in result(own, "restart", "--all", "--parallel", "1000000")[1]
     state, message = result(own, "leave")
     assert state == "failed" and message.startswith("Nothing was changed: shards 0 and 1 would be without a bot")
     assert own.get("/v1/action").status_code == 404 and len(program.log.read_text().splitlines()) == 1

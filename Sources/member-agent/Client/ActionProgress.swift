@@ -7,6 +7,7 @@ struct ActionAnswer: Codable {
     var state: String
     var done: Int? = nil
     var total: Int? = nil
+    var secondsLeft: Double? = nil
     var message: String
     var steps: [String] = []
 
@@ -17,10 +18,8 @@ extension NodeClient {
     private struct Refusal: Decodable { var detail: String }
 
     /// Starts an action, and follows it until it ends.
-    /// - Parameters:
-    ///   - path: with a query.
-    ///   - say: gets each sentence of its progress.
-    func perform(_ kind: String, _ path: String, say: (String) -> Void) async throws -> ActionAnswer {
+    /// - Parameter path: with a query.
+    func perform(_ kind: String, _ path: String, on display: ProgressDisplay) async throws -> ActionAnswer {
         let response = try await post(path, allowing: [400, 404, 409, 503])
         guard response.status < 400 else {
             let detail = try Self.decode(Refusal.self, from: response).detail
@@ -35,14 +34,15 @@ extension NodeClient {
             )
         }
         let startedAt = action.startedAt
-        var printed = (steps: 0, message: "")
+        var (display, printed) = (display, 0)
+        defer { display.clear() }
         while true {
-            for step in action.steps.dropFirst(printed.steps) { say(step) }
+            for step in action.steps.dropFirst(printed) { display.say(step) }
+            printed = action.steps.count
             guard action.state == "running" else { return action }
-            if action.message != printed.message {
-                say("[\(action.done ?? 0)/\(action.total ?? 0)] \(action.message)")
-            }
-            printed = (action.steps.count, action.message)
+            let bar = ProgressBar(
+                done: action.done ?? 0, total: action.total ?? 0, secondsLeft: action.secondsLeft)
+            display.show(bar, action.message, at: Clocks.monotonic())
             try await Task.sleep(for: .seconds(1))
             let response = try await get("/v1/action", allowing: [404, 429])
             if response.status == 429 { continue }

@@ -22,6 +22,7 @@ struct PoolAnswer: Decodable {
     var restartLedBy: String?
     var standbys: StandbysAnswer?
     var loadingGuilds: Int?
+    var progress: ProgressAnswer?
     var clusters: [ProgramAnswer]
     /// In order. Shards that are not listed are free.
     var shards: [PoolShardAnswer]
@@ -30,7 +31,7 @@ struct PoolAnswer: Decodable {
         case name, totalShards, hasMajority, isStale, source, resize, recommendedShards, wishedShards,
             shouldGrow,
             largestGuildCount, identify, restartLedBy, standbys, loadingGuilds, columns, rows, shardStates,
-            clusters
+            clusters, progress
     }
 
     init(from decoder: any Decoder) throws {
@@ -49,6 +50,7 @@ struct PoolAnswer: Decodable {
         shouldGrow = try values.decodeIfPresent(Bool.self, forKey: .shouldGrow)
         largestGuildCount = try values.decodeIfPresent(Int.self, forKey: .largestGuildCount)
         identify = try values.decodeIfPresent(IdentifyAnswer.self, forKey: .identify)
+        progress = try values.decodeIfPresent(ProgressAnswer.self, forKey: .progress)
         clusters = try values.decodeIfPresent([ProgramAnswer].self, forKey: .clusters) ?? []
         let columns = try values.decode([String].self, forKey: .columns)
         let rows = try values.decode([[TableValue]].self, forKey: .rows)
@@ -75,6 +77,14 @@ struct ResizeAnswer: Decodable {
     var unableBots: Int
     /// Why it makes no progress; nil while it does.
     var stall: String? = nil
+}
+
+/// A start, a rolling restart or a resize that is under way.
+struct ProgressAnswer: Decodable {
+    var kind: String
+    var done: Int
+    var total: Int
+    var secondsLeft: Double?
 }
 
 struct StandbysAnswer: Decodable {

@@ -2,6 +2,7 @@ import ArgumentParser
 import FoundationEssentials
 import GossipRuntime
 import NIOCore
+import Operations
 
 /// What `restart`, `drain`, `leave`, `forget` and `resize` share.
 struct ActionOptions: ParsableArguments {
@@ -24,7 +25,7 @@ struct ActionOptions: ParsableArguments {
             var client = client
             // A drain waits for another action, and then for slow voters.
             client.patience = .seconds(180)
-            return try await client.perform(kind, path + "?" + query.joined(separator: "&"), say: say)
+            return try await client.perform(kind, path + "?" + query.joined(separator: "&"), on: display)
         }
         guard let answer = try await client.check(kind, query) else {
             throw Failure.failed(
@@ -32,6 +33,13 @@ struct ActionOptions: ParsableArguments {
         }
         for step in answer.steps { say(step) }
         return answer
+    }
+
+    var display: ProgressDisplay {
+        let environment = RunSettings.Host.environment
+        return ProgressDisplay(terminal: {
+            json ? nil : environment["TERM"] == "dumb" ? .plain : .ofOutput(environment: environment)
+        })
     }
 
     /// Prints a sentence of the progress.
@@ -58,4 +66,21 @@ struct ActionOptions: ParsableArguments {
     static func parameter(_ name: String, _ value: String?) -> [String] {
         value.map { ["\(name)=\(PercentEncoding.segment($0))"] } ?? []
     }
+}
+
+/// What `restart`, `drain --evacuate` and `rebalance` share.
+struct ParallelOption: ParsableArguments {
+    @Option(
+        help: .init(
+            """
+            How many clusters may be under way at once, after the first. \
+            [default: half of them, at most \(Rollout.usualParallelMax); 1 without standbys]
+            """, valueName: "n"))
+    var parallel: Int?
+
+    func validate() throws {
+        if let parallel, parallel < 1 { throw ValidationError("--parallel must be at least 1.") }
+    }
+
+    var query: [String] { parallel.map { ["parallel=\($0)"] } ?? [] }
 }

@@ -13,7 +13,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @Flag(
         help:
-            "Move this node's shards to spares one by one, and return when its host can be switched off. Needs sudo."
+            "Move this node's shards to spares, and return when its host can be switched off. Needs sudo."
     )
     var evacuate = false
 
@@ -29,6 +29,7 @@ struct DrainCommand: AsyncParsableCommand {
     @Flag(help: "Stop each bot before the next one starts, also where a standby could take over.")
     var noStandby = false
 
+    @OptionGroup var pace: ParallelOption
     @OptionGroup var options: ActionOptions
     @OptionGroup var client: ClientOptions
 
@@ -36,6 +37,7 @@ struct DrainCommand: AsyncParsableCommand {
         if evacuate, undo { throw ValidationError("Give either --evacuate or --undo.") }
         if timeout != nil, !evacuate { throw ValidationError("--timeout is for --evacuate.") }
         if noStandby, !evacuate { throw ValidationError("--no-standby is for --evacuate.") }
+        if pace.parallel != nil, !evacuate { throw ValidationError("--parallel is for --evacuate.") }
         if undo, options.dryRun || options.force {
             throw ValidationError("--undo takes neither --dry-run nor --force.")
         }
@@ -55,6 +57,7 @@ struct DrainCommand: AsyncParsableCommand {
         }
         let query = ActionOptions.parameter("timeout", timeout) + (noStandby ? ["standby=false"] : [])
         try options.report(
-            await options.result(of: "evacuation", "/v1/evacuate", query, at: client.hostClient()))
+            await options.result(
+                of: "evacuation", "/v1/evacuate", query + pace.query, at: client.hostClient()))
     }
 }

@@ -38,14 +38,7 @@ struct EventsCommand: AsyncParsableCommand {
         var complete: Bool
         var cursor: String
         var omitted: Int
-        var events: [Event]
-    }
-
-    private struct Event: Codable, Hashable {
-        var id, kind, at, text: String
-        var end, state, cause, change, application, node, identity: String?
-        var seconds: Double?
-        var shardId: Int?
+        var events: [EventAnswer]
     }
 
     func validate() throws {
@@ -77,7 +70,7 @@ struct EventsCommand: AsyncParsableCommand {
             }
             if !news.isEmpty {
                 StandardOutput.write(
-                    json ? try news.map(Self.line).joined() : Screen(news.map(Self.row)).text(on: terminal))
+                    json ? try news.map(Self.line).joined() : EventsScreen.screen(news).text(on: terminal))
             }
             guard follow else { return }
             try await Task.sleep(for: .seconds(1))
@@ -114,27 +107,11 @@ struct EventsCommand: AsyncParsableCommand {
         return try NodeClient.decode(Answer.self, from: response)
     }
 
-    private static func line(_ event: Event) throws -> String {
+    private static func line(_ event: EventAnswer) throws -> String {
         let encoder = JSONEncoder()
         (encoder.keyEncodingStrategy, encoder.outputFormatting) = (
             .convertToSnakeCase, [.sortedKeys, .withoutEscapingSlashes]
         )
         return String(decoding: try encoder.encode(event), as: UTF8.self) + "\n"
-    }
-
-    private static func row(_ event: Event) -> TerminalText {
-        let time = TerminalText("\(event.at.prefix(10)) \(event.at.dropFirst(11).prefix(8))Z  ", .faint)
-        guard let seconds = event.seconds else { return time + TerminalText(event.text) }
-        let length =
-            seconds < 1
-            ? "less than 1 s" : seconds < 600 ? "\(Int(seconds.rounded())) s" : Figures.age(seconds)
-        let end = (event.end ?? "").dropFirst(11).prefix(8)
-        let ending =
-            switch event.state {
-            case "ongoing": "Still offline after \(length)"
-            case "over": "Over at \(end), after \(length)"
-            default: "Not observed after \(end), when it had lasted \(length)"
-            }
-        return time + TerminalText("\(event.text). \(ending)", event.state == "ongoing" ? .bad : .warning)
     }
 }

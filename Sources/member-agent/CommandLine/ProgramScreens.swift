@@ -2,7 +2,14 @@ import Operations
 
 /// The parts of `shards` that are about clusters: their table, `--why` and `--guild`.
 enum ProgramScreens {
-    static func table(_ clusters: [ProgramAnswer], _ moment: Moment) -> [TerminalText] {
+    /// Faults come first, then the clusters that are starting, and those that have failed before.
+    static func table(of pool: PoolAnswer, _ moment: Moment, rowsMax: Int = .max) -> [TerminalText] {
+        guard !pool.clusters.isEmpty else { return [] }
+        let ranks = Dictionary(pool.shards.map { ($0.shard, $0.rank) }, uniquingKeysWith: min)
+        let clusters = pool.clusters.map { it in
+            let worst = it.shards.map { ranks[$0] ?? 0 }.min() ?? .max
+            return (key: (it.status == "up" ? 1 : 0, worst, it.failures.isEmpty ? 1 : 0), cluster: it)
+        }.sorted { $0.key < $1.key }.map(\.cluster)
         var table = TextTable([
             "CLUSTER", "STATE", "SHARDS", "NODE", "VERSION", .figures("FOR"), "LAST FAILURE",
         ])
@@ -15,7 +22,7 @@ enum ProgramScreens {
             ])
         }
         let latest = clusters.filter { !$0.failures.isEmpty }.max { $0.failures[0].at < $1.failures[0].at }
-        return table.lines + (latest.map { [advice($0)] } ?? [])
+        return table.lines(rowsMax: rowsMax) + (latest.map { [advice($0)] } ?? [])
     }
 
     /// - Parameter columns: the width of the window, at which a screen would cut long lines.

@@ -7,7 +7,7 @@ struct RebalanceCommand: AsyncParsableCommand {
         commandName: "rebalance",
         abstract: "Spread the shards evenly, as after a host has returned.",
         discussion: """
-            Processes move one by one from the hosts with the most shards to those with the fewest. A standby takes over \
+            Processes move from the hosts with the most shards to those with the fewest. A standby takes over \
             from each without a gap, so this needs `exec` with an adapter.
 
             Run it with sudo on any host of the mesh. `member-agent restart --cancel` ends it.
@@ -22,6 +22,7 @@ struct RebalanceCommand: AsyncParsableCommand {
             valueName: "duration"))
     var timeout: String?
 
+    @OptionGroup var pace: ParallelOption
     @OptionGroup var options: ActionOptions
     @OptionGroup var client: ClientOptions
 
@@ -29,6 +30,7 @@ struct RebalanceCommand: AsyncParsableCommand {
         let query =
             ActionOptions.parameter("application", application) + ActionOptions.parameter("timeout", timeout)
         let path = "/v1/shards/\(PercentEncoding.segment(application))/rebalance"
-        try options.report(await options.result(of: "rebalance", path, query, at: client.hostClient()))
+        try options.report(
+            await options.result(of: "rebalance", path, query + pace.query, at: client.hostClient()))
     }
 }

@@ -85,6 +85,8 @@ struct ResizeCommand: AsyncParsableCommand {
         async throws -> ActionAnswer
     {
         var (answer, printed, progressAt) = (begun, "", Clocks.monotonic())
+        var display = options.display
+        defer { display.clear() }
         func ended(_ state: String, _ message: String) -> ActionAnswer {
             (answer.state, answer.message) = (state, message)
             return answer
@@ -126,8 +128,10 @@ struct ResizeCommand: AsyncParsableCommand {
                 return ended("done", "\(application) has \(Figures.plural(shards, "shard", "shards"))")
             }
             let line = "[\(answer.done ?? 0)/\(shards)] \(waiting)"
+            let bar = ProgressBar(
+                done: answer.done ?? 0, total: shards, secondsLeft: pool.progress?.secondsLeft)
+            display.show(bar, waiting, at: Clocks.monotonic())
             if line != printed {
-                options.say(line)
                 (printed, progressAt) = (line, Clocks.monotonic())
             } else if Clocks.monotonic() - progressAt > .seconds(Rollout.timeoutSeconds) {
                 return ended(

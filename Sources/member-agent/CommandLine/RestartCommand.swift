@@ -10,8 +10,8 @@ struct RestartCommand: AsyncParsableCommand {
         abstract: "Restart the bot of one shard, or of all shards in turn.",
         discussion: """
             Under `exec` with an adapter, a standby loads the shards beside the running bot, and then takes over without a \
-            gap. With --all, the spares restart first. Then each shard follows when the one before has stayed connected for \
-            a while. The first failure of a restarted shard ends the restart.
+            gap. With --all, the spares restart first. Then one process has to stay connected for a while, and the others \
+            follow, several clusters at once. The first failure of a restarted shard ends the restart.
 
             Run it with sudo on any host of the mesh. The node goes on after Ctrl-C; repeat the command to watch it again.
             """)
@@ -45,6 +45,7 @@ struct RestartCommand: AsyncParsableCommand {
     @Flag(help: "Stop each bot before the next one starts, also where a standby could take over.")
     var noStandby = false
 
+    @OptionGroup var pace: ParallelOption
     @OptionGroup var options: ActionOptions
     @OptionGroup var client: ClientOptions
 
@@ -52,6 +53,7 @@ struct RestartCommand: AsyncParsableCommand {
         guard [shard != nil, all, cancel].count(where: { $0 }) == 1 else {
             throw ValidationError("Give one of --shard N, --all and --cancel.")
         }
+        if pace.parallel != nil, !all { throw ValidationError("--parallel is for --all.") }
         if cancel, options.dryRun || options.force {
             throw ValidationError("--cancel takes neither --dry-run nor --force.")
         }
@@ -65,7 +67,7 @@ struct RestartCommand: AsyncParsableCommand {
             + ActionOptions.parameter("timeout", timeout) + ActionOptions.parameter("soak", soak)
             + (noStandby ? ["standby=false"] : [])
         let path = "/v1/shards/\(PercentEncoding.segment(application))/restart"
-        try options.report(await options.result(of: "restart", path, query, at: client))
+        try options.report(await options.result(of: "restart", path, query + pace.query, at: client))
     }
 
     private func cancelAction(at client: NodeClient) async throws {

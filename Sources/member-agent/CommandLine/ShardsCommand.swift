@@ -5,6 +5,9 @@ struct ShardsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "shards", abstract: "Show the shard pools, as a running node sees them.",
         discussion: """
+            A pool of more than \(ShardsScreen.rowsMax) shards is shown by faults, hosts and clusters, the worst first. A start, a \
+            restart and a resize have a progress bar.
+
             The column LEFT shows for a held shard how long its bot may run without another beat, and for the others \
             when the shard is free. EXTRA appears if a bot sends `extra` with its beats. With --watch, lost shards come first. \
             Clusters of `start` and `exec` follow, each with its version and its last failure.
@@ -15,6 +18,9 @@ struct ShardsCommand: AsyncParsableCommand {
 
     @Option(help: .init("Only the shards of this application.", valueName: "name"))
     var application: String?
+
+    @Flag(help: "A row for every shard and cluster, also in a large pool.")
+    var all = false
 
     @Flag(help: "Only free shards, one per line.")
     var free = false
@@ -33,8 +39,8 @@ struct ShardsCommand: AsyncParsableCommand {
     var why: String?
 
     func validate() throws {
-        if [guild != nil, why != nil, free || lost].count(where: \.self) > 1 {
-            throw ValidationError("Use --guild or --why alone, without --free and --lost.")
+        if [guild != nil, why != nil, free || lost || all].count(where: \.self) > 1 {
+            throw ValidationError("Use --guild or --why alone, without --all, --free and --lost.")
         }
     }
 
@@ -42,7 +48,7 @@ struct ShardsCommand: AsyncParsableCommand {
         let client = try client.client()
         if let guild { return try await show(guild: guild, client) }
         if let why { return try await show(failureOf: why, client) }
-        var selection = ShardsScreen.Selection(application: application)
+        var selection = ShardsScreen.Selection(application: application, isComplete: all)
         if free || lost { selection.states = Set((free ? [.free] : []) + (lost ? [.lost] : [])) }
         try await options.show { () async throws(Failure) in
             try await client.get("/v1/shards")

@@ -1,11 +1,16 @@
-/// The output of `shards`: for each pool a summary, then a table with a row for each shard.
+/// The output of `shards`: for each pool a summary, then its shards or its hosts, and its clusters.
 struct ShardsScreen {
     /// Which shards are shown.
     struct Selection {
         var application: String?
         /// nil for all; the free ones then share one line.
         var states: Set<PoolShardAnswer.State>?
+        /// Whether a large pool gets all its rows, too.
+        var isComplete = false
     }
+
+    /// A larger pool does not get a row for each shard.
+    static let rowsMax = 32
 
     private typealias State = PoolShardAnswer.State
 
@@ -58,19 +63,34 @@ struct ShardsScreen {
                 continue
             }
             lines += Self.head(pool, moment, namesFree: selection.states == nil)
-            let table = table(of: pool, worstFirst: worstFirst)
-            if !table.isEmpty { lines += [TerminalText()] + table }
-            if selection.states == nil, !pool.clusters.isEmpty {
-                lines += [TerminalText()] + ProgramScreens.table(pool.clusters, moment)
+            for block in blocks(of: pool, worstFirst: worstFirst) where !block.isEmpty {
+                lines += [TerminalText()] + block
             }
         }
         return Screen(lines)
+    }
+
+    private func blocks(of pool: PoolAnswer, worstFirst: Bool) -> [[TerminalText]] {
+        guard selection.states == nil else { return [table(of: pool, worstFirst: worstFirst)] }
+        guard !selection.isComplete, max(pool.totalShards ?? 0, pool.shards.count) > Self.rowsMax,
+            pool.shards.contains(where: { $0.state != .free }) || !pool.clusters.isEmpty
+        else { return [table(of: pool, worstFirst: worstFirst), ProgramScreens.table(of: pool, moment)] }
+        let overview = PoolOverview(pool)
+        return [
+            overview.faults, overview.hosts,
+            ProgramScreens.table(of: pool, moment, rowsMax: PoolOverview.rowsMax),
+            [TerminalText("Every shard and cluster: member-agent shards --all", .faint)],
+        ]
     }
 
     // The summary of a pool.
 
     private static func head(_ pool: PoolAnswer, _ moment: Moment, namesFree: Bool) -> [TerminalText] {
         var lines = [headline(pool)]
+        if let it = pool.progress {
+            let bar = ProgressBar(done: it.done, total: it.total, secondsLeft: it.secondsLeft)
+            lines.append(TerminalText(it.kind.prefix(1).uppercased() + it.kind.dropFirst() + " ") + bar.text)
+        }
         if let identify = pool.identify {
             let tone: TerminalText.Tone =
                 identify.left == 0 ? .bad : identify.left < identify.total / 10 ? .warning : .plain
@@ -106,7 +126,9 @@ struct ShardsScreen {
                     + TerminalText(reasons(pool, total)))
         }
         let free = Self.free(in: pool)
-        if namesFree, !free.isEmpty { lines.append(TerminalText("Free: " + ranges(of: free) + ".")) }
+        if namesFree, !free.isEmpty {
+            lines.append(TerminalText("Free: " + ranges(of: free, shown: 16) + "."))
+        }
         return lines
     }
 
@@ -160,7 +182,7 @@ struct ShardsScreen {
     }
 
     /// Shard numbers as ranges: `3, 7 to 9, 12`.
-    static func ranges(of shards: [Int]) -> String {
+    static func ranges(of shards: [Int], shown: Int = .max) -> String {
         var ranges: [ClosedRange<Int>] = []
         for shard in shards {
             if let last = ranges.last, last.upperBound == shard - 1 {
@@ -169,9 +191,10 @@ struct ShardsScreen {
                 ranges.append(shard...shard)
             }
         }
-        return ranges.map {
+        let hidden = ranges.dropFirst(shown).reduce(0) { $0 + $1.count }
+        return ranges.prefix(shown).map {
             $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound) to \($0.upperBound)"
-        }.joined(separator: ", ")
+        }.joined(separator: ", ") + (hidden > 0 ? " and \(hidden) more" : "")
     }
 
     // The table of shards.
@@ -199,27 +222,12 @@ struct ShardsScreen {
         return table.lines
     }
 
-    private static func cell(_ connection: ShardStateAnswer) -> (String, TerminalText.Tone) {
-        let tones: [String: TerminalText.Tone] = ["connected": .good, "held": .good, "disconnected": .bad]
-        return (
-            connection.state + (connection.closeCode.map { " (\($0))" } ?? ""),
-            tones[connection.state] ?? .warning
-        )
-    }
-
     private static func cells(_ it: PoolShardAnswer) -> [TerminalText] {
-        let (word, tone): (String, TerminalText.Tone) =
-            switch it.state {
-            case .held: it.connection.map(cell) ?? ("held", .good)
-            case .grace: ("in grace", .warning)
-            case .lost: ("lost", .bad)
-            case .free: ("free", .warning)
-            }
         let cluster = it.identity.map { identity in
             it.fleet.map { "\($0) " + (it.number.map { "#\($0)" } ?? identity) } ?? identity
         }
         return [
-            TerminalText(String(it.shard), .strong), TerminalText(word, tone), TerminalText(cluster ?? "-"),
+            TerminalText(String(it.shard), .strong), it.stateCell, TerminalText(cluster ?? "-"),
             TerminalText(it.holder ?? "-"), TerminalText(it.secondsLeft.map { Figures.age($0) } ?? "-"),
             TerminalText(it.guilds.map { Figures.count($0) } ?? "-"),
             TerminalText(it.latencySeconds.map { Figures.duration($0) } ?? "-"),

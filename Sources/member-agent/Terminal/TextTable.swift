@@ -21,6 +21,12 @@ struct TextTable {
 
     mutating func add(_ row: [TerminalText]) { rows.append(row) }
 
+    /// The header and the first rows, and how many are left out.
+    func lines(rowsMax: Int) -> [TerminalText] {
+        guard rows.count - 1 > rowsMax else { return lines }
+        return lines.prefix(rowsMax + 1) + [TerminalText("and \(rows.count - rowsMax) more", .faint)]
+    }
+
     /// The header and the rows.
     var lines: [TerminalText] {
         let all = [columns.map { TerminalText($0.title, .faint) }] + rows

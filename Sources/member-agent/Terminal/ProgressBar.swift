@@ -1,0 +1,70 @@
+import GossipCore
+
+/// How many shards are done, and how long the rest may take.
+struct ProgressBar: Equatable {
+    var done: Int
+    var total: Int
+    var secondsLeft: Double?
+
+    private static let cells = 20
+
+    /// `[#####---------------] 40/160, about 45 s left`
+    var text: TerminalText {
+        let filled = Int(min(max(Double(done) / Double(max(total, 1)), 0), 1) * Double(Self.cells))
+        return "[" + TerminalText(String(repeating: "#", count: filled), .good)
+            + TerminalText(String(repeating: "-", count: Self.cells - filled), .faint)
+            + TerminalText("] \(done)/\(total)" + (timeLeft.map { ", \($0)" } ?? ""))
+    }
+
+    var timeLeft: String? {
+        guard let seconds = secondsLeft, seconds >= 1 else { return nil }
+        // `Figures.age` would call 110 s one minute.
+        return "about \(seconds < 120 ? "\(Int(seconds)) s" : Figures.age(seconds + 30)) left"
+    }
+}
+
+/// The output of a command while it waits. A terminal gets a bar that is redrawn in place, and a file gets plain lines.
+struct ProgressDisplay {
+    /// nil prints nothing.
+    private let terminal: () -> Terminal?
+    private let write: (String) -> Void
+    private var isDrawn = false
+    private var printed: (line: String, at: Instant)?
+
+    /// Between two plain lines about a large pool, whose state changes every second.
+    private static let linePeriod = Instant.Span.seconds(10)
+
+    init(terminal: @escaping () -> Terminal?, write: @escaping (String) -> Void = StandardOutput.write) {
+        (self.terminal, self.write) = (terminal, write)
+    }
+
+    /// Prints a sentence that stays.
+    mutating func say(_ sentence: String) {
+        clear()
+        if terminal() != nil { write(TerminalText.printable(sentence) + ".\n") }
+    }
+
+    mutating func show(_ bar: ProgressBar, _ waiting: String, at now: Instant) {
+        guard let terminal = terminal() else { return }
+        let line = "[\(bar.done)/\(bar.total)] \(waiting)"
+        guard let columns = terminal.columns else {
+            if let printed,
+                printed.line == line || bar.total > ShardsScreen.rowsMax && now - printed.at < Self.linePeriod
+            {
+                return
+            }
+            printed = (line, now)
+            return say(line + (bar.timeLeft.map { " (\($0))" } ?? ""))
+        }
+        // The end of a long sentence says what to do, and must not be cut off.
+        if waiting.columns > columns, printed?.line != line { say(waiting) }
+        clear()
+        write(Screen([TerminalText(waiting), bar.text]).text(on: terminal))
+        (isDrawn, printed) = (true, (line, now))
+    }
+
+    /// Removes the bar and the line above it.
+    mutating func clear() {
+        if exchange(&isDrawn, with: false) { write("\u{1B}[2A\r\u{1B}[J") }
+    }
+}
