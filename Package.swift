@@ -198,6 +198,10 @@ let package = Package(
             resources: [.copy("Fixtures")],
             swiftSettings: testing),
         .testTarget(
+            name: "OperationsTests",
+            dependencies: ["Membership", "Operations", "GossipCore", "Sharding", "Simulation"],
+            swiftSettings: testing),
+        .testTarget(
             name: "ViewerHTTPTests",
             dependencies: [
                 "CRollcallZlib", "GossipCore", "Membership", "Operations", "Sharding", "ViewerHTTP",

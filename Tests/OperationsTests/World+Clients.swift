@@ -1,0 +1,1 @@
+../MembershipTests/Roster/World+Clients.swift
