@@ -21,11 +21,6 @@ struct StandbyPlan {
         for place in pool.health.sparePlaces where !closed.contains(place.node) {
             room[place.node] = place.room
         }
-        // The pool names only the first hosts with room. Under `--processes auto`, the others have even shares of the rest.
-        let (places, summary) = (pool.health.sparePlaces, pool.health.standbys)
-        let rest = summary.room - places.reduce(0) { $0 + $1.room }
-        let unnamed = Set(shards.keys).subtracting(places.map(\.node)).subtracting(closed)
-        for node in unnamed where rest > 0 && summary.isRoomElastic { room[node] = rest / unnamed.count }
     }
 
     /// Counts these moves as made.

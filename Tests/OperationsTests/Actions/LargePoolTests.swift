@@ -44,14 +44,6 @@ struct LargePoolTests {
         #expect(progress.kind == .restart && progress.done == 64 && progress.timeLeft == .seconds(left))
     }
 
-    @Test("A standby stays at a host that the pool has no space to name")
-    mutating func unnamedHosts() {
-        pool.health.sparePlaces = (0..<16).map { .init(node: NodeID(high: 1, low: $0), count: 16, room: 16) }
-        (pool.health.standbys.room, pool.health.standbys.isRoomElastic) = (1_024, true)
-        let last = Array(pool.holders.suffix(16))
-        #expect(StandbyPlan(pool, closed: [], level: .current).node(for: last) == last[0].home)
-    }
-
     @Test("Many shards are named by their ranges")
     func names() {
         #expect(pool.name(of: [0, 1, 2]) == "shards 0, 1 and 2")
