@@ -1331,7 +1331,7 @@ paths:
           schema: {type: boolean, default: false}
         - name: live
           in: query
-          description: Whether bots change while they run. Then `shards` must be a multiple of the present number.
+          description: Whether bots change while they run. Then `shards` must be a multiple of the present number, or any larger one under `exec --processes`.
           schema: {type: boolean, default: false}
         - {$ref: "#/components/parameters/Checked"}
         - {$ref: "#/components/parameters/Force"}

@@ -93,7 +93,8 @@ struct CallRoute: Sendable {
     private func holders(of shards: [Int], for target: Call.Target) -> [ShardPool.Holder] {
         var numbers = Set(shards)
         if let former = pool?.resize?.formerShards, former > 0 {
-            numbers.formUnion(shards.filter { target != .shard($0) }.map { $0 % former })
+            let counts = ShardCounts(current: former, former: count)
+            numbers.formUnion(shards.filter { target != .shard($0) }.flatMap(counts.successors))
         }
         return pool?.holders.filter { numbers.contains($0.shard) } ?? []
     }

@@ -5,10 +5,12 @@ import Sharding
 struct Handover: Sendable {
     enum State: Equatable {
         case open
-        /// It closes its gate and saves. The standbys have this number of shards.
-        case saving(shards: Int, until: Instant)
+        /// It closes its gate and saves. The counts are the standbys' and its own.
+        case saving(ShardCounts, until: Instant)
         /// It keeps its events while the standbys restore.
         case saved(until: Instant)
+        /// The same in a joint switch. Other holders rely on its closed gate, so the coordinator has the deadline.
+        case pledged
         /// It or a standby knows no steps, so it saves and chooses its last moment at once.
         case switching(until: Instant)
         /// The shards are the standbys', and its running handlers may end.
@@ -17,6 +19,8 @@ struct Handover: Sendable {
 
     /// The bot's hooks have 5 s, and a blocked event loop is a common reason for a deploy.
     private static let saveSpan = Instant.Span.seconds(30)
+    /// A resize loads the hosts, and the program is likely to be healthy.
+    private static let resizeSaveSpan = Instant.Span.seconds(120)
     private static let restoreSpan = Instant.Span.seconds(10)
     /// For an adapter that does not say when it has finished: 5 s for late events, and 2 s for their handlers.
     private static let linger = Instant.Span.seconds(7)
@@ -27,8 +31,8 @@ struct Handover: Sendable {
     private let finishTimeout: Instant.Span
     /// For each of `shards`.
     private var attempts: [UInt64] = []
-    /// By the shard of a standby.
-    private var closed: [Int: (events: HandledEvents, from: UInt64)] = [:]
+    /// By its own shards, one part for each standby.
+    private var closed: [Int: [HandledEvents]] = [:]
 
     init(of shards: [Int], finishTimeout: Instant.Span) {
         (self.shards, self.finishTimeout) = (shards, finishTimeout)
@@ -42,7 +46,7 @@ struct Handover: Sendable {
         switch state {
         case .saving(_, let end), .switching(let end):
             now > end ? "The program has not switched to its standby." : nil
-        case .open, .saved, .finishing: nil
+        case .open, .saved, .pledged, .finishing: nil
         }
     }
 
@@ -50,15 +54,19 @@ struct Handover: Sendable {
         _ message: ChannelMessage, _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
         switch (state, message) {
-        case (.saving(let count, _), .closed(let events, let time)) where (0..<count).contains(events.shard):
-            closed[events.shard] = (events, time)
-        case (.saving(let count, _), .saved):
-            let offers = all[shards].map { offer(of: $0.grant, toCount: count) }
-            guard !offers.contains(nil) else { return }
-            for (index, (attempt, offer)) in zip(shards, zip(attempts, offers)) {
-                all.held[index].report(.saved(attempt: attempt, offer ?? []))
+        case (.saving(let counts, _), .closed(let shard, let parts)):
+            guard all[shards].contains(where: { $0.grant.shard == shard }),
+                parts.map(\.shard).elementsEqual(counts.successors(of: shard)),
+                parts.allSatisfy({ $0.keys.count <= HandledEvents.limit(counts) })
+            else { return }
+            closed[shard] = parts
+        case (.saving(let counts, _), .saved) where closed.count == shards.count:
+            for (index, attempt) in zip(shards, attempts) {
+                let page = HandledEvents.page(of: closed[all.held[index].grant.shard] ?? [])
+                all.held[index].report(
+                    counts.isUneven ? .pledged(attempt: attempt, page) : .saved(attempt: attempt, page))
             }
-            state = .saved(until: now + Self.restoreSpan)
+            state = counts.isUneven ? .pledged : .saved(until: now + Self.restoreSpan)
         case (.switching, .switched(let time)) where !all[shards].isLost:
             commit(&all, at: now, &outbox) { _ in time }
         case (.finishing, .finished): state = .finishing(until: now)
@@ -77,22 +85,41 @@ struct Handover: Sendable {
         case .saved(let end):
             let held = all[shards]
             if !held.isLost, zip(held, attempts).allSatisfy({ $0.order == .step(.commit(attempt: $1)) }) {
-                commit(&all, at: now, &outbox) { [closed] grant in
-                    closed.filter { $0.key % grant.shards == grant.shard }.map(\.value.from).max() ?? 1
-                }
-                return .finish
+                return finish(&all, at: now, &outbox)
             }
             guard now >= end || !mayBegin || held.contains(where: { $0.order == nil }) else { return nil }
+            return reopen(&all, &outbox)
+        case .pledged:
+            // The coordinator has decided for all shards at once.
             for (index, attempt) in zip(shards, attempts) {
-                all.held[index].report(.returned(attempt: attempt))
+                switch all.held[index].order {
+                case .step(.commit(attempt)): return finish(&all, at: now, &outbox)
+                case .step(.reopen(attempt)): return reopen(&all, &outbox)
+                case .step(.more(attempt, let count)):
+                    let rest = closed[all.held[index].grant.shard]?.dropFirst(count) ?? []
+                    all.held[index].report(.pledged(attempt: attempt, HandledEvents.page(of: rest)))
+                default: break
+                }
             }
-            outbox.log(
-                .warning,
-                "The standby has not taken over. The program goes on, with the events that it has kept.")
-            state = .open
-            return .reopen
+            return nil
         case .saving, .switching, .finishing: return nil
         }
+    }
+
+    private mutating func finish(_ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox)
+        -> ChannelNews
+    {
+        commit(&all, at: now, &outbox) { [closed] in closed[$0.shard]?.map(\.from).max() ?? 1 }
+        return .finish
+    }
+
+    private mutating func reopen(_ all: inout ProgramShards, _ outbox: inout RunnerOutbox) -> ChannelNews {
+        for (index, attempt) in zip(shards, attempts) { all.held[index].report(.returned(attempt: attempt)) }
+        outbox.log(
+            .warning, "The standby has not taken over. The program goes on, with the events that it has kept."
+        )
+        state = .open
+        return .reopen
     }
 
     private mutating func begin(_ all: inout ProgramShards, at now: Instant) -> ChannelNews? {
@@ -106,16 +133,13 @@ struct Handover: Sendable {
             state = .switching(until: now + Self.saveSpan)
             return .switchOver
         }
-        (state, closed) = (.saving(shards: count, until: now + Self.saveSpan), [:])
+        let counts = ShardCounts(current: count, former: first.grant.shards)
+        // The end of one attempt would reopen shards that have pledged to another.
+        guard !counts.isUneven || Set(attempts).count == 1 else { return nil }
+        let span = count == first.grant.shards ? Self.saveSpan : Self.resizeSaveSpan
+        (state, closed) = (.saving(counts, until: now + span), [:])
         for index in shards { all.held[index].report(.idle) }
-        return .close(shards: count, limit: HandledEvents.limit(standbys: count / first.grant.shards))
-    }
-
-    /// - Returns: nil unless the program has named the events for each standby, within the limit.
-    private func offer(of grant: ShardGrant, toCount count: Int) -> [HandledEvents]? {
-        let parts = stride(from: grant.shard, to: count, by: grant.shards).map { closed[$0]?.events }
-        let limit = HandledEvents.limit(standbys: parts.count)
-        return parts.allSatisfy { $0?.keys.count ?? .max <= limit } ? parts.compactMap(\.self) : nil
+        return .close(shards: count, limit: HandledEvents.limit(counts))
     }
 
     private mutating func commit(

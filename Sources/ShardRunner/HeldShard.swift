@@ -108,7 +108,7 @@ struct HeldShard: Sendable {
 
     private var isInStep: Bool {
         switch progress {
-        case .saved, .restoring, .restored: true
+        case .saved, .pledged, .restoring, .restored: true
         case .idle, .returned, nil: false
         }
     }
@@ -177,6 +177,9 @@ struct HeldShard: Sendable {
                 pause = end - now > .seconds(3) ? Self.retryPeriod : Self.beatGapMin
             }
             if isInStep { pause = Self.stepPeriod }
+            if case .step(.pace(let period)) = order, end - now > .seconds(3) {
+                pause = .milliseconds(period)
+            }
             phase = .resting(sent: sent, at: sentAt, next: sentAt.nextMultiple(of: pause))
         case .switching(id):
             let isOver = answer == .done || now - (switched?.at ?? .zero) > Self.switchPatience

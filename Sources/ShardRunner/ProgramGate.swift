@@ -27,8 +27,8 @@ struct ProgramGate: Sendable {
         case .loading(let guilds): for index in shards { all.held[index].loadingGuilds = guilds }
         case .restored(let shard):
             for index in shards where all.held[index].grant.shard == shard {
-                if case .restoring(let attempt) = all.held[index].progress {
-                    all.held[index].report(.restored(attempt: attempt))
+                if case .restoring(let attempt, let last) = all.held[index].progress {
+                    all.held[index].report(.restored(attempt: attempt, through: last))
                 }
             }
         default: break
@@ -57,9 +57,16 @@ struct ProgramGate: Sendable {
                 all.held[index].progress = shard.progress.map { _ in .idle }
                 outbox.actions.append(.tell(.begin(shard: shard.grant.shard, from: shard.beginsAt)))
                 outbox.log(.info, "Took over shard \(shard.grant.shard)")
-            } else if case .step(.restore(let attempt, let events)) = shard.order, shard.progress == .idle {
-                all.held[index].report(.restoring(attempt: attempt))
-                outbox.actions.append(.tell(.restore(events)))
+            } else if case .step(.restore(let attempt, let count, let parts)) = shard.order,
+                let last = parts.last?.shard
+            {
+                switch shard.progress {
+                case .idle: break
+                case .restored(attempt, let known) where known < last: break
+                default: continue
+                }
+                all.held[index].report(.restoring(attempt: attempt, through: last))
+                outbox.actions.append(.tell(.restore(shard: shard.grant.shard, shards: count, parts)))
             }
         }
     }

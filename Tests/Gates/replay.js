@@ -10,7 +10,7 @@ const STEPS = {
   lease: (holder, line) => (holder.hasLease = line.has_lease),
   arm: ({ gate }) => (gate.isArmed = true),
   event: ({ gate }, { number, guild, time, key, at }) => gate.receive({ number, guild, time, key }, at),
-  close: ({ gate, shardCount }, line) => assert.deepEqual(gate.close(line, shardCount, line.at), line.closed),
+  close: ({ gate, shardCount }, line) => assert.deepEqual(gate.close(line, shardCount, line.at), line.parts),
   reopen: ({ gate }) => gate.reopen(),
   finish: ({ gate }) => gate.finish(),
   restore: ({ gate }, line) => gate.restore(line),

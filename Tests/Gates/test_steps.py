@@ -56,7 +56,8 @@ class Bot:
 
     def step(self, kind: str) -> asyncio.Task[None]:
         return asyncio.create_task(self.program.switching.on_step(
-            {"type": kind, "shard": 0, "shards": 1, "limit": 100, "keys": [], "is_partial": False, "from": 1}))
+            {"type": kind, "shard": 0, "shards": 1, "limit": 100, "from": 1,
+             "parts": [{"shard": 0, "from": 1, "keys": [], "is_partial": False}]}))
 
     def get_ready(self) -> asyncio.Task[bool]:
         return asyncio.create_task(switching.until(lambda: self.program.switching.prepare(is_loaded=True), 60))
@@ -132,7 +133,7 @@ async def test_voice_waits_for_the_outcome_of_a_switch(new_bot, step, count):
     await bot.step("close")
     await bot.command(4, {"guild_id": 1, "channel_id": None})
     bot.shard.receive("VOICE_STATE_UPDATE", OWN_VOICE, functools.partial((parsed := []).append, True))
-    assert bot.commands == parsed == bot.told["closed"]["keys"] == []
+    assert bot.commands == parsed == bot.told["closed"]["parts"][0]["keys"] == []
     await bot.step(step)
     assert len(bot.commands) == len(parsed) == count
 

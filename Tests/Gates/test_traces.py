@@ -43,10 +43,10 @@ class Replay:
             case "arm":
                 gate.is_armed = True
             case "close":
-                shards = range(self.start["shard"], line["shards"], self.start["shards"])
-                assert gate.close(shards, line["shards"], line["limit"]) == line["closed"], place
+                parts = gate.close(self.start["shard"], self.start["shards"], line["shards"], line["limit"])
+                assert parts == line["parts"], place
             case "restore":
-                gate.restore(line["keys"], line["is_partial"])
+                gate.restore(line["parts"], line["shards"])
             case "begin":
                 gate.begin(line["from"])
             case "reopen":

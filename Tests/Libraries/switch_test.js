@@ -45,8 +45,8 @@ test("each event has one handler in a switch", async () => {
   assert(!old.program.gate.isOpen(0));
   for (const bot of [old, standby]) bot.receive("after", reaction("2"));
   standby.handover.hooks.afterSwitch.push(() => standby.handled.push("restored"));
-  await standby.order("restore", "restored", closed);
-  await Promise.all([old.order("finish", "finished"), standby.order("begin", null, closed)]);
+  await standby.order("restore", "restored", { ...closed, shards: 1 });
+  await Promise.all([old.order("finish", "finished"), standby.order("begin", null, closed.parts[0])]);
   assert.deepEqual([old.handled, standby.handled], [["before"], ["restored", "after"]]);
 });
 

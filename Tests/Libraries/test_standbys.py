@@ -63,6 +63,18 @@ def test_a_restart_and_a_doubling_cost_no_message(new_bots, library):
 
 
 @long
+@pytest.mark.parametrize("library", MAIN)
+def test_two_uneven_steps_cost_no_event(new_bots, library):
+    bots = new_bots(library, 1, 4, 3)
+    bots.talk(20, "mixed")
+    for count in (6, 7):
+        assert "will stop" not in bots.command("resize", str(count), "--live", "--wait")
+    bots.wait_calm(7)
+    assert bots.noted("started") == ["active"] * 2 + ["standby"] * 5
+    check_exact(bots)
+
+
+@long
 def test_without_room_the_commands_say_so_and_stop_the_bots(new_bots):
     bots = new_bots("discord.py", 1, 2, 2, processes="1")
     reason = "stop before the next one starts, because the hosts have no room for standbys"

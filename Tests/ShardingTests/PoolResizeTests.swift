@@ -107,6 +107,85 @@ struct PoolResizeTests {
         pool.advance()
         #expect(pool.beat(standby, shards: 0) == .some(.now))
     }
+
+    @Test(
+        "A new coordinator completes a joint switch if any slot has it, and otherwise reopens the holders",
+        arguments: [nil, 0, 1] as [Int?])
+    func takeoverInJointSwitch(writtenBlock: Int?) throws {
+        var (pool, holders, standbys) = TestPool.growing(from: 22, to: 33)
+        for _ in 0..<2 {
+            for session in holders + standbys { _ = pool.beat(session, .idle) }
+            pool.advance()
+        }
+        #expect(pool.beat(holders[0], .idle) == .step(.close(attempt: 1, shards: 33)))
+        for holder in holders {
+            let parts = pool.coordinator.resize.counts.successors(of: holder.shard).map {
+                HandledEvents(shard: $0, from: 7, keys: [], isPartial: false)
+            }
+            #expect(pool.beat(holder, .pledged(attempt: 1, parts)) == .step(.more(attempt: 1, parts: 3)))
+        }
+        func orders() -> [Set<Switching.Order?>] {
+            [
+                Set(holders.map { pool.beat($0, .pledged(attempt: 1, [])) }),
+                Set(standbys.map { pool.beat($0, .restored(attempt: 1, through: 21)) }),
+            ]
+        }
+        _ = orders()
+        pool.advance { $0 == writtenBlock }
+        #expect(!orders()[1].contains(.at(1)))
+        #expect(orders()[0].contains(.step(.commit(attempt: 1))) == (writtenBlock != nil))
+
+        pool.takeOver()
+        pool.advance()
+        _ = orders()
+        pool.advance()
+        #expect(
+            orders()
+                == (writtenBlock == nil
+                    ? [[.step(.reopen(attempt: 1))], [nil]] : [[.step(.commit(attempt: 1))], [.at(1)]]))
+    }
+
+    @Test("A slow holder loses its lapsed lease only to a standby that has loaded", arguments: [false, true])
+    func slowHolder(isLoaded: Bool) {
+        var (pool, holders, standbys) = TestPool.growing(from: 1, to: 2)
+        pool.now = pool.now + ShortLease.promise + ShortLease.grace + .seconds(2)
+        for standby in standbys { _ = pool.beat(standby, .idle, isLoaded: isLoaded) }
+        pool.advance()
+        #expect(pool.session(on: 0) == (isLoaded ? standbys[0] : holders[0]))
+    }
+}
+
+extension TestPool {
+    /// A live resize under `exec`. The coordinator takes the standbys on at their first beats.
+    fileprivate static func growing(from former: Int, to shards: Int) -> (
+        TestPool, holders: [SessionID], standbys: [SessionID]
+    ) {
+        var pool = TestPool(shards: former)
+        for bot in 1...UInt64(former) { pool.connect(bot, from: bot, can: [.askForTurn, .shortLease]) }
+        pool.advance()
+        let holders = (0..<former).compactMap(pool.session(on:))
+        for holder in holders { _ = pool.beat(holder, .idle) }
+        #expect(pool.coordinator.resize(to: shards, .live) == nil)
+        pool.renew()
+        return (pool, holders, (0..<shards).map { request(100 + UInt64($0)).granted($0, 1, in: 1) })
+    }
+
+    fileprivate mutating func beat(_ session: SessionID, _ progress: SwitchProgress, isLoaded: Bool = true)
+        -> Switching.Order?
+    {
+        var report = SessionReport()
+        (report.hasGate, report.gateway, report.progress) = (
+            true, isLoaded ? .connected : .starting, progress
+        )
+        if session.generation == 1 {
+            report.standby = StandbyReport(shards: coordinator.resize.counts.current)
+        }
+        guard
+            case .renewed(_, let order, _)? = coordinator.beat(
+                session, report, at: NodeID(high: 0, low: 1), now)
+        else { return nil }
+        return order
+    }
 }
 
 /// A coordinator, and its registers.

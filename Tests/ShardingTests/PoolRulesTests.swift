@@ -83,12 +83,15 @@ struct PoolRulesTests {
         record.discord?.identifiesLeft = 1_000
         let leases = LeaseTable(term: 1, reach: 0, inheritedDeadline: .zero)
         #expect(ShardLimits(size, record.discord, leases).refusal(of: 200)?.verdict == .notAssignedMultiple)
-        for limit in [300, 400] {
+        let cases: [(limit: Int, room: HostRoom?, next: Int?)] = [
+            (300, nil, nil), (400, nil, 400), (300, HostRoom(free: 160), 160),
+            (300, HostRoom(free: 144), nil),
+            (400, HostRoom(free: 400, withoutSteps: 1), 400),
+        ]
+        for (limit, room, next) in cases {
             var growth = PoolGrowth()
-            _ = growth.next(record, limit: limit, leases, at: .zero)
-            #expect(
-                growth.next(record, limit: limit, leases, at: .zero + PoolGrowth.patience)
-                    == (limit == 400 ? 400 : nil))
+            _ = growth.next(record, limit: limit, leases, room, at: .zero)
+            #expect(growth.next(record, limit: limit, leases, room, at: .zero + PoolGrowth.patience) == next)
         }
     }
 

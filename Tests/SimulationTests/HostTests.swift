@@ -183,6 +183,9 @@ struct HostTests {
         arguments: CareScene.allCases.indices)
     func care(seed: Int) { #expect(ProductStory.care.perform(seed: UInt64(seed)).violation == nil) }
 
+    @Test("A pool grows by any step without a gap", arguments: GrowthScene.allCases.indices)
+    func growth(seed: Int) { #expect(ProductStory.growth.perform(seed: UInt64(seed)).violation == nil) }
+
     @Test("Each event has one handler, however late and mixed up the gates get it")
     func gates() {
         for seed in UInt64(1)...100 {
@@ -198,8 +201,10 @@ struct HostTests {
         )
         (report.gateway, report.rest) = (.connected, RestDemand(limit: 1_000, demand: 1_000))
         let events = HandledEvents(
-            shard: PoolSize.shardsMax,
-            keys: Array(repeating: .max, count: HandledEvents.limit(standbys: standbys)), isPartial: true)
+            shard: PoolSize.shardsMax, from: HandledEvents.timeMax,
+            keys: Array(
+                repeating: .max, count: HandledEvents.limit(ShardCounts(current: standbys, former: 1))),
+            isPartial: true)
         report.progress = .saved(attempt: .max, Array(repeating: events, count: standbys))
         let message = ShardMessage.question(
             1 << 45, ProductWorld.application, .beat(SessionID(high: 1 << 50, low: 3), report))

@@ -58,9 +58,12 @@ class Gate {
     for (const gate of this.#shards.values()) gate.isArmed = true;
   }
 
-  /** @param {{ shard: number, keys: number[], is_partial: boolean }} order */
+  /**
+   * @param {{ shard: number, shards: number, parts: import("./shard-gate.js").Part[] }} order
+   * @returns {boolean} whether these are the shard's first parts
+   */
   restore(order) {
-    this.#shards.get(order.shard).restore(order);
+    return this.#shards.get(order.shard).restore(order);
   }
 
   /**
@@ -83,7 +86,7 @@ class Gate {
    * @returns {object[]} the fields of each `closed`
    */
   close(order, ownShardCount) {
-    return [...this.#shards.values()].flatMap((gate) => gate.close(order, ownShardCount, performance.now()));
+    return [...this.#shards].map(([shard, gate]) => ({ shard, parts: gate.close(order, ownShardCount, performance.now()) }));
   }
 
   reopen() {

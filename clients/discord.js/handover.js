@@ -95,8 +95,7 @@ class Handover {
   }
 
   async #restore(order) {
-    this.#program.gate.restore(order);
-    await this.heartbeats.catchUp([order.shard]);
+    if (this.#program.gate.restore(order)) await this.heartbeats.catchUp([order.shard]);
     await (this.#restoring ??= this.#activate());
     // The old process goes on, with the state that this one could not restore.
     if (this.#hasHookFailed) process.exit(1);

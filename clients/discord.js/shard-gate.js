@@ -16,6 +16,14 @@ const HELD_EVENTS_MAX = 25_000;
  * @property {number} [estimate] stands in for `time` in a switch without steps
  */
 
+/**
+ * What a holder has handled in the guilds that it shares with a standby. `shard` is that of the other side.
+ * @typedef {{ shard: number, from: number, keys: number[], is_partial: boolean }} Part
+ */
+
+/** @type {(one: number, other: number) => number} */
+const commonDivisor = (one, other) => (other === 0 ? one : commonDivisor(other, one % other));
+
 class ShardGate {
   /** Whether a switch may come, so that a standby has to keep its events. */
   isArmed = false;
@@ -26,7 +34,9 @@ class ShardGate {
   #passed = [];
   /** The times of its own messages so far. */
   #own = { from: 0, until: 1 };
-  #facts;
+  /** @type {Map<number, Part>} */
+  #parts = new Map();
+  #holderCount = 1;
   /** The keys that the former holder has handled, and that have not come here yet. */
   #owed = { keys: [], until: 0 };
   #usesEstimates = false;
@@ -56,17 +66,16 @@ class ShardGate {
    * @param {{ shards: number, limit: number }} order
    * @param {number} ownShardCount
    * @param {number} now
-   * @returns {{ shard: number, from: number, keys: number[], is_partial: boolean }[]} one for each of its standbys
+   * @returns {Part[]} one for each of its standbys
    */
   close({ shards, limit }, ownShardCount, now) {
     [this.#phase, this.#usesEstimates] = ["closed", false];
     this.#forget(now);
-    const parts = [];
-    for (let shard = this.#shard; shard < shards; shard += ownShardCount) {
-      const keys = this.#passed.filter(({ guild }) => guild % shards === shard).map(({ key }) => key);
-      parts.push({ shard, from: this.#own.until, keys: keys.slice(Math.max(keys.length - limit, 0)), is_partial: keys.length > limit });
-    }
-    return parts;
+    const [groups, lists] = [commonDivisor(shards, ownShardCount), new Map()];
+    for (let shard = this.#shard % groups; shard < shards; shard += groups) lists.set(shard, []);
+    for (const { guild, key } of this.#passed) lists.get(guild % shards)?.push(key);
+    return [...lists].map(([shard, keys]) => (
+      { shard, from: this.#own.until, keys: keys.slice(Math.max(keys.length - limit, 0)), is_partial: keys.length > limit }));
   }
 
   reopen() {
@@ -78,9 +87,15 @@ class ShardGate {
     [this.#phase, this.#own.until, this.#usesEstimates] = ["finished", time ?? this.#own.until, time !== undefined];
   }
 
-  /** @param {{ keys: number[], is_partial: boolean }} facts */
-  restore({ keys, is_partial: isPartial }) {
-    this.#facts = { keys, isPartial };
+  /**
+   * @param {{ shards: number, parts: Part[] }} order
+   * @returns {boolean} whether these are its first parts
+   */
+  restore({ shards, parts }) {
+    const isFirst = this.#parts.size === 0;
+    for (const part of parts) this.#parts.set(part.shard, part);
+    this.#holderCount = shards;
+    return isFirst;
   }
 
   /**
@@ -89,8 +104,10 @@ class ShardGate {
    */
   begin(from, now) {
     [this.#phase, this.#own] = ["open", { from, until: Math.max(from, 1) }];
-    if (from === 0) for (const entry of this.#held) entry.isHandled = true;
-    else if (this.#facts) this.#markHandled(this.#facts, now);
+    if (from === 0) {
+      this.#parts.clear();
+      for (const entry of this.#held) entry.isHandled = true;
+    } else if (this.#parts.size > 0) this.#markHandled(now);
     else this.#usesEstimates = true;
   }
 
@@ -113,32 +130,40 @@ class ShardGate {
     return { event, isOwn: isDue && !isHandled && this.#owns(event, arrival) };
   }
 
-  #markHandled({ keys, isPartial }, now) {
-    this.#owed = { keys: [...keys], until: now + SKEW_MS };
+  /** An event without a guild can come on any shard. */
+  #partFor(guild) {
+    return this.#parts.get(guild % this.#holderCount) ?? this.#parts.values().next().value;
+  }
+
+  #markHandled(now) {
+    const parts = [...this.#parts.values()];
+    this.#own.until = Math.max(...parts.map(({ from }) => from));
+    this.#owed = { keys: parts.flatMap(({ keys }) => keys), until: now + SKEW_MS };
     this.#forget(now);
-    if (!isPartial) for (const { key } of this.#passed) this.#settle(key);
+    for (const { guild, key } of this.#passed) if (!this.#partFor(guild).is_partial) this.#settle(key);
     // Only the newer half of a partial list shows where it lies in the stream. The rest allows for another order.
-    let needed = isPartial ? Math.ceil(keys.length / 2) : Infinity;
+    const needed = new Map(parts.map((part) => [part, part.is_partial ? part.keys.length / 2 : Infinity]));
     for (const entry of [...this.#held].reverse()) {
-      const { time, key } = entry.event;
+      const { guild, time, key } = entry.event;
       if (time !== undefined) continue;
-      const isNamed = this.#settle(key);
-      entry.isHandled = key === undefined || isNamed || needed <= 0;
-      if (isNamed) needed--;
+      const [isNamed, part] = [this.#settle(key), this.#partFor(guild)];
+      entry.isHandled = key === undefined || isNamed || needed.get(part) <= 0;
+      if (isNamed) needed.set(part, needed.get(part) - 1);
     }
   }
 
   #isDue(arrival, hasLease, now) {
-    if (this.#phase === "standby") return !this.#facts && (!this.isArmed || now - arrival > HOLD_MS);
+    if (this.#phase === "standby") return this.#parts.size === 0 && (!this.isArmed || now - arrival > HOLD_MS);
     return this.#phase === "open" ? hasLease : this.#phase === "finished";
   }
 
-  #owns({ time, key, estimate }, arrival) {
+  #owns({ guild, time, key, estimate }, arrival) {
+    const { from } = this.#partFor(guild) ?? this.#own;
     const at = time ?? (this.#usesEstimates ? estimate : undefined);
-    if (this.#phase === "finished") return at !== undefined && this.#own.from <= at && at < this.#own.until;
+    if (this.#phase === "finished") return at !== undefined && from <= at && at < this.#own.until;
     if (this.#phase !== "open") return false;
     if (time !== undefined) this.#own.until = Math.max(this.#own.until, time + 1);
-    return at === undefined ? arrival >= this.#owed.until || !this.#settle(key) : at >= this.#own.from;
+    return at === undefined ? arrival >= this.#owed.until || !this.#settle(key) : at >= from;
   }
 
   #settle(key) {

@@ -86,6 +86,7 @@ package struct StepCheck {
     /// Why a resize may not begin. A stepwise one stops each bot, and counts on it to come back.
     func resize(_ pool: ShardPool, to shards: Int, _ mode: ResizeMode) -> String? {
         guard pool.resize == nil, shards != pool.size?.shards, !pool.holders.isEmpty else { return nil }
+        if let reason = growth(of: pool, to: shards, mode) { return reason }
         guard mode != .live else {
             return identifies(shards, in: pool)?.reason
         }
@@ -111,6 +112,7 @@ package struct StepCheck {
 
     /// A resize may pause for more bots, but not while a process has shards of both numbers.
     private func bots(for shards: Int, in pool: ShardPool) -> String? {
+        guard pool.health.standbys.hosts == nil else { return nil }
         let missing = pool.missingBots(for: shards)
         let processes = pool.sessions.map(\.report.process).filter { $0 != 0 }
         guard shards > pool.size?.shards ?? 0, missing > 0, Set(processes).count < processes.count else {

@@ -11,8 +11,8 @@ package enum ChannelMessage: Hashable, Sendable {
     case loading(guilds: UInt32)
     /// It handles no events from this time on, in Discord's milliseconds.
     case switched(from: UInt64)
-    /// It has closed its gate for the guilds of one standby's shard, before the first event of this time.
-    case closed(HandledEvents, from: UInt64)
+    /// It has closed the gate of this shard. There is one part for each standby that shares guilds with it.
+    case closed(shard: Int, [HandledEvents])
     case saved
     case restored(shard: Int)
     /// No handler runs any more.
@@ -36,8 +36,14 @@ package enum ChannelMessage: Hashable, Sendable {
     case unknown
 
     private struct Closed: Decodable {
-        var keys: [UInt32]
-        var isPartial: Bool?
+        struct Part: Decodable {
+            var shard: Int
+            var from: UInt64
+            var keys: [UInt32]
+            var isPartial: Bool?
+        }
+
+        var parts: [Part]
     }
 
     private struct Bot: Decodable {
@@ -86,12 +92,15 @@ package enum ChannelMessage: Hashable, Sendable {
             }
             self = .bot(id)
         case ("closed", let shard?, _):
-            guard let time = fields.from, (1...PayloadReader.numberMax).contains(time),
-                let closed = try? decoder.decode(Closed.self, from: data)
+            guard let parts = (try? decoder.decode(Closed.self, from: data))?.parts,
+                parts.allSatisfy({ (1...HandledEvents.timeMax).contains($0.from) })
             else { return nil }
             self = .closed(
-                HandledEvents(shard: shard, keys: closed.keys, isPartial: closed.isPartial == true),
-                from: time)
+                shard: shard,
+                parts.map {
+                    HandledEvents(
+                        shard: $0.shard, from: $0.from, keys: $0.keys, isPartial: $0.isPartial == true)
+                })
         case ("saved", _, _): self = .saved
         case ("restored", let shard?, _): self = .restored(shard: shard)
         case ("finished", _, _): self = .finished
@@ -130,7 +139,8 @@ package enum ChannelNews: Hashable, Sendable {
     case switchOver
     /// Its standbys are ready, under this number of shards. Each can get `limit` keys.
     case close(shards: Int, limit: Int)
-    case restore(HandledEvents)
+    /// The next parts for this shard, from holders with this number of shards.
+    case restore(shard: Int, shards: Int, [HandledEvents])
     /// The standbys have failed, so the events that it has kept are its own.
     case reopen
     /// They are the standbys'.

@@ -113,10 +113,11 @@ package final class ChannelSocket {
             tell(#""type":"begin","shard":\#(shard),"from":\#(time)"#, to: index)
         case .close(let shards, let limit):
             tell(#""type":"close","shards":\#(shards),"limit":\#(limit)"#, to: index)
-        case .restore(let events):
-            tell(
-                #""type":"restore","shard":\#(events.shard),"keys":\#(events.keys),"is_partial":\#(events.isPartial)"#,
-                to: index)
+        case .restore(let shard, let shards, let parts):
+            let list = parts.map {
+                #"{"shard":\#($0.shard),"from":\#($0.from),"keys":\#($0.keys),"is_partial":\#($0.isPartial)}"#
+            }.joined(separator: ",")
+            tell(#""type":"restore","shard":\#(shard),"shards":\#(shards),"parts":[\#(list)]"#, to: index)
         case .reopen: tell(#""type":"reopen""#, to: index)
         case .finish: tell(#""type":"finish""#, to: index)
         case .switchOver: tell(#""type":"switch""#, to: index)

@@ -240,6 +240,7 @@ struct HostClusters: Sendable {
         }
         var claim = ClusterClaim(host: host, size: settings.runner.shardsMax, room: room)
         (claim.load, claim.avoided) = (load, restarts.avoided(at: now) + failing)
+        claim.laterRoom = max(share.capacityMax - running - finished.count - room, 0) + ending.count
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],

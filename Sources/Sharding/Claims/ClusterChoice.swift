@@ -17,7 +17,7 @@ struct ClusterChoice {
     func vacant() -> (clusters: [Cluster], dueGroups: Set<Int>) {
         let new = clusters(of: counts.current, counts.generation)
         guard let count = counts.former else { return (new, []) }
-        let due = dueGroups(formerCount: count)
+        let due = resize.joint == nil ? dueGroups(formerCount: count) : []
         let former = clusters(of: count, counts.generation ^ 1).filter {
             due.isDisjoint(with: groups(of: $0.shards))
         }
@@ -26,6 +26,22 @@ struct ClusterChoice {
         let (first, second) = movesOn ? (new, former) : (former, new)
         let taken = groups(of: first.flatMap(\.shards))
         return (first + second.filter { taken.isDisjoint(with: groups(of: $0.shards)) }, due)
+    }
+
+    /// In a live resize, a new cluster that has dark shards, and others whose guilds still run in former clusters. It starts as
+    /// a standby, so it gets the dark ones at once, and the others without a gap.
+    func straddling(_ standbys: Standbys) -> [Int] {
+        let due = dueGroups(formerCount: counts.groups)
+        func isDark(_ shard: Int) -> Bool { leases.isFree(shard) && isOpen(shard, counts.generation) }
+        func canSwitch(_ shard: Int) -> Bool {
+            isKept(shard % counts.groups, counts.generation ^ 1)
+                && leases.isFree(shard) == (shard >= counts.groups)
+        }
+        return blocks(of: counts.current).lazy.map { $0.filter { !isKept($0, counts.generation) } }.first {
+            shards in
+            shards.contains { due.contains($0 % counts.groups) && isDark($0) } && claim.accepts(shards)
+                && shards.allSatisfy { standbys.table[$0] == nil && (isDark($0) || canSwitch($0)) }
+        } ?? []
     }
 
     /// Whole blocks, and then the shards that are left in blocks where other processes run.

@@ -11,6 +11,8 @@ package struct ClusterClaim: Hashable, Sendable {
     package let size: Int
     /// How many further processes the host could run.
     package var room: Int
+    /// How many more it could run once the pool has grown, and those that are ending have ended.
+    package var laterRoom = 0
     /// How many shards it runs.
     package var load = 0
     /// The shards that are in back-off at this host. A host with another `size` may split their clusters.
@@ -60,11 +62,11 @@ package struct ClusterGrant: Hashable, Sendable {
     package var isStandby = false
 }
 
-/// `host 8 | size, room, load varint | abilities 1 | avoided: count, then each, varint`
+/// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint`
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
         writer.word64(host)
-        for number in [size, room, load] { writer.varint(UInt64(number)) }
+        for number in [size, room, load, min(laterRoom, PoolSize.shardsMax)] { writer.varint(UInt64(number)) }
         writer.byte(abilities.rawValue)
         writer.shards(Array(avoided.prefix(Self.avoidedMax)))
     }
@@ -74,10 +76,11 @@ extension ClusterClaim {
         guard let host = reader.word64(), host > Self.runMask,
             let size = reader.varint(max: UInt64(Self.shardsMax)), size > 0,
             let room = reader.varint(max: limit), room > 0, let load = reader.varint(max: limit),
-            let abilities = reader.byte(),
+            let later = reader.varint(max: limit), let abilities = reader.byte(),
             let avoided = reader.shards(max: Self.avoidedMax)
         else { return nil }
         self.init(host: host, size: Int(size), room: Int(room))
+        laterRoom = Int(later)
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }
 }

@@ -63,7 +63,7 @@ extension PoolCoordinator {
             promoteStandbys(at: now)
             return choose(for: claim, connect, at: now)
         }
-        if clusters.isEmpty { changed.formUnion(resize.clear(due, &leases, at: now)) }
+        if clusters.isEmpty, !resize.isLive { changed.formUnion(resize.clear(due, &leases, at: now)) }
         return nil
     }
 
@@ -86,11 +86,17 @@ extension PoolCoordinator {
     private mutating func offerStandbys(
         to request: SessionID, _ claim: ClusterClaim, _ connect: Connect, at now: Instant
     ) -> CoordinatorAnswer? {
-        guard conditions.allowsStandbys, !standbys.open.isEmpty else { return nil }
+        var shards: [Int] = []
+        if resize.isLive, resize.joint == nil, now >= standbys.opensAt {
+            let choice = ClusterChoice(claim: claim, leases: leases, resize: resize, now: now)
+            shards = choice.straddling(standbys)
+        }
+        let isRepair = !shards.isEmpty
+        guard conditions.allowsStandbys, isRepair || !standbys.open.isEmpty else { return nil }
         let (node, room) = (connect.asker.node, supervisor.failover.spareCounts(ableTo: .succeed, at: now))
-        let shards = standbys.take(for: claim, at: node, room: room, leases, resize, now)
+        if !isRepair { shards = standbys.take(for: claim, at: node, room: room, leases, resize, now) }
         guard !shards.isEmpty else { return nil }
-        if standbys.isLeaving(shards[0]),
+        if isRepair || standbys.isLeaving(shards[0]),
             supervisor.failover.prefersAnother(to: connect.spare, for: shards, at: now)
         {
             return nil
@@ -101,6 +107,9 @@ extension PoolCoordinator {
             standbys.add(
                 request.member(index).granted(shard, resize.counts.generation, in: term), terms, at: node, now
             )
+        }
+        for shard in shards where isRepair && leases.isFree(shard % resize.counts.groups) {
+            standbys.onVacancy(of: shard)
         }
         supervisor.failover.onClaimServed(connect.spare, at: now)
         return standbyGrant(of: request)

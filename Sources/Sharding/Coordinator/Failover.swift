@@ -81,6 +81,15 @@ struct Failover: Sendable {
         }
     }
 
+    /// The spares that wait, each once.
+    func waitingSpares(at now: Instant) -> [Spare] {
+        let waiting = spares.lazy.filter { now - $0.value < Self.eagerSpareLife }.map {
+            ($0.key.identity, $0)
+        }
+        return Dictionary(waiting) { ($0.value, $0.key.shards) < ($1.value, $1.key.shards) ? $1 : $0 }.values
+            .map(\.key)
+    }
+
     /// How many shards the spares could take.
     private var room: Int { spares.keys.reduce(0) { $0 + $1.shards } }
 

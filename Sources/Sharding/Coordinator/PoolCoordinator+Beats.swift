@@ -7,6 +7,9 @@ extension PoolCoordinator {
     mutating func beat(
         _ session: SessionID, _ report: SessionReport, at node: NodeID, _ now: Instant
     ) -> CoordinatorAnswer? {
+        if case .pledged(let attempt, _) = report.progress, lease(of: session)?.phase != .held {
+            return missing(session) == nil ? nil : dismissal(of: session, pledgedTo: attempt)
+        }
         guard let lease = lease(of: session) else {
             guard let terms = report.standby else { return missing(session) }
             return standBy(session, terms, report, at: node, now)
@@ -40,7 +43,7 @@ extension PoolCoordinator {
             let known = lease.report.switching
             lease.report = report
             (lease.report.rest, lease.report.standby, lease.report.isKept) = (nil, nil, false)
-            lease.report.progress = nil
+            (lease.report.progress, lease.hasSteps) = (nil, report.progress != nil)
             // An old beat that comes late does not undo what the bot said since.
             if let known, report.switching.map({ $0.since < known.since }) ?? false {
                 lease.report.switching = known

@@ -119,14 +119,18 @@ struct PoolCoordinator: Sendable {
     mutating func resize(to shards: Int, _ mode: ResizeMode) -> CoordinatorAnswer? {
         guard let size else { return .later(5_000) }
         if !resize.isUnderWay, shards != size.shards {
-            // A new coordinator learns the guilds from the next beats.
-            if shards < size.shards,
+            let isJoint = mode == .live && shards % size.shards != 0
+            // A new coordinator learns the guilds and the adapters from the next beats.
+            if shards < size.shards || isJoint,
                 !leases.isRead || leases.held.contains(where: { leases[$0]?.heardAt == nil })
             {
                 return nil
             }
             if let refusal = ShardLimits(size, budget.discord, leases).refusal(of: shards) {
                 return .resize(refusal)
+            }
+            if isJoint, !canSwitchJointly {
+                return .resize(ResizeReply(.onlyGrows, from: size.shards, to: shards))
             }
         }
         let reply = resize.request(shards, mode)
@@ -160,6 +164,7 @@ struct PoolCoordinator: Sendable {
             standbys.excuseSilence(at: now)
         }
         hasReadAll = hasReadAll || leases.isRead
+        advanceJointSwitch(at: now)
         promoteStandbys(at: now)
         if resize.isUnderWay {
             let waiting = connects.filter { request, connect in
@@ -187,6 +192,7 @@ struct PoolCoordinator: Sendable {
         }
         if supervisor.isDue(at: now) {
             standbys.review(&leases, resize, at: now)
+            standbys.yieldRoom(&leases, resize, hasRoom: supervisor.health.spares > 0, at: now)
             changed.formUnion(
                 supervisor.review(
                     &leases, resize, pacer, budget, discord, standbySummary(at: now), terms: terms,
@@ -228,12 +234,16 @@ struct PoolCoordinator: Sendable {
         }
         record.size = wish.size(after: record.size, record.discord)
         budget.refill(&record, limit: identifyLimit(wish), pacer, at: conditions.time, now: now)
-        if let next = growth.next(record, limit: wish.growsTo, leases, at: now), standbys.table.isEmpty {
+        let room = conditions.allowsJointSwitch ? supervisor.health.standbys.hosts : nil
+        if let next = growth.next(record, limit: wish.growsTo, leases, room, at: now), standbys.table.isEmpty
+        {
             let sizes = Dictionary(grouping: leases.held) { leases[$0]?.process }.values.map(\.count)
             let hasRoom = supervisor.health.standbys.hasRoom(
                 toGrowBy: next - resize.counts.current, largestProcess: sizes.max() ?? 0)
-            _ = resize.request(
-                next, leases.canAllSwitch(hasRoom: hasRoom && conditions.allowsStandbys) ? .live : .stepwise)
+            let isLive =
+                next % resize.counts.current != 0
+                || leases.canAllSwitch(hasRoom: hasRoom && conditions.allowsStandbys)
+            _ = resize.request(next, isLive ? .live : .stepwise)
         }
         record.reach = max(record.reach, UInt64(record.size?.shards ?? 0))
         resize.update(&record, leases, at: now)

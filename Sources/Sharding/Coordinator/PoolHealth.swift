@@ -94,7 +94,8 @@ extension PoolHealth {
         guard hasStandbys else { return }
         standbys.write(to: &writer)
         for place in sparePlaces { writer.varint(UInt64(place.room)) }
-        if standbys.isRoomComing { writer.byte(1) }
+        if standbys.isRoomComing || standbys.hosts != nil { writer.byte(standbys.isRoomComing ? 1 : 0) }
+        standbys.hosts?.write(to: &writer)
     }
 
     init(from reader: inout PayloadReader) {
@@ -124,5 +125,6 @@ extension PoolHealth {
         standbys = StandbySummary(from: &reader)
         for place in sparePlaces.indices { sparePlaces[place].room = Int(reader.varint() ?? 0) }
         standbys.isRoomComing = reader.flag() == true
+        standbys.hosts = HostRoom(from: &reader)
     }
 }

@@ -31,6 +31,8 @@ struct Lease: Sendable {
     var node: NodeID?
     var heardAt: Instant?
     var hasBeaten = false
+    /// Whether its program switches in steps.
+    var hasSteps = false
     /// When it is the bot's turn to identify; nil where a former coordinator told it.
     var turnAt: Instant?
     var report = SessionReport()

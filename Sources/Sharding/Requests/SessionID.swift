@@ -54,10 +54,6 @@ package struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertibl
     /// The request for the shard at this position in a cluster. So any coordinator can tell which sessions belong together.
     func member(_ index: Int) -> SessionID { SessionID(high: high ^ UInt64(index), low: low).request }
 
-    func isInCluster(of other: SessionID) -> Bool {
-        request.low == other.request.low && high ^ other.high < ClusterClaim.shardsMax
-    }
-
     package static func < (left: SessionID, right: SessionID) -> Bool {
         (left.high, left.low) < (right.high, right.low)
     }

@@ -13,7 +13,7 @@ struct PoolGrowth: Sendable {
     /// - Parameter limit: the largest number of shards; nil if an operator decides.
     /// - Returns: the number to change to now.
     mutating func next(
-        _ record: PoolRecord, limit: Int?, _ leases: LeaseTable, at now: Instant
+        _ record: PoolRecord, limit: Int?, _ leases: LeaseTable, _ room: HostRoom?, at now: Instant
     ) -> Int? {
         guard let limit, let size = record.size, record.formerShards == nil, leases.isRead else {
             since = nil
@@ -24,9 +24,11 @@ struct PoolGrowth: Sendable {
         let reports = (0..<leases.reach).lazy.compactMap { leases[$0]?.report }
         let wished = size.wished(recommended: record.discord?.recommendedShards, reports)
         let limits = ShardLimits(size, record.discord, leases)
+        let jointMax = room?.withoutSteps == 0 ? room?.shardsMax(isJoint: true) ?? 0 : 0
         let next =
-            stride(from: size.multiple(for: wished), through: limit, by: size.shards).first {
-                limits.refusal(of: $0) == nil
+            stride(from: wished, through: limit, by: 1).first {
+                ($0 % size.shards == 0 || $0 <= jointMax) && limits.refusal(of: $0) == nil
+                    && ResizeReply(refusing: $0, .live, current: size.shards, former: nil) == nil
             } ?? limit + 1
         // All shards identify then. As many identifies must be left for a restart of all bots.
         let isAffordable = record.identifiesLeft.map { $0 >= UInt64(2 * next) } ?? true

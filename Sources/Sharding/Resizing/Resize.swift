@@ -32,6 +32,8 @@ struct Resize: Sendable {
     private var state = ResizeState()
     var counts: ShardCounts { state.counts }
     var isLive: Bool { state.isLive }
+    /// nil unless it is live, and goes to a number that is no multiple.
+    var joint: JointSwitch?
     /// What an operator asked for, until the pool's register has it.
     private var wanted: (shards: Int, isLive: Bool)?
     /// How many more bots the next group needs.
@@ -74,6 +76,13 @@ struct Resize: Sendable {
         if let refusal = ResizeReply(refusing: shards, mode, current: current, former: former) {
             return refusal
         }
+        if let former, max(former, current) % min(former, current) != 0 {
+            // A joint switch needs all shards under the former count. Without it, they would all stop together.
+            if mode == .live, joint == nil { return ResizeReply(.underWay, from: former, to: current) }
+            if mode == .stepwise, joint != nil, shards == current || joint?.grantsFormer != true {
+                return ResizeReply(.notMultiple, from: shards == current ? former : current, to: shards)
+            }
+        }
         if shards == current {
             // The number stays. Only the mode changes, for the bots that are left.
             if former != nil, isLive != (mode == .live) {
@@ -109,14 +118,15 @@ struct Resize: Sendable {
         let former = counts
         state.onDecision(shards: shards, record.phase, generation: record.generation)
         if let wanted, wanted.shards == shards, wanted.isLive == isLive || !isUnderWay { self.wanted = nil }
+        joint = isLive && counts.isUneven ? (counts == former ? joint : nil) ?? JointSwitch(counts) : nil
         guard counts != former else { return }
-        if isLive { changedAt = now }
+        if isLive, joint == nil { changedAt = now }
         missingBots = 0
     }
 
     /// Whether all sessions have the new count, and each group has one.
     private func isDone(_ leases: LeaseTable, at now: Instant) -> Bool {
-        if isChanging(at: now) { return false }
+        if isChanging(at: now) || joint != nil && joint?.grantsFormer == nil { return false }
         var isEmpty = true
         var areAllMoved = true
         for group in 0..<counts.groups {
@@ -150,7 +160,10 @@ struct Resize: Sendable {
         }
         let unable = (0..<former).count { shard in
             guard isLive, let lease = leases[shard], lease.hasBeaten else { return false }
-            return counts.isFormer(lease.session) && lease.report.switching == nil && !lease.report.hasGate
+            // A program that has just started has not said hello yet.
+            if lease.report.cluster != 0, lease.report.gateway == .starting { return false }
+            let isAble = joint == nil ? lease.report.switching != nil || lease.report.hasGate : lease.hasSteps
+            return counts.isFormer(lease.session) && !isAble
         }
         return ResizeProgress(
             formerShards: former, movedShards: moved, missingBots: missingBots, unableBots: unable)
@@ -208,6 +221,11 @@ struct Resize: Sendable {
     private func place(
         _ shard: Int, canStandBy: Bool, prefersFormer: Bool? = nil, _ leases: LeaseTable, at now: Instant
     ) -> Place? {
+        if let joint, !state.isEnding {
+            guard let isFormer = joint.grantsFormer, shard < (isFormer ? counts.former ?? 0 : counts.current)
+            else { return nil }
+            return (shard, counts.generation ^ (isFormer ? 1 : 0))
+        }
         let group = shard % counts.groups
         if let first = leases[group], first.phase != .freeing, !hasSucceeded(first),
             isLive || isChanging(at: now) && !counts.isFormer(first.session)
@@ -363,7 +381,9 @@ extension Resize {
     /// Whether the bot of a session has to wait, because another one may still handle its events.
     func isStandby(_ session: SessionID, _ leases: LeaseTable, at now: Instant) -> Bool {
         let group = session.shard % counts.groups
-        guard group != session.shard, let first = leases[group], !hasSucceeded(first) else { return false }
+        guard joint == nil, group != session.shard, let first = leases[group], !hasSucceeded(first) else {
+            return false
+        }
         return isLive || isChanging(at: now) || first.session.generation != session.generation
     }
 
@@ -376,9 +396,9 @@ extension Resize {
         if switching.isStandby { return .goOn(start(on: shard, lease, leases)) }
         let isFormer = counts.isFormer(lease.session)
         if switching.shards == counts.count(of: lease.session) {
-            return .goOn(isLive && isFormer ? preparation(on: shard, leases, at: now) : nil)
+            return .goOn(isLive && isFormer && joint == nil ? preparation(on: shard, leases, at: now) : nil)
         }
-        if isLive, isFormer, switching.shards == counts.current { return .hasMoved }
+        if isLive, isFormer, joint == nil, switching.shards == counts.current { return .hasMoved }
         // A bot that never changed says a wrong number only in an old beat that comes late.
         return switching.since == 0 ? .goOn(nil) : .stop
     }

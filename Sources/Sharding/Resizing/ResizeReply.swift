@@ -35,12 +35,14 @@ package struct ResizeReply: Hashable, Sendable {
         case notMultiple
         /// Another resize is under way, from `from` to `to`. Only `from` can be asked for.
         case underWay
-        /// A live resize can only go to a multiple.
+        /// A live resize cannot shrink, and not every pool can grow to a number that is no multiple.
         case onlyGrows
         /// The fullest shard would have `from` guilds, which Discord refuses.
         case tooManyGuilds
         /// Discord accepts only multiples of `from` for this bot.
         case notAssignedMultiple
+        /// A shard would leave its guilds to too many standbys.
+        case tooManySuccessors
     }
     package var verdict: Verdict
     package var from: Int
@@ -57,11 +59,15 @@ extension ResizeReply {
     /// - Returns: nil if a pool can go from its numbers to this one in this mode.
     init?(refusing shards: Int, _ mode: ResizeMode, current: Int, former: Int?) {
         let from = shards == current ? former ?? current : current
-        if mode == .live, shards < from || shards % from != 0 {
+        if mode == .live, shards < from {
             self.init(.onlyGrows, from: from, to: shards)
         } else if let former, former != shards, current != shards {
             self.init(.underWay, from: former, to: current)
-        } else if shards % current != 0, current % shards != 0, mode != .restartingAll {
+        } else if mode == .live {
+            let counts = ShardCounts(current: shards, former: from)
+            guard counts.isUneven, counts.size(of: 0) > HandledEvents.jointStandbysMax else { return nil }
+            self.init(.tooManySuccessors, from: from, to: shards)
+        } else if shards % current != 0, current % shards != 0, mode != .restartingAll, shards != former {
             // Under another count a group has several shards before and after, and all of them stop together.
             self.init(.notMultiple, from: current, to: shards)
         } else {
@@ -87,12 +93,22 @@ extension ResizeReply {
         case .notMultiple:
             """
             \(to) is neither a multiple nor a divisor of \(from), and shards that share guilds would stop together; \
-            --restart-all allows that
+            --restart-all allows that\(to > from ? ", and --live stops none" : "")
             """
         case .tooManyGuilds:
             "in a pool of \(to), a shard would have about \(from) guilds, and Discord allows 2500"
         case .notAssignedMultiple: "Discord accepts only a multiple of \(from) shards for this large bot"
-        case .onlyGrows: "with --live, \(from) shards can only become a multiple of that"
+        case .onlyGrows where to < from: "with --live, \(from) shards can only become more"
+        case .onlyGrows:
+            """
+            with --live, \(from) shards can only become a multiple of that, unless every process runs under `start` or \
+            `exec --processes`, and all adapters and nodes have 0.6.0 or later
+            """
+        case .tooManySuccessors:
+            """
+            each of the \(from) shards would leave guilds to \(ShardCounts(current: to, former: from).size(of: 0)) new ones, and \
+            --live allows \(HandledEvents.jointStandbysMax). Choose a number that has a larger common divisor with \(from)
+            """
         case .underWay: "a resize from \(from) to \(to) is under way: finish it, or go back to \(from)"
         }
     }

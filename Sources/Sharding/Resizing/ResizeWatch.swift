@@ -41,7 +41,7 @@ struct ResizeWatch: Sendable {
         let counts = resize.counts
         let ready = leases.held.count { leases[$0]?.report.switching?.readyFor == UInt64(counts.current) }
         let former = (0..<leases.reach).count { leases[$0].map { counts.isFormer($0.session) } ?? false }
-        let steps = 2 * progress.movedShards + ready - former
+        let steps = 2 * progress.movedShards + ready + standbys.ready - former
         guard let best, steps <= best.steps else { return (best, stall) = ((steps, now), nil) }
         guard now - best.at >= patience else { return stall = nil }
         if standbys.ready < standbys.count, identifies != 0 {
@@ -50,10 +50,15 @@ struct ResizeWatch: Sendable {
                 shard: leases.held.first { leases[$0].map { counts.isFormer($0.session) } == true } ?? 0)
         }
         let isSpent = identifies ?? .max < counts.size(of: 0)
-        stall = isSpent ? ResizeStall(cause: .noIdentifies, shard: 0) : Self.cause(resize, leases, at: now)
+        stall =
+            isSpent
+            ? ResizeStall(cause: .noIdentifies, shard: 0)
+            : Self.cause(resize, leases, standbys: standbys.count, at: now)
     }
 
-    private static func cause(_ resize: Resize, _ leases: LeaseTable, at now: Instant) -> ResizeStall {
+    private static func cause(_ resize: Resize, _ leases: LeaseTable, standbys: Int, at now: Instant)
+        -> ResizeStall
+    {
         let counts = resize.counts
         func find(_ cause: ResizeStall.Cause, _ test: (Lease) -> Bool) -> ResizeStall? {
             (0..<leases.reach).first { leases[$0].map(test) ?? false }.map {
@@ -64,7 +69,10 @@ struct ResizeWatch: Sendable {
             return stall
         }
         if let stall = find(.notConnected, { !$0.health.hasStarted(at: now) }) { return stall }
-        if let free = (0..<counts.current).first(where: leases.isFree) {
+        let needed =
+            resize.joint?.grantsFormer == true && standbys == counts.current
+            ? counts.former ?? 0 : counts.current
+        if let free = (0..<needed).first(where: leases.isFree) {
             return ResizeStall(cause: .noBot, shard: free)
         }
         return find(.notReady) { resize.isLive && $0.report.switching?.readyFor != UInt64(counts.current) }

@@ -21,6 +21,12 @@ package struct ShardCounts: Hashable, Sendable {
         groups = max(one, 1)
     }
 
+    /// Whether a shard of the current count has guilds from several former ones.
+    package var isUneven: Bool { groups < former ?? 0 }
+
+    /// The shards of the current count that share guilds with one of the former count.
+    package func successors(of shard: Int) -> StrideTo<Int> { shards(of: shard % groups, below: current) }
+
     func isFormer(_ session: SessionID) -> Bool { former != nil && session.generation != generation }
 
     /// The count of shards under which a session was granted.

@@ -32,7 +32,7 @@ extension PoolCoordinator {
         -> CoordinatorAnswer?
     {
         let failover = supervisor.failover
-        guard connect.abilities.contains(.succeed), conditions.allowsStandbys,
+        guard connect.abilities.contains(.succeed), conditions.allowsStandbys, resize.joint == nil,
             let shard = standbys.take(
                 for: connect.cluster, at: connect.asker.node,
                 room: failover.spareCounts(ableTo: .succeed, at: now), now)
@@ -69,12 +69,20 @@ extension PoolCoordinator {
             standbys.drop(session.shard, hasFailed: !standbys.isLeaving(session.shard), &leases, at: now)
             return .notFound
         }
-        if let lapsed = leases.reclaim(session.shard % resize.counts.groups, at: now) {
+        if resize.joint?.isSpent(report.progress) == true {
+            standbys.drop(session.shard, hasFailed: false, &leases, at: now)
+            return .notFound
+        }
+        // A holder that is only slow answers sooner than a standby that still waits for its turn.
+        if resize.joint == nil, standbys[session]?.isLoaded == true,
+            let lapsed = leases.reclaim(session.shard % resize.counts.groups, at: now)
+        {
             changed.insert(lapsed)
         }
+        let step = report.progress.flatMap { self.step(forStandby: session, $0) }
         return .renewed(
             promise: promiseMilliseconds(isShort: terms.wantsShortLease),
-            report.progress == .idle ? standbys[session]?.step.map { .step($0) } : nil)
+            step.map { .step($0) })
     }
 
     func renewal(_ terms: StandbyReport) -> CoordinatorAnswer {
@@ -97,38 +105,55 @@ extension PoolCoordinator {
 
     /// Gives standbys the shards whose holders have switched, or are gone.
     mutating func promoteStandbys(at now: Instant) {
-        guard leases.isRead, now >= grantsFrom, !standbys.table.isEmpty else { return }
+        guard leases.isRead, now >= grantsFrom, resize.joint?.stage ?? .done == .done else { return }
+        let counts = resize.counts
+        let candidates = standbys.table.keys.filter { shard in
+            leases[shard]?.phase != .held
+                && leases[shard % counts.groups].map { $0.phase == .held && counts.isFormer($0.session) }
+                    != true
+        }
         // The first shard of a group comes last.
-        for (shard, standby) in standbys.table.sorted(by: { $0.key > $1.key }) {
-            guard let report = standby.report, now - standby.heardAt < Self.switchSpan,
+        for shard in candidates.sorted(by: >) {
+            guard let standby = standbys.table[shard], standby.report != nil,
+                now - standby.heardAt < Self.switchSpan,
                 Standbys.fits(standby.session, standby.terms, resize), let begin = begin(on: shard, at: now)
             else { continue }
             // A holder that is only cut off would not notice a standby, which has identified already.
-            let group = shard % resize.counts.groups
-            if terms.asksWitness, leases.isFree(group), !surrendered.contains(group) {
-                standbys.drop(shard, hasFailed: false, &leases, at: now)
-            }
-            guard standbys.table[shard] != nil else { continue }
-            surrendered.remove(shard)
-            var lease = Lease(
-                session: standby.session, instance: standby.terms.instance,
-                cluster: report.standby?.cluster ?? standby.terms.cluster,
-                phase: .granting, isTold: true, deadline: now, promisedUntil: now)
-            (lease.isShort, lease.beginsAt) = (standby.terms.wantsShortLease, begin)
-            (lease.node, lease.heardAt, lease.report) = (standby.node, now, report)
-            (lease.report.rest, lease.report.standby) = (nil, nil)
-            // The holder has died without a switch.
-            if begin == 0, report.cluster != 0 {
-                lease.health.retry(since: clocks.darkSince(lease.session) ?? now)
+            let group = resize.joint == nil ? shard % counts.groups : shard
+            if terms.asksWitness, leases.isFree(group), !surrendered.contains(group), !standby.followsVacancy
+            {
+                // In a resize, its process may already answer for the guilds of another holder.
+                if !resize.isUnderWay || leases.cluster(of: standby.session).isEmpty {
+                    standbys.drop(shard, hasFailed: false, &leases, at: now)
+                }
             } else {
-                lease.health.onBeat(report.gateway, at: now)
+                promote(standby, from: begin, at: now)
             }
-            lease.promise(terms, at: now)
-            leases.grant(lease)
-            standbys.onPromotion(of: shard)
-            supervisor.backoff.onRelease(of: shard)
-            changed.insert(shard)
         }
+    }
+
+    mutating func promote(_ standby: Standbys.Standby, from begin: UInt64, at now: Instant) {
+        guard let report = standby.report else { return }
+        let shard = standby.session.shard
+        surrendered.remove(shard)
+        var lease = Lease(
+            session: standby.session, instance: standby.terms.instance,
+            cluster: report.standby?.cluster ?? standby.terms.cluster,
+            phase: .granting, isTold: true, deadline: now, promisedUntil: now)
+        (lease.isShort, lease.beginsAt) = (standby.terms.wantsShortLease, begin)
+        (lease.node, lease.heardAt, lease.report) = (standby.node, now, report)
+        (lease.report.rest, lease.report.standby, lease.hasSteps) = (nil, nil, report.progress != nil)
+        // The holder has died without a switch.
+        if begin == 0, report.cluster != 0 {
+            lease.health.retry(since: clocks.darkSince(lease.session) ?? now)
+        } else {
+            lease.health.onBeat(report.gateway, at: now)
+        }
+        lease.promise(terms, at: now)
+        leases.grant(lease)
+        standbys.onPromotion(of: shard)
+        supervisor.backoff.onRelease(of: shard)
+        changed.insert(shard)
     }
 
     /// The time of the first event that the standby on a shard may handle; zero for new events only, and nil while another
@@ -157,6 +182,10 @@ extension PoolCoordinator {
         let shard = lease.session.shard
         if let terms = report.standby {
             leases.update(shard) { $0.cluster = terms.cluster }
+            // The slots must keep the decision until all of them have it.
+            if let joint = resize.joint, joint.grantsFormer == nil {
+                return .step(.pace(milliseconds: joint.paceMilliseconds))
+            }
             return lease.beginsAt > 0 ? .at(lease.beginsAt) : .now
         }
         if lease.beginsAt > 0 { leases.onBegin(of: shard) }
@@ -173,6 +202,7 @@ extension PoolCoordinator {
         summary.isRoomComing = leases.held.contains { leases[$0]?.report.isRoomComing == true }
         summary.room = supervisor.failover.spareCounts(ableTo: .succeed, at: now).values.reduce(0, +)
         summary.isRoomElastic = !supervisor.failover.spareCounts(ableTo: .multiply, at: now).isEmpty
+        summary.hosts = HostRoom(leases, supervisor.failover.waitingSpares(at: now))
         // `exec` gives the figure of a process for each of its shards.
         let reports =
             standbys.table.isEmpty

@@ -17,19 +17,41 @@ extension PoolCoordinator {
         return true
     }
 
+    mutating func step(forStandby session: SessionID, _ progress: SwitchProgress) -> SwitchStep? {
+        if let step = resize.joint?.onBeat(ofStandby: session, progress) { return step }
+        guard progress == .idle else { return nil }
+        // It may wait many minutes for the identifies of its group.
+        let isFar =
+            resize.isLive
+            && resize.counts.successors(of: session.shard).contains {
+                standbys.table[$0]?.report?.gateway != .connected
+            }
+        return standbys[session]?.step ?? (isFar ? .rest : nil)
+    }
+
     /// - Returns: nil if the holder is to handle its events, also one that has closed its gate.
     mutating func switchOrder(for holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
         -> Switching.Order?
     {
+        guard resize.joint == nil else {
+            return resize.joint?.onBeat(ofHolder: holder, progress, at: now).map { .step($0) }
+        }
+        if case .pledged(let attempt, _) = progress { return .step(outcome(ofAbandoned: attempt)) }
         let places =
             resize.counts.isFormer(holder) ? Array(resize.counts.places(of: holder.shard)) : [holder.shard]
         let successors = places.compactMap { standbys.table[$0] }
         let attempt = successors.isEmpty ? 0 : Shards.hash(successors.map(\.session.description).joined())
         switch progress {
         case .saved(attempt, let events):
-            for part in events where places.contains(part.shard) { standbys.pass(part, of: attempt) }
+            for part in events where places.contains(part.shard) {
+                standbys.pass(
+                    .restore(
+                        attempt: attempt, shards: resize.counts.count(of: holder), [part.naming(holder.shard)]
+                    ), to: part.shard)
+            }
             let areRestored = successors.allSatisfy {
-                $0.report?.progress == .restored(attempt: attempt) && $0.isReady(at: now)
+                $0.report?.progress == .restored(attempt: attempt, through: holder.shard)
+                    && $0.isReady(at: now)
             }
             return .step(areRestored && !successors.isEmpty ? .commit(attempt: attempt) : .wait)
         // A new coordinator has yet to hear the standbys.
@@ -38,7 +60,8 @@ extension PoolCoordinator {
             // A standby restores only once.
             for standby in successors where spent == attempt || standby.report?.progress ?? .idle != .idle {
                 standbys.drop(
-                    standby.session.shard, hasFailed: standby.report?.progress == .restoring(attempt: spent),
+                    standby.session.shard,
+                    hasFailed: standby.report?.progress == .restoring(attempt: spent, through: holder.shard),
                     &leases, at: now)
             }
         default: break

@@ -40,15 +40,16 @@ package struct StandbySummary: Hashable, Sendable {
     package var room = 0
     /// Whether more places come when the pool grows.
     package var isRoomElastic = false
-    /// Whether a process is ending, and then frees room. It ends the pool's row.
+    /// Whether a process is ending, and then frees room. This and `hosts` end the pool's row.
     package var isRoomComing = false
+    package var hosts: HostRoom?
     package var failure: Failure?
 
     package init() {}
 
     /// Whether a live resize would find places for its standbys. The first process keeps its own until they are ready.
     package func hasRoom(toGrowBy shards: Int, largestProcess: Int) -> Bool {
-        isRoomElastic || room >= shards + largestProcess
+        hosts?.free ?? (isRoomElastic ? .max : room) >= shards + largestProcess
     }
 }
 

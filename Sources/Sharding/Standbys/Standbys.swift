@@ -19,11 +19,14 @@ struct Standbys: Sendable {
         var permitted: UInt64?
         /// What its holder has left for it.
         var step: SwitchStep?
+        /// Whether its guilds had no holder when it began, so that its identify warns one that is only cut off.
+        var followsVacancy = false
 
-        func isReady(at now: Instant) -> Bool {
-            guard let report, now - heardAt < .seconds(2) else { return false }
-            return report.hasGate && report.gateway == .connected && report.loadingGuilds == 0
+        var isLoaded: Bool {
+            report.map { $0.hasGate && $0.gateway == .connected && $0.loadingGuilds == 0 } ?? false
         }
+
+        func isReady(at now: Instant) -> Bool { now - heardAt < .seconds(2) && isLoaded }
     }
 
     private struct Wish: Sendable {
@@ -36,6 +39,10 @@ struct Standbys: Sendable {
 
     /// By shard, under the current count.
     private(set) var table: [Int: Standby] = [:]
+    /// The shard of each standby's request.
+    private var shards: [SessionID: Int] = [:]
+    /// Since when a former shard has had neither a process nor room for one.
+    private var crowdedSince: Instant?
     private(set) var failure: StandbySummary.Failure?
     private var wishes: [Int: Wish] = [:]
     /// The shards that need a standby, those of one process together.
@@ -66,12 +73,14 @@ struct Standbys: Sendable {
 
     /// The standby that this request to connect became.
     func standby(of request: SessionID) -> Standby? {
-        table.values.first { $0.session.request == request.request }
+        shards[request.request].flatMap { table[$0] }.flatMap {
+            $0.session.request == request.request ? $0 : nil
+        }
     }
 
     /// The standbys that began together with this session, or from this request, by ascending shard.
     func cluster(of session: SessionID) -> [Standby] {
-        table.values.filter { $0.session.isInCluster(of: session) }.sorted {
+        (0..<ClusterClaim.shardsMax).compactMap { standby(of: session.member($0)) }.sorted {
             $0.session.shard < $1.session.shard
         }
     }
@@ -93,9 +102,9 @@ struct Standbys: Sendable {
 
     func isLeaving(_ shard: Int) -> Bool { wishes[shard].map { $0.order == nil } ?? false }
 
-    mutating func pass(_ events: HandledEvents, of attempt: UInt64) {
-        table[events.shard]?.step = .restore(attempt: attempt, events)
-    }
+    mutating func pass(_ step: SwitchStep, to shard: Int) { table[shard]?.step = step }
+
+    mutating func onVacancy(of shard: Int) { table[shard]?.followsVacancy = true }
 
     /// - Parameter room: the free places of each node.
     /// - Returns: the shard for which this place is to stand by.
@@ -148,6 +157,7 @@ struct Standbys: Sendable {
 
     mutating func add(_ session: SessionID, _ terms: StandbyReport, at node: NodeID, _ now: Instant) {
         open.removeAll { $0 == session.shard }
+        shards[session.request] = session.shard
         table[session.shard] = Standby(
             session: session, terms: terms, node: node, wantedAt: now, heardAt: now, progressAt: now)
     }
@@ -186,6 +196,7 @@ struct Standbys: Sendable {
         for member in table[shard].map({ cluster(of: $0.session) }) ?? [] {
             table[member.session.shard]?.wantedAt = member.heardAt
         }
+        if let standby = table[shard] { shards[standby.session.request] = nil }
         (table[shard], wishes[shard]) = (nil, nil)
         if failure?.shard == shard { (failure, pause.span) = (nil, .zero) }
     }
@@ -194,7 +205,7 @@ struct Standbys: Sendable {
     mutating func drop(_ shard: Int, hasFailed: Bool, _ leases: inout LeaseTable, at now: Instant) {
         guard let standby = table[shard] else { return }
         for member in cluster(of: standby.session) {
-            table[member.session.shard] = nil
+            (table[member.session.shard], shards[member.session.request]) = (nil, nil)
             leases.refuse(member.session)
         }
         guard hasFailed, standby.report != nil else { return }
@@ -207,6 +218,19 @@ struct Standbys: Sendable {
         failure = .init(shard: shard, node: standby.node, serial: wishes[shard]?.order?.serial ?? 0)
         let span = min(max(pause.span * 2, .seconds(60)), .seconds(1_800))
         pause = (now + span, span)
+    }
+
+    /// Before a joint switch, a standby cannot take over from a dead process, so it must not keep the next one from starting.
+    mutating func yieldRoom(_ leases: inout LeaseTable, _ resize: Resize, hasRoom: Bool, at now: Instant) {
+        guard !hasRoom, resize.joint?.grantsFormer == true, let last = table.keys.max(),
+            (0..<(resize.counts.former ?? 0)).contains(where: {
+                leases.isFree($0) || leases[$0]?.hasLapsed(at: now) == true
+            })
+        else { return crowdedSince = nil }
+        guard let since = crowdedSince else { return crowdedSince = now }
+        guard now - since >= Self.orderLife else { return }
+        drop(last, hasFailed: false, &leases, at: now)
+        crowdedSince = nil
     }
 
     /// Whether the holder of a shard is to switch now.
@@ -262,6 +286,12 @@ struct Standbys: Sendable {
             .keys.sorted()
         }
         guard now >= pause.until else { return [] }
+        if let joint = resize.joint {
+            // Dark shards get the room first.
+            let isDue =
+                joint.stage == .loading && !(0..<(resize.counts.former ?? 0)).contains(where: leases.isFree)
+            return isDue ? Array(0..<resize.counts.current) : []
+        }
         let holders = leases.held.compactMap { leases[$0] }
             .filter { $0.report.hasGate && resize.counts.isFormer($0.session) }
         let firsts = Dictionary(holders.map { ($0.process, $0.session.shard) }, uniquingKeysWith: min)

@@ -9,12 +9,13 @@ struct ResizeCommand: AsyncParsableCommand {
         commandName: "resize",
         abstract: "Change the number of shards of an application.",
         discussion: """
-            The new number must be a multiple or a divisor of the present one. Then the shards move one after the \
+            Without a flag, the new number must be a multiple or a divisor. Then the shards move one after the \
             other, and a guild is without a bot only while its own shard moves. To grow, start the additional bots \
             first. `shards` shows the progress. To go back, run the command with the former number.
 
-            With --live no guild is without a bot. That needs a multiple of the present number, and either `exec` with an \
-            adapter and free places for standbys, or rollcall-discord. Without these the command says so, and stops the bots.
+            With --live no guild is without a bot. A multiple of the present number needs either `exec` with an adapter and \
+            free places for standbys, or rollcall-discord. Without these the command says so, and stops the bots. Any other \
+            larger number needs `start` or `exec --processes`, and room for all new processes beside the former ones.
 
             With --restart-all any number is possible, but shards that share guilds stop together.
             """)

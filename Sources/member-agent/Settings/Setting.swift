@@ -319,7 +319,7 @@ enum Setting: String, CaseIterable, Sendable {
                 .shards, .perApplication(1...PoolSize.shardsMax),
                 """
                 Let the pool grow by itself when Discord recommends more shards, a shard is over 80 % full, or the event \
-                loops of the bots are slow. It grows to a multiple of its size, and never beyond this number of shards; \
+                loops of the bots are slow. It never grows beyond this number of shards; \
                 NAME=N for another application.
                 """, otherwise: "only `resize` changes it")
         case .growHours:

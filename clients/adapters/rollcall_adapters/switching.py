@@ -77,8 +77,10 @@ class Switching:
                 self._send("switched", **{"from": (end := self._delivery.guesses.after_all())})
                 await self._finish(end, LATE_SECONDS)
             case "restore":
-                self._gates[message["shard"]].restore(message["keys"], message["is_partial"])
-                await asyncio.gather(self._catch_up(message["shard"]), self._restore())
+                is_first = not (gate := self._gates[message["shard"]]).has_parts
+                gate.restore(message["parts"], message["shards"])
+                if is_first:
+                    await asyncio.gather(self._catch_up(message["shard"]), self._restore())
                 if self._peers._restore_error is not None:
                     traceback.print_exception(self._peers._restore_error)
                     os._exit(1)  # The old process goes on. `close()` could overwrite what it has saved.
@@ -89,8 +91,7 @@ class Switching:
     async def _close(self, count: int, limit: int) -> None:
         await self._catch_up(*self._gates)
         for shard_id, gate in self._gates.items():
-            for fields in gate.close(range(shard_id, count, self._shard_count), count, limit):
-                self._send("closed", **fields)
+            self._send("closed", shard=shard_id, parts=gate.close(shard_id, self._shard_count, count, limit))
         self._peers._notice()
         await until(self._is_idle, HANDLER_SECONDS)
         await self._peers._save()

@@ -222,6 +222,9 @@ extension ClustersRun {
         case 1: return .rebalance(application: name)
         case 2 where canGrow, 3 where canGrow: return .resize(application: name, shards: 2 * shards, .live)
         case 4 where canGrow: return .resize(application: name, shards: 2 * shards, .stepwise)
+        case 6 where grantsClusters && world.hosted.code.hasSteps && shards < SimulatedDiscord.guilds:
+            let step = 1 + world.random.below(min(shards, SimulatedDiscord.guilds - shards))
+            return .resize(application: name, shards: shards + step, .live)
         case 5 where shards.isMultiple(of: 2):
             return .resize(application: name, shards: shards / 2, .stepwise)
         default: return .restart(application: name, shard: nil)
@@ -239,7 +242,6 @@ extension ClustersRun {
             strikeIfDue(&$0); return false
         }
         if case .resize(_, _, .stepwise) = goal { stopsPrograms = true }
-        if case .resize = goal, fault != nil, size.map(shards.isMultiple) != true { stopsPrograms = true }
         if begin(goal, at: host) {
             pass(seconds: 3_000) {
                 strikeIfDue(&$0); return $0.world.operations[host].rollout?.state != .running
@@ -269,7 +271,7 @@ extension ClustersRun {
             return true
         } catch {
             world.note("\(goal.kind) refused", error.reason)
-            if faults.isEmpty, size != nil || goal.kind != .resize {
+            if faults.isEmpty {
                 fail("INV-18: the \(goal.kind) is refused without a fault: \(error.reason)")
             }
             return false

@@ -31,7 +31,8 @@ struct EventGate {
     private var passed: [(guild: Int, key: UInt32, at: UInt64)] = []
     /// The times of its own messages so far.
     private var own = (from: 0 as UInt64, until: 1 as UInt64)
-    private var facts: HandledEvents?
+    /// What its holders have handled, and their number of shards.
+    private var facts: (parts: [HandledEvents], count: Int) = ([], 1)
     /// The keys that the former holder has handled, and that have not come here yet.
     private var owed: (keys: [UInt32], until: UInt64) = ([], 0)
 
@@ -43,16 +44,16 @@ struct EventGate {
     mutating func receive(_ event: Event, at now: UInt64) { held.append((event, now, false)) }
 
     /// - Parameter shards: of its standbys, in a pool of `count`.
-    mutating func close(for shards: some Sequence<Int>, count: Int, limit: Int, at now: UInt64) -> (
-        events: [HandledEvents], from: UInt64
-    ) {
+    mutating func close(for shards: some Sequence<Int>, count: Int, limit: Int, at now: UInt64)
+        -> [HandledEvents]
+    {
         phase = .closed
         passed.removeAll { now - $0.at > Self.memorySpan }
-        let events = shards.map { shard in
+        return shards.map { shard in
             let keys = passed.filter { $0.guild % count == shard }.map(\.key)
-            return HandledEvents(shard: shard, keys: keys.suffix(limit), isPartial: keys.count > limit)
+            return HandledEvents(
+                shard: shard, from: own.until, keys: keys.suffix(limit), isPartial: keys.count > limit)
         }
-        return (events, own.until)
     }
 
     mutating func reopen() { phase = .open }
@@ -60,23 +61,27 @@ struct EventGate {
     /// - Parameter time: its last moment, in a switch without steps.
     mutating func finish(before time: UInt64? = nil) { (phase, own.until) = (.finished, time ?? own.until) }
 
-    mutating func restore(_ events: HandledEvents) { facts = events }
+    mutating func restore(_ parts: [HandledEvents], count: Int) { facts = (facts.parts + parts, count) }
 
     /// - Parameter time: zero if the holder has died, so that nobody knows what it has handled.
     mutating func begin(from time: UInt64, at now: UInt64) {
-        (phase, own) = (.open, (time, max(time, 1)))
-        owed = (time == 0 ? [] : facts?.keys ?? [], now + Self.skewSpan)
-        for earlier in passed where facts?.isPartial == false && now - earlier.at <= Self.memorySpan {
+        if time == 0 { facts.parts = [] }
+        (phase, own) = (.open, (time, facts.parts.map(\.from).max() ?? max(time, 1)))
+        owed = (facts.parts.flatMap(\.keys), now + Self.skewSpan)
+        for earlier in passed
+        where part(for: earlier.guild)?.isPartial == false && now - earlier.at <= Self.memorySpan {
             _ = settle(earlier.key)
         }
         // Only the newer half of a partial list shows where it lies in the stream. The rest allows for another order.
-        var needed = facts?.isPartial == true ? (owed.keys.count + 1) / 2 : .max
+        var found: [Int?: Int] = [:]
         for index in held.indices.reversed() {
             switch held[index].event.mark {
             case .key(let key):
-                let isNamed = settle(key)
-                held[index].isHandled = time == 0 || isNamed || needed <= 0
-                if isNamed { needed -= 1 }
+                let (isNamed, part) = (settle(key), part(for: held[index].event.guild))
+                let isEarlier =
+                    part.map { $0.isPartial && 2 * found[$0.shard, default: 0] >= $0.keys.count } == true
+                held[index].isHandled = time == 0 || isNamed || isEarlier
+                if isNamed { found[part?.shard, default: 0] += 1 }
             case .time: held[index].isHandled = time == 0
             case .none: held[index].isHandled = true
             }
@@ -90,7 +95,7 @@ struct EventGate {
         for (event, arrival, isHandled) in held {
             let isDue =
                 switch phase {
-                case .standby: facts == nil && (!isArmed || now - arrival > Self.holdSpan)
+                case .standby: facts.parts.isEmpty && (!isArmed || now - arrival > Self.holdSpan)
                 case .open: hasLease
                 case .closed: false
                 case .finished: true
@@ -104,15 +109,21 @@ struct EventGate {
     }
 
     private mutating func owns(_ event: Event, arrival: UInt64) -> Bool {
+        let from = part(for: event.guild)?.from ?? own.from
         switch (phase, event.mark) {
         case (.open, .time(let time)):
             own.until = max(own.until, time + 1)
-            return time >= own.from
+            return time >= from
         case (.open, .key(let key)): return arrival >= owed.until || !settle(key)
         case (.open, .none): return true
-        case (.finished, .time(let time)): return (own.from..<own.until).contains(time)
+        case (.finished, .time(let time)): return (from..<own.until).contains(time)
         default: return false
         }
+    }
+
+    /// An event without a guild can come on any shard.
+    private func part(for guild: Int) -> HandledEvents? {
+        facts.parts.first { $0.shard == guild % facts.count } ?? facts.parts.first
     }
 
     private mutating func settle(_ key: UInt32) -> Bool {

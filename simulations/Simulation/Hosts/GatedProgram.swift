@@ -54,6 +54,8 @@ struct GatedProgram {
     var argus: Int?
     /// Its event loop stands still.
     var isHung = false
+    /// Its next save takes so much longer.
+    var saveDelay: UInt64 = 0
     /// Since when its packets to Discord vanish.
     private var cutAt: UInt64?
     private(set) var terminatedAt: UInt64?
@@ -152,20 +154,24 @@ struct GatedProgram {
             let number = shards[index].number
             switch news {
             case .begin(number, let time): shards[index].gate.begin(from: time, at: now)
-            case .restore(let events) where events.shard == number:
-                shards[index].gate.restore(events)
+            case .restore(number, let former, let parts):
+                shards[index].gate.restore(parts, count: former)
                 promised.append((.restored(shard: number), now + code.hookSpan))
             case .close(let new, let limit):
-                let (parts, time) = shards[index].gate.close(
-                    for: stride(from: number, to: new, by: count), count: new, limit: limit, at: now)
-                said += parts.map { .closed($0, from: time) }
+                let successors = ShardCounts(current: new, former: count).successors(of: number)
+                said.append(
+                    .closed(
+                        shard: number,
+                        shards[index].gate.close(for: successors, count: new, limit: limit, at: now)))
             case .reopen: shards[index].gate.reopen()
             case .finish: shards[index].gate.finish()
             case .switchOver: shards[index].gate.finish(before: now + 1)
             default: break
             }
         }
-        if case .close = news { promised.append((.saved, now + code.hookSpan)) }
+        if case .close = news {
+            promised.append((.saved, now + code.hookSpan + exchange(&saveDelay, with: 0)))
+        }
         if news == .switchOver { said.append(.switched(from: now + 1)) }
         guard news == .switchOver || news == .finish else { return }
         switchedAt = now

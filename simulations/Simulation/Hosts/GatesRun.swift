@@ -1,7 +1,7 @@
 import GossipCore
 import Sharding
 
-/// INV-19 at the gates alone: a shard changes hands again and again, under traffic that each process gets late and in another
+/// INV-19 at the gates alone: a pool changes hands again and again, under traffic that each process gets late and in another
 /// order. Each line of its trace is a JSON object: a step of one gate, and the events that it has released.
 struct GatesRun {
     private struct Process {
@@ -28,8 +28,8 @@ struct GatesRun {
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         var run = GatesRun(seed: seed, sink: sink)
-        var holder = run.start(shard: 0, of: 1, isStandby: false)
-        for _ in 0..<3 { holder = run.replace(holder) }
+        var holders = [run.start(shard: 0, of: 1, isStandby: false)]
+        for _ in 0..<3 { holders = run.replace(holders) }
         for id in run.processes.indices { run.read(id, until: .max) }
         var world = ProductWorld(seed: seed, hosts: 1, shards: 1)
         world.facts.count("events", run.events.count)
@@ -45,17 +45,16 @@ struct GatesRun {
         (random, rate, self.sink) = (SeededGenerator(seed: seed), [1, 10, 100, 400][Int(seed % 4)], sink)
     }
 
-    /// - Returns: a process that has some of its guilds afterwards.
-    private mutating func replace(_ old: Int) -> Int {
+    /// - Returns: the processes that have the guilds afterwards, by shard.
+    private mutating func replace(_ old: [Int]) -> [Int] {
         pass(random.below(70_000))
         for hasLease in random.below(3) == 0 ? [false, true] : [] {
-            processes[old].hasLease = hasLease
-            record(old, "lease", #","has_lease":\#(hasLease)"#)
+            processes[old[0]].hasLease = hasLease
+            record(old[0], "lease", #","has_lease":\#(hasLease)"#)
             pass(3_000)
         }
-        let count = processes[old].count * (1 + random.below(2))
-        let shards = stride(from: processes[old].shard, to: count, by: processes[old].count)
-        let new = shards.map { start(shard: $0, of: count, isStandby: true) }
+        let counts = ShardCounts(current: old.count + random.below(3), former: old.count)
+        let new = (0..<counts.current).map { start(shard: $0, of: counts.current, isStandby: true) }
         pass(random.below(10_000))
         for id in new {
             probe(id)
@@ -64,40 +63,50 @@ struct GatesRun {
         }
         pass(1_000 + random.below([3_000, 80_000][random.below(2)]))
         guard random.below(8) > 0 else {
-            processes[old].hasEnded = true
+            for id in old { processes[id].hasEnded = true }
             pass(2_000)
             for id in new { begin(id, from: 0) }
             for index in events.indices { events[index].mayBeLost = true }
-            return new[0]
+            return new
         }
-        probe(old)
-        let limit = HandledEvents.limit(standbys: new.count)
-        let (facts, time) = processes[old].gate.close(for: shards, count: count, limit: limit, at: now)
-        let parts = facts.map {
-            #"{"shard":\#($0.shard),"from":\#(time),"keys":\#($0.keys),"is_partial":\#($0.isPartial)}"#
-        }
-        record(
-            old, "close",
-            #","shards":\#(count),"limit":\#(limit),"closed":[\#(parts.joined(separator: ","))]"#)
-        pass(random.below(2) * random.below(5_000))
-        for (id, part) in zip(new, facts) {
-            processes[id].gate.restore(part)
-            record(id, "restore", #","keys":\#(part.keys),"is_partial":\#(part.isPartial)"#)
+        let facts = old.map { close($0, counts) }
+        for (shard, parts) in facts.enumerated() {
+            for part in parts {
+                let page = [part.naming(shard)]
+                processes[new[part.shard]].gate.restore(page, count: old.count)
+                record(new[part.shard], "restore", #","shards":\#(old.count),"parts":\#(Self.json(page))"#)
+            }
         }
         pass(random.below(2) * random.below(5_000))
-        guard random.below(5) > 0 else {
-            for id in new { processes[id].hasEnded = true }
-            processes[old].gate.reopen()
-            record(old, "reopen")
-            return old
+        let isAborted = random.below(5) == 0
+        for id in old {
+            if isAborted { processes[id].gate.reopen() } else { processes[id].gate.finish() }
+            record(id, isAborted ? "reopen" : "finish")
         }
-        processes[old].gate.finish()
-        record(old, "finish")
-        for id in new { begin(id, from: time) }
+        for id in new where !isAborted { begin(id, from: facts[0][0].from) }
         pass(1_000)
-        probe(old)
-        processes[old].hasEnded = true
-        return new[0]
+        for id in isAborted ? new : old {
+            probe(id)
+            processes[id].hasEnded = true
+        }
+        return isAborted ? old : new
+    }
+
+    private mutating func close(_ id: Int, _ counts: ShardCounts) -> [HandledEvents] {
+        probe(id)
+        let limit = HandledEvents.limit(counts)
+        let parts = processes[id].gate.close(
+            for: counts.successors(of: processes[id].shard), count: counts.current, limit: limit, at: now)
+        record(id, "close", #","shards":\#(counts.current),"limit":\#(limit),"parts":\#(Self.json(parts))"#)
+        pass(random.below(2) * random.below(5_000))
+        return parts
+    }
+
+    private static func json(_ parts: [HandledEvents]) -> String {
+        let objects = parts.map {
+            #"{"shard":\#($0.shard),"from":\#($0.from),"keys":\#($0.keys),"is_partial":\#($0.isPartial)}"#
+        }
+        return "[\(objects.joined(separator: ","))]"
     }
 
     private mutating func start(shard: Int, of count: Int, isStandby: Bool) -> Int {

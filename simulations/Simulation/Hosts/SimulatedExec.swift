@@ -41,11 +41,11 @@ struct SimulatedExec {
     /// Replaces `HostedBot.code` on this host.
     var code: GatedProgram.Code?
 
-    init(name: String, shards: Int, isNamed: Bool = false, fleet: String? = nil) {
+    init(name: String, shards: Int, isNamed: Bool = false, fleet: String? = nil, processesMax: Int = 64) {
         var runner = Runner.Settings(
             shardsMax: shards, wantsShortLease: false, watchdog: .seconds(10), hasHealthCheck: false)
         runner.restartsAlways = true
-        var settings = ShardRunner.Host.Settings(runner, limit: .automatic(cap: 64), name: name)
+        var settings = ShardRunner.Host.Settings(runner, limit: .automatic(cap: processesMax), name: name)
         (settings.instance, settings.fleet) = (isNamed ? name : nil, fleet)
         (settings.learnsNodes, settings.hasToken, settings.boot) = (true, true, 1)
         self.settings = settings

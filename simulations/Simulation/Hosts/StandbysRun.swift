@@ -3,7 +3,7 @@ import Membership
 import Operations
 import Sharding
 
-/// INV-19: an operator restarts, evacuates, rebalances and doubles, twice in a row, and something dies halfway.
+/// INV-19: an operator restarts, evacuates, rebalances and grows, twice in a row, and something dies halfway.
 enum StandbysRun {
     enum Fault: CaseIterable {
         case none
@@ -32,10 +32,16 @@ enum StandbysRun {
         }
     }
 
-    enum Move: CaseIterable { case restart, evacuation, doubling }
+    enum Move: CaseIterable {
+        case restart, evacuation, doubling
+        /// To a number that is no multiple.
+        case growth
+
+        var resizes: Bool { self == .doubling || self == .growth }
+    }
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
-        let (fault, move) = (Fault.allCases[Int(seed % 15)], Move.allCases[Int(seed / 15 % 3)])
+        let (fault, move) = (Fault.allCases[Int(seed % 15)], Move.allCases[Int(seed / 15 % 4)])
         var random = SeededGenerator(seed: ~seed)
         var world = ProductWorld(seed: seed, hosts: 3, shards: [3, 6][random.below(2)], buckets: 2)
         let size = [1, 2, 4][random.below(3)]
@@ -78,7 +84,7 @@ extension ProductWorld {
         run(seconds: 15)
     }
 
-    fileprivate mutating func checkEvents(from first: Int, arePrompt: Bool) {
+    mutating func checkEvents(from first: Int, arePrompt: Bool) {
         for (event, handledAt) in hosted.discord.events[first...] where milliseconds - event.at > 3_000 {
             guard let handledAt else {
                 return fail("INV-19: an event of guild \(event.guild) from \(event.at) ms has no handler")
@@ -95,8 +101,10 @@ extension ProductWorld {
         let busy = hosted.programs.map(\.at.host)
         let leader =
             busy.first { $0 != coordinator } ?? (move == .evacuation ? busy[0] : (busy[0] + 1) % 3)
+        let former = programs.first?.count ?? 0
         let (name, began, shards) = (
-            ProductWorld.applicationName, milliseconds, (programs.first?.count ?? 0) * 2
+            ProductWorld.applicationName, milliseconds,
+            move == .growth ? former + 1 + random.below(2) : former * 2
         )
         (hosted.code.loadSpan, hosted.code.life) = (
             fault == .slowVersion ? 250_000 : UInt64(random.below(8_000)), nil
@@ -108,7 +116,7 @@ extension ProductWorld {
             switch move {
             case .restart: .restart(application: name, shard: nil)
             case .evacuation: .evacuate
-            case .doubling: .resize(application: name, shards: shards, .live)
+            case .doubling, .growth: .resize(application: name, shards: shards, .live)
             }
         begin(goal, at: leader)
         if fault == .brokenVersion, move == .restart {
@@ -125,12 +133,12 @@ extension ProductWorld {
         if rollout?.state != .done, !mayFail {
             fail("INV-19: the \(move) ends with \"\(rollout?.message ?? "")\"")
         }
-        if fault == .brokenVersion, move != .doubling, rollout?.message.contains("standby") != true {
+        if fault == .brokenVersion, !move.resizes, rollout?.message.contains("standby") != true {
             fail("INV-19: a broken version is not reported: \"\(rollout?.message ?? "")\"")
         }
         if fault == .brokenVersion { run(seconds: 60) }
         hosted.code.life = nil
-        if move == .doubling, rollout?.state == .done {
+        if move.resizes, rollout?.state == .done {
             let isDone = reaches(within: 3_000) { world in
                 world.hosted.isCalm && world.programs.allSatisfy { $0.count == shards }
                     && world.record?.formerShards == nil

@@ -29,6 +29,8 @@ enum ProductStory: String, CaseIterable {
     case care
     /// Bots with up to 4,096 shards: their start, their traffic, and a coordinator that is short of time.
     case large
+    /// Rare moments of a live resize under `exec`.
+    case growth
     /// The gates of adapters, without nodes.
     case gates
     /// The grant to a healthy spare comes too late, while a broken one waits.
@@ -52,6 +54,7 @@ enum ProductStory: String, CaseIterable {
             case .gaps: GapScene.run(seed: seed, sink: sink)
             case .care: CareScene.run(seed: seed, sink: sink)
             case .large: LargeRun.run(seed: seed, sink: sink)
+            case .growth: GrowthScene.run(seed: seed, sink: sink)
             case .gates: GatesRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
