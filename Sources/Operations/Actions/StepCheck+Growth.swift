@@ -8,6 +8,10 @@ extension StepCheck {
         guard let former = pool.size?.shards, shards > former else { return nil }
         let (isJoint, room) = (mode == .live && shards % former != 0, pool.health.standbys.hosts)
         if isJoint, room?.withoutSteps != 0 || picture.meshLevel < Feature.clusters.level {
+            // A program tells what it can only once it runs.
+            if let shard = pool.firstDarkShard ?? pool.holders.first(where: { !$0.wasHeard })?.shard {
+                return "all shards switch together, and \(pool.name(of: [shard])) is not connected"
+            }
             return ResizeReply(.onlyGrows, from: former, to: shards).reason
         }
         guard let most = room?.shardsMax(isJoint: isJoint), most < shards else { return nil }

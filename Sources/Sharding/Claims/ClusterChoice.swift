@@ -32,6 +32,7 @@ struct ClusterChoice {
     /// a standby, so it gets the dark ones at once, and the others without a gap.
     func straddling(_ standbys: Standbys) -> [Int] {
         let due = dueGroups(formerCount: counts.groups)
+        guard !due.isEmpty else { return [] }
         func isDark(_ shard: Int) -> Bool { leases.isFree(shard) && isOpen(shard, counts.generation) }
         func canSwitch(_ shard: Int) -> Bool {
             isKept(shard % counts.groups, counts.generation ^ 1)
@@ -40,6 +41,7 @@ struct ClusterChoice {
         return blocks(of: counts.current).lazy.map { $0.filter { !isKept($0, counts.generation) } }.first {
             shards in
             shards.contains { due.contains($0 % counts.groups) && isDark($0) } && claim.accepts(shards)
+                && shards.contains(where: canSwitch)
                 && shards.allSatisfy { standbys.table[$0] == nil && (isDark($0) || canSwitch($0)) }
         } ?? []
     }
