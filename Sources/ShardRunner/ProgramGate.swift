@@ -57,6 +57,9 @@ struct ProgramGate: Sendable {
                 all.held[index].progress = shard.progress.map { _ in .idle }
                 outbox.actions.append(.tell(.begin(shard: shard.grant.shard, from: shard.beginsAt)))
                 outbox.log(.info, "Took over shard \(shard.grant.shard)")
+            } else if case .step(.reopen) = shard.order, case .restored = shard.progress {
+                all.held[index].report(.idle)
+                outbox.actions.append(.tell(.forget(shard: shard.grant.shard)))
             } else if case .step(.restore(let attempt, let count, let parts)) = shard.order,
                 let last = parts.last?.shard
             {

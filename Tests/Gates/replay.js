@@ -14,6 +14,7 @@ const STEPS = {
   reopen: ({ gate }) => gate.reopen(),
   finish: ({ gate }) => gate.finish(),
   restore: ({ gate }, line) => gate.restore(line),
+  forget: ({ gate }) => gate.forgetParts(),
   begin: ({ gate }, { from, at }) => gate.begin(from, at),
 };
 

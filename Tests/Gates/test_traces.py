@@ -47,6 +47,8 @@ class Replay:
                 assert parts == line["parts"], place
             case "restore":
                 gate.restore(line["parts"], line["shards"])
+            case "forget":
+                gate.forget_parts()
             case "begin":
                 gate.begin(line["from"])
             case "reopen":

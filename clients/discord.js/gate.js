@@ -66,6 +66,11 @@ class Gate {
     return this.#shards.get(order.shard).restore(order);
   }
 
+  /** @param {{ shard: number }} order */
+  forgetParts({ shard }) {
+    this.#shards.get(shard).forgetParts();
+  }
+
   /**
    * @param {{ shard: number, from: number }} order
    * @param {Promise<void>} [restored] its events wait for this

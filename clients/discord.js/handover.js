@@ -47,6 +47,7 @@ class Handover {
     program.on("finish", () => this.#finish());
     program.on("switch", () => this.#switchWithoutSteps());
     program.on("restore", (order) => this.#restore(order));
+    program.on("forget", (order) => program.gate.forgetParts(order));
     program.on("begin", (order) => this.#openings.push(this.#begin(order)));
   }
 

@@ -5,7 +5,7 @@ const { connect } = require("node:net");
 const { createInterface } = require("node:readline");
 const { Gate } = require("./gate.js");
 
-const EMITTED = ["leader", "rest", "lease", "close", "restore", "reopen", "finish", "begin", "switch"];
+const EMITTED = ["leader", "rest", "lease", "close", "restore", "forget", "reopen", "finish", "begin", "switch"];
 
 /** Emits the messages in `EMITTED`. The reporter has it emit `state` after each change. */
 class Program extends EventEmitter {

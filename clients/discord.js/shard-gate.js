@@ -98,6 +98,10 @@ class ShardGate {
     return isFirst;
   }
 
+  forgetParts() {
+    this.#parts.clear();
+  }
+
   /**
    * @param {number} from zero if the holder has died, so that nobody knows what it has handled
    * @param {number} now

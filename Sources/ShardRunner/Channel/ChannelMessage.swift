@@ -141,6 +141,8 @@ package enum ChannelNews: Hashable, Sendable {
     case close(shards: Int, limit: Int)
     /// The next parts for this shard, from holders with this number of shards.
     case restore(shard: Int, shards: Int, [HandledEvents])
+    /// The holder goes on, so the parts for this shard are out of date.
+    case forget(shard: Int)
     /// The standbys have failed, so the events that it has kept are its own.
     case reopen
     /// They are the standbys'.

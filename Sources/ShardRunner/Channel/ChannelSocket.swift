@@ -118,6 +118,7 @@ package final class ChannelSocket {
                 #"{"shard":\#($0.shard),"from":\#($0.from),"keys":\#($0.keys),"is_partial":\#($0.isPartial)}"#
             }.joined(separator: ",")
             tell(#""type":"restore","shard":\#(shard),"shards":\#(shards),"parts":[\#(list)]"#, to: index)
+        case .forget(let shard): tell(#""type":"forget","shard":\#(shard)"#, to: index)
         case .reopen: tell(#""type":"reopen""#, to: index)
         case .finish: tell(#""type":"finish""#, to: index)
         case .switchOver: tell(#""type":"switch""#, to: index)

@@ -17,12 +17,15 @@ extension HostRoom {
     /// - Returns: nil without processes, or if one runs in another way.
     init?(_ leases: LeaseTable, _ spares: [Failover.Spare]) {
         var sizes: [SessionID: Int] = [:]
-        for shard in leases.held {
-            guard let lease = leases[shard], lease.report.cluster != 0 || !lease.hasBeaten else { return nil }
+        let running = (0..<leases.reach).compactMap { leases[$0] }.filter {
+            $0.phase == .held || $0.phase == .granting
+        }
+        guard running.contains(where: { $0.report.cluster != 0 }) else { return nil }
+        for lease in running {
+            guard lease.report.cluster != 0 || !lease.hasBeaten else { return nil }
             sizes[lease.process, default: 0] += 1
             withoutSteps += lease.hasSteps ? 0 : 1
         }
-        guard leases.held.contains(where: { leases[$0]?.hasBeaten == true }) else { return nil }
         let size = spares.compactMap(\.claim?.size).min() ?? sizes.values.max() ?? 1
         taken = min(sizes.values.reduce(0) { $0 + max($1, size) }, PoolSize.shardsMax)
         // A host that gathers single shards does not tell its limit.

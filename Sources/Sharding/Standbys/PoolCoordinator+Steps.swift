@@ -19,6 +19,7 @@ extension PoolCoordinator {
 
     mutating func step(forStandby session: SessionID, _ progress: SwitchProgress) -> SwitchStep? {
         if let step = resize.joint?.onBeat(ofStandby: session, progress) { return step }
+        if case .reopen = standbys[session]?.step { return standbys[session]?.step }
         guard progress == .idle else { return nil }
         // It may wait many minutes for the identifies of its group.
         let isFar =
@@ -59,11 +60,17 @@ extension PoolCoordinator {
         case .returned(let spent):
             // A standby restores only once.
             for standby in successors where spent == attempt || standby.report?.progress ?? .idle != .idle {
+                // If its process has taken over from another holder, the hooks ran then, and it must go on.
+                if resize.isLive, !leases.cluster(of: standby.session).isEmpty {
+                    standbys.pass(.reopen(attempt: spent), to: standby.session.shard)
+                    continue
+                }
                 standbys.drop(
                     standby.session.shard,
                     hasFailed: standby.report?.progress == .restoring(attempt: spent, through: holder.shard),
                     &leases, at: now)
             }
+            if successors.contains(where: { $0.report?.progress ?? .idle != .idle }) { return nil }
         default: break
         }
         guard standbys.areReady(for: holder, resize, at: now) else { return nil }

@@ -84,7 +84,7 @@ package enum SwitchStep: Hashable, Sendable {
     case pace(milliseconds: Int)
     /// The coordinator has so many parts of a holder that has pledged.
     case more(attempt: UInt64, parts: Int)
-    /// Its pledge has ended without a switch.
+    /// The attempt has ended without a switch: a pledge is void, and a standby forgets its parts.
     case reopen(attempt: UInt64)
 
     /// For a standby whose switch is not near.

@@ -96,6 +96,9 @@ class Gate:
         self._parts.update((part["shard"], part) for part in parts)
         self._holder_count = holder_count
 
+    def forget_parts(self) -> None:
+        self._parts.clear()
+
     def begin(self, time: int) -> None:
         """The time is 0 if the holder has died, so that nobody knows what it has handled."""
         self.phase, self._own_from, self._own_until = Phase.OPEN, time, max(time, 1)

@@ -20,7 +20,7 @@ from .together import Peers
 if TYPE_CHECKING:
     from .gateway import Shard
 
-STEPS = ("close", "reopen", "finish", "switch", "restore", "begin")
+STEPS = ("close", "reopen", "finish", "switch", "restore", "forget", "begin")
 READY_SECONDS = 30
 CATCH_UP_SECONDS, CATCH_UP_SECONDS_MAX = 3, 10
 """A process whose backlog grows must still save within 30 s."""
@@ -85,6 +85,8 @@ class Switching:
                     traceback.print_exception(self._peers._restore_error)
                     os._exit(1)  # The old process goes on. `close()` could overwrite what it has saved.
                 self._send("restored", shard=message["shard"])
+            case "forget":
+                self._gates[message["shard"]].forget_parts()
             case "begin":
                 await self._begin(message["shard"], message["from"])
 

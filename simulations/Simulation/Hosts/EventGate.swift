@@ -63,9 +63,11 @@ struct EventGate {
 
     mutating func restore(_ parts: [HandledEvents], count: Int) { facts = (facts.parts + parts, count) }
 
+    mutating func forgetParts() { facts.parts = [] }
+
     /// - Parameter time: zero if the holder has died, so that nobody knows what it has handled.
     mutating func begin(from time: UInt64, at now: UInt64) {
-        if time == 0 { facts.parts = [] }
+        if time == 0 { forgetParts() }
         (phase, own) = (.open, (time, facts.parts.map(\.from).max() ?? max(time, 1)))
         owed = (facts.parts.flatMap(\.keys), now + Self.skewSpan)
         for earlier in passed

@@ -142,7 +142,7 @@ struct GatedProgram {
                 shards[index].connectedAt = now
             }
             said.append(.state(shard: number, .connected))
-        case .begin, .switchOver, .close, .restore, .reopen, .finish: inbox.append(news)
+        case .begin, .switchOver, .close, .restore, .forget, .reopen, .finish: inbox.append(news)
         case .lease(let end): leaseEnd = end
         case .leader(let leads): isLeader = leads
         case .restShare: break
@@ -163,6 +163,7 @@ struct GatedProgram {
                     .closed(
                         shard: number,
                         shards[index].gate.close(for: successors, count: new, limit: limit, at: now)))
+            case .forget(number): shards[index].gate.forgetParts()
             case .reopen: shards[index].gate.reopen()
             case .finish: shards[index].gate.finish()
             case .switchOver: shards[index].gate.finish(before: now + 1)

@@ -84,6 +84,10 @@ struct GatesRun {
             record(id, isAborted ? "reopen" : "finish")
         }
         for id in new where !isAborted { begin(id, from: facts[0][0].from) }
+        for id in new where isAborted {
+            processes[id].gate.forgetParts()
+            record(id, "forget")
+        }
         pass(1_000)
         for id in isAborted ? new : old {
             probe(id)

@@ -16,6 +16,8 @@ enum GrowthScene: CaseIterable {
     case crowded
     /// In a doubling, a new process crashes whose cluster straddles two former ones, after one of them has switched.
     case straddling
+    /// The same process is healthy, and another standby of its second holder hangs.
+    case straddlingBesideHang
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -24,7 +26,7 @@ enum GrowthScene: CaseIterable {
             case .largeSteps: (32, 16)
             case .smallStep: (63, 16)
             case .slowHolder, .turnBack, .crowded: (3, 1)
-            case .straddling: (6, 4)
+            case .straddling, .straddlingBesideHang: (6, 4)
             }
         var world = ProductWorld(seed: seed, hosts: 3, shards: shards, buckets: 16)
         world.hosted.execs = (0..<3).map {
@@ -79,7 +81,7 @@ enum GrowthScene: CaseIterable {
                 } ?? 0)
             world.run(seconds: 60)
             return world.reachableGuilds.count == SimulatedDiscord.guilds ? nil : "standbys keep a shard dark"
-        case .straddling: return straddle(&world)
+        case .straddling, .straddlingBesideHang: return straddle(&world)
         }
         world.run(seconds: 5)
         world.checkEvents(from: first, arePrompt: self == .largeSteps || self == .smallStep)
@@ -95,6 +97,13 @@ enum GrowthScene: CaseIterable {
             return "no cluster has switched in part"
         }
         let first = world.hosted.discord.events.count
+        guard self == .straddling else {
+            let last = world.hosted.programs.first { $0.program.isStandby }?.at ?? victim
+            world.hosted.ambush = (.restoring, { world, _ in world.hosted[last]?.isHung = true })
+            world.run(seconds: 300) { $0.runs(12) }
+            world.checkEvents(from: first, arePrompt: false)
+            return world.runs(12) ? nil : "the resize does not end"
+        }
         world.endProgram(victim)
         world.run(seconds: 200) { $0.runs(12) }
         let dark = world.hosted.discord.darkSeconds(from: first, at: world.milliseconds)
