@@ -817,6 +817,22 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-19",
     ),
     Mutant(
+        "stopsAStandbyThatAnswers",
+        SHARDS + "Standbys/PoolCoordinator+Steps.swift",
+        "if resize.isLive, !leases.cluster",
+        "if !resize.isLive, !leases.cluster",
+        "--shards --story growth --seed 6",
+        "INV-19",
+    ),
+    Mutant(
+        "switchesRightAfterACrash",
+        SHARDS + "Resizing/JointSwitch.swift",
+        "deadline = now + Standbys.holdSpan",
+        "deadline = now",
+        "--shards --story growth --seed 7",
+        "INV-19",
+    ),
+    Mutant(
         "replacesUnheardStandbys",
         SHARDS + "Standbys/Standbys.swift",
         "guard now >= opensAt, ",

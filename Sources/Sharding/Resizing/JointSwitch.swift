@@ -48,7 +48,9 @@ struct JointSwitch: Sendable {
     /// A review looks at all shards.
     mutating func beginReview(at now: Instant) -> Bool {
         let isUrgent = stage == .unread || stage == .restoring && awaited.isEmpty
-        guard isUrgent || now - reviewedAt >= .milliseconds(50) else { return false }
+        guard isUrgent || now - reviewedAt >= .milliseconds(stage == .loading ? 250 : 50) else {
+            return false
+        }
         reviewedAt = now
         return true
     }
@@ -57,6 +59,9 @@ struct JointSwitch: Sendable {
         (self.holders, self.standbys, attempt) = (holders, standbys, max(attempt + 1, time.milliseconds))
         enter(.calling, awaiting: holders + standbys, at: now)
     }
+
+    /// A holder may have been replaced since the standbys began to hold events.
+    mutating func postpone(at now: Instant) { deadline = now + Standbys.holdSpan }
 
     mutating func close(at now: Instant) { enter(.closing, awaiting: holders, at: now) }
 

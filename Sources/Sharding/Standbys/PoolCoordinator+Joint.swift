@@ -11,6 +11,7 @@ extension PoolCoordinator {
         }
         switch joint.stage {
         case .unread: recoverDecision(at: now)
+        case .loading where mayHaveNewHolder(at: now): resize.joint?.postpone(at: now)
         case .loading:
             guard now >= max(joint.deadline, grantsFrom),
                 areAllReady(heardWithin: Self.restingSilence, at: now)
@@ -21,6 +22,15 @@ extension PoolCoordinator {
         case .calling, .closing, .restoring: advanceAttempt(joint, at: now)
         case .writing: writeDecision(at: now)
         case .done: break
+        }
+    }
+
+    private func mayHaveNewHolder(at now: Instant) -> Bool {
+        (0..<(resize.counts.former ?? 0)).contains { shard in
+            guard let lease = leases[shard], lease.phase == .held, let heardAt = lease.heardAt else {
+                return true
+            }
+            return lease.report.gateway ?? .starting == .starting || now - heardAt > Self.restingSilence * 2
         }
     }
 
@@ -60,6 +70,7 @@ extension PoolCoordinator {
         let all = (0..<leases.reach).compactMap { leases[$0] }
         guard let attempt = all.filter({ !resize.counts.isFormer($0.session) }).map(\.beginsAt).max() else {
             resize.joint?.abort(at: now)
+            if mayHaveNewHolder(at: now) { resize.joint?.postpone(at: now) }
             return
         }
         resize.joint?.decide(attempt, at: now)

@@ -74,6 +74,11 @@ extension PoolCoordinator {
         default: break
         }
         guard standbys.areReady(for: holder, resize, at: now) else { return nil }
+        if resize.isLive, successors.contains(where: { $0.session.madeAt < holder.madeAt }),
+            leases[holder.shard]?.health.connectedAt.map({ now - $0 < Standbys.holdSpan }) ?? false
+        {
+            return nil
+        }
         let hasSteps =
             progress != nil && successors.count <= HandledEvents.standbysMax
             && successors.allSatisfy { $0.report?.progress != nil }

@@ -57,6 +57,9 @@ struct Standbys: Sendable {
     /// Until then, standbys that this coordinator has not heard yet may report.
     private(set) var opensAt = Instant.zero
 
+    /// A standby holds an event for a minute, and may read it 15 s late. For so long, it can have events that a dead process has
+    /// handled, and that the next holder cannot name.
+    static let holdSpan = Instant.Span.seconds(75)
     /// An action repeats its order every 2 s.
     private static let orderLife = Instant.Span.seconds(5)
     /// An action pauses while the coordinator changes.

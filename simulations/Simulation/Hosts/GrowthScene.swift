@@ -18,6 +18,8 @@ enum GrowthScene: CaseIterable {
     case straddling
     /// The same process is healthy, and another standby of its second holder hangs.
     case straddlingBesideHang
+    /// A holder crashes while the standbys hold events that it has handled.
+    case newHolder
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -25,7 +27,7 @@ enum GrowthScene: CaseIterable {
             switch scene {
             case .largeSteps: (32, 16)
             case .smallStep: (63, 16)
-            case .slowHolder, .turnBack, .crowded: (3, 1)
+            case .slowHolder, .turnBack, .crowded, .newHolder: (3, 1)
             case .straddling, .straddlingBesideHang: (6, 4)
             }
         var world = ProductWorld(seed: seed, hosts: 3, shards: shards, buckets: 16)
@@ -71,6 +73,11 @@ enum GrowthScene: CaseIterable {
             world.resize(to: 4, .live)
             world.run(seconds: 60)
             guard world.runs(3) else { return "the former programs do not go on" }
+        case .newHolder:
+            world.hosted.ambush = (.asked, { $0.endProgram($1) })
+            world.resize(to: 4, .live)
+            world.run(seconds: 200) { $0.runs(4) }
+            return world.runs(4) ? nil : "the resize does not end"
         case .crowded:
             world.hosted.code.loadSpan = 100_000
             world.resize(to: 5, .live)
