@@ -77,11 +77,7 @@ package struct HostShare: Sendable {
     }
 
     /// The most that `capacity` can become when the pool grows.
-    var capacityMax: Int {
-        switch limit {
-        case .fixed(let count), .automatic(cap: let count): count
-        }
-    }
+    var capacityMax: Int { ceiling.count }
 
     /// Whether a further cluster would be more than the even share, so that other bots go first.
     func isFull(running: Int) -> Bool { running >= Self.divide(clusters, by: nodes) }
