@@ -77,7 +77,14 @@ struct JointSwitch: Sendable {
         deadline = attempt == 0 ? now : now + Self.writeSpan
     }
 
-    mutating func onWritten() { stage = .done }
+    mutating func onWritten(at now: Instant) { (stage, deadline) = (.done, now + .seconds(2)) }
+
+    /// Whether the resize may end. Until the former processes have ended, the hosts do not offer all their room for the next
+    /// action. Their beats tell of such processes by `deadline`.
+    func mayEnd(_ leases: LeaseTable, at now: Instant) -> Bool {
+        guard stage == .done else { return grantsFormer == true }
+        return now >= deadline && !leases.held.contains { leases[$0]?.report.isRoomComing == true }
+    }
 
     private mutating func enter(_ stage: Stage, awaiting parties: [SessionID], at now: Instant) {
         (self.stage, awaited, deadline) = (stage, Set(parties), now + stageSpan)

@@ -126,7 +126,7 @@ struct Resize: Sendable {
 
     /// Whether all sessions have the new count, and each group has one.
     private func isDone(_ leases: LeaseTable, at now: Instant) -> Bool {
-        if isChanging(at: now) || joint != nil && joint?.grantsFormer == nil { return false }
+        if isChanging(at: now) || joint?.mayEnd(leases, at: now) == false { return false }
         var isEmpty = true
         var areAllMoved = true
         for group in 0..<counts.groups {

@@ -103,7 +103,7 @@ extension PoolCoordinator {
             let isSettled = leases[shard].map { !isOpen && $0.phase != .granting } ?? (now >= joint.deadline)
             isWritten = isWritten && isSettled
         }
-        if isWritten { resize.joint?.onWritten() }
+        if isWritten { resize.joint?.onWritten(at: now) }
     }
 
     /// The answer to a holder that has pledged, and has no lease any more. Its gate stays closed, so the promise only keeps its
