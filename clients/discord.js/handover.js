@@ -47,6 +47,7 @@ class Handover {
     program.on("finish", () => this.#finish());
     program.on("switch", () => this.#switchWithoutSteps());
     program.on("restore", (order) => this.#restore(order));
+    program.on("forget", (order) => program.gate.forgetParts(order));
     program.on("begin", (order) => this.#openings.push(this.#begin(order)));
   }
 
@@ -95,8 +96,7 @@ class Handover {
   }
 
   async #restore(order) {
-    this.#program.gate.restore(order);
-    await this.heartbeats.catchUp([order.shard]);
+    if (this.#program.gate.restore(order)) await this.heartbeats.catchUp([order.shard]);
     await (this.#restoring ??= this.#activate());
     // The old process goes on, with the state that this one could not restore.
     if (this.#hasHookFailed) process.exit(1);

@@ -76,6 +76,9 @@ package struct HostShare: Sendable {
         }
     }
 
+    /// The most that `capacity` can become when the pool grows.
+    var capacityMax: Int { ceiling.count }
+
     /// Whether a further cluster would be more than the even share, so that other bots go first.
     func isFull(running: Int) -> Bool { running >= Self.divide(clusters, by: nodes) }
 
