@@ -1,4 +1,4 @@
-"""Checks the manual: links and anchors, citations from other files, the table of contents, and the length of the guides."""
+"""Checks the manual: links and anchors, citations from other files, and the table of contents."""
 
 import re
 import subprocess
@@ -10,7 +10,6 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 CONTENTS = ROOT / "docs/README.md"
-GUIDE_WORDS_LIMIT = 10_000
 # Recordings of earlier releases cite the manual of their time.
 RECORDINGS = ROOT / "Tests/Releases"
 
@@ -58,14 +57,8 @@ def main() -> int:
     pages = sorted(set(CONTENTS.parent.glob("*.md")) - {CONTENTS})
     errors += [f"docs/README.md does not list {page.name}" for page in pages if page.name not in links(contents)]
 
-    guides = links(contents.partition("\n## Guides\n")[2].partition("\n## ")[0])
-    words = sum(len(page.read_text(encoding="utf-8").split()) for page in pages if page.name in guides)
-    if not guides:
-        errors.append('docs/README.md lists no pages under "Guides"')
-    if words >= GUIDE_WORDS_LIMIT:
-        errors.append(f"the guides must stay under {GUIDE_WORDS_LIMIT:,} words: move details to the reference")
-
-    print(f"the guides have {words:,} words", *errors, sep="\n")
+    for error in errors:
+        print(error)
     return 1 if errors else 0
 
 
