@@ -22,7 +22,8 @@ package struct PoolProgress: Equatable, Sendable {
         self.total = total
         let running = pool.holders.filter { $0.isRunning && $0.shard < total }
         if let resize = pool.resize {
-            (kind, done) = (.resize, min(resize.movedShards, total))
+            // In a joint switch, no shard moves before all are ready.
+            (kind, done) = (.resize, min(resize.movedShards + pool.health.standbys.ready, total))
             let isStuck = pool.health.stall != nil || resize.unableBots > 0
             let paced = Self.time(for: total - done, atPaceOf: running.filter { !$0.isFormer })
             timeLeft = isStuck ? nil : max(pool.timeToIdentify(total - done), paced ?? .zero)

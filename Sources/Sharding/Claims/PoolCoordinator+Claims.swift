@@ -19,7 +19,10 @@ extension PoolCoordinator {
         guard !resize.isUnderWay || resize.isInPass else { return nil }
         guard let cluster = choose(for: claim, connect, at: now) else {
             if isReturning { return .noShards }
-            return offerStandbys(to: request, claim, connect, at: now) ?? (resize.isGrowing ? nil : .noShards)
+            // A claim that waits is looked at again and again, and standbys can load for many minutes.
+            let isNeededSoon =
+                resize.isGrowing && !(resize.isLive && standbys.open.isEmpty && !standbys.table.isEmpty)
+            return offerStandbys(to: request, claim, connect, at: now) ?? (isNeededSoon ? nil : .noShards)
         }
         let isShort =
             claim.abilities.contains(.shortLease) && conditions.mayExtendRegisters

@@ -128,9 +128,10 @@ struct ResizeCommand: AsyncParsableCommand {
             } else if pool.resize == nil, running == shards || pool.shards.isEmpty {
                 return ended("done", "\(application) has \(Figures.plural(shards, "shard", "shards"))")
             }
-            let line = "[\(answer.done ?? 0)/\(shards)] \(waiting)"
+            let ready = pool.resize.flatMap { _ in pool.progress?.done } ?? answer.done ?? 0
+            let line = "[\(ready)/\(shards)] \(waiting)"
             let bar = ProgressBar(
-                done: answer.done ?? 0, total: shards, secondsLeft: pool.progress?.secondsLeft)
+                done: ready, total: shards, secondsLeft: pool.progress?.secondsLeft)
             display.show(bar, waiting, at: Clocks.monotonic())
             if line != printed {
                 (printed, progressAt) = (line, Clocks.monotonic())

@@ -44,6 +44,14 @@ struct LargePoolTests {
         #expect(progress.kind == .restart && progress.done == 64 && progress.timeLeft == .seconds(left))
     }
 
+    @Test("A resize counts the standbys that are ready, although no shard has moved")
+    mutating func resize() throws {
+        pool.resize = ResizeProgress(formerShards: 960, movedShards: 0, missingBots: 0, unableBots: 0)
+        pool.health.standbys.ready = 864
+        let progress = try #require(PoolProgress(pool))
+        #expect(progress.kind == .resize && progress.done == 864 && progress.timeLeft == .seconds(56))
+    }
+
     @Test("Many shards are named by their ranges")
     func names() {
         #expect(pool.name(of: [0, 1, 2]) == "shards 0, 1 and 2")

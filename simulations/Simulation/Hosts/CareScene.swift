@@ -107,7 +107,7 @@ enum CareScene: CaseIterable {
 
 extension ProductWorld {
     /// - Returns: whether `restart --all` has succeeded.
-    fileprivate mutating func deploy(allowsStandbys: Bool = true) -> Bool {
+    mutating func deploy(allowsStandbys: Bool = true) -> Bool {
         var options = Rollout.Options()
         options.allowsStandbys = allowsStandbys
         let goal = Rollout.Goal.restart(application: Self.applicationName, shard: nil)

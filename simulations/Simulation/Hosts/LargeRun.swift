@@ -2,8 +2,8 @@ import GossipCore
 import Membership
 import ShardRunner
 
-/// A large bot with 16 shards a process starts, and goes through a cut, a starved coordinator and a dead host. The seeds
-/// 1024 and 4096 have so many shards, and all others 320. Odd seeds have short leases.
+/// A large bot with 16 shards a process starts, goes through faults, is deployed, and grows by an uneven step. The seeds 1024
+/// and 4096 have so many shards, and all others 320. Odd seeds have short leases.
 struct LargeRun {
     /// Datagrams a second for each host, over any ten seconds. That covers a new coordinator, which reads all slots once.
     private static let trafficMax = 75
@@ -25,6 +25,8 @@ struct LargeRun {
         run.starve()
         run.delayPermit()
         run.loseHost()
+        run.deploy()
+        run.grow()
         return run.world.outcome(seed: seed)
     }
 
@@ -90,6 +92,42 @@ struct LargeRun {
         let seconds = waitForAll(within: lease + 5 + Double(shards / 16) * 6.25, "the failover")
         world.facts.count("seconds after the coordinator's host died", Int(seconds))
         expectStarts(of: world.shards + 48 + shards)
+        world.powerOn(host)
+        world.run(seconds: 30)
+    }
+
+    private mutating func deploy() {
+        act("deploy", on: world.shards, within: 2) { world in
+            world.mesh.request(at: 0) { .look($0, nil) }
+            world.run(seconds: 2)
+            return world.deploy()
+        }
+    }
+
+    private mutating func grow() {
+        let shards = world.shards + world.shards / 128 * 16
+        act("growth", on: shards, within: 1.5) { world in
+            world.resize(to: shards, .live)
+            world.run(seconds: 1_000) { $0.hosted.programs.allSatisfy { $1.count == shards } }
+            return Self.answering(world) == shards
+        }
+    }
+
+    /// Each shard has to identify once, and no message may be late.
+    private mutating func act(
+        _ name: String, on shards: Int, within most: Double, _ perform: (inout ProductWorld) -> Bool
+    ) {
+        let (began, identifies, first) = (
+            world.now, world.checker.identifies.count, world.hosted.discord.events.count
+        )
+        let isDone = perform(&world)
+        let ratio = (world.now - began) / limit(shards)
+        world.facts.count("\(name), per cent of the limit", Int(ratio * 100))
+        expect(isDone && ratio <= most, "the \(name) is not done after \(most) times the limit")
+        expectStarts(of: identifies + shards)
+        world.run(seconds: 5)
+        let dark = world.hosted.discord.darkSeconds(from: first, at: world.milliseconds).max() ?? 0
+        expect(dark == 0, "the \(name) leaves a guild dark for \(dark) s")
     }
 
     @discardableResult
