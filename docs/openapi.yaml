@@ -1016,7 +1016,7 @@ paths:
         - {name: shard, in: query, description: Give either this or `all`., schema: {type: integer}}
         - {name: all, in: query, schema: {const: true}}
         - {name: soak, in: query, description: "How long each shard must stay up, from `1s` to `1h`.", schema: {type: string, default: 5s}}
-        - &parallel {name: parallel, in: query, description: "How many clusters may be under way at once, after the first. By default half of them, at most 8, and one without standbys.", schema: {type: integer, minimum: 1}}
+        - &parallel {name: parallel, in: query, description: "How many clusters may be under way at once, after the first. By default half of them, at most 8 or as many as can identify in four turns, and one without standbys.", schema: {type: integer, minimum: 1}}
         - &standby {name: standby, in: query, description: Stop each bot before the next one starts., schema: {const: false}}
         - {$ref: "#/components/parameters/Timeout"}
         - {$ref: "#/components/parameters/Force"}

@@ -65,7 +65,9 @@ extension ShardPool {
     /// How many standbys are under way at once without `--parallel`.
     var usualParallel: Int {
         let clusters = Set(holders.lazy.filter(\.isOfCluster).map(\.report.process)).count
-        return min(max(clusters / 2, 1), Rollout.usualParallelMax)
+        // A move takes about four turns, which should all be used.
+        let inFourTurns = 4 * buckets * clusters / max(holders.count, 1)
+        return min(max(clusters / 2, 1), max(Rollout.usualParallelMax, inFourTurns))
     }
 
     /// How long the last of these shards may have to wait if all ask for a turn at once.

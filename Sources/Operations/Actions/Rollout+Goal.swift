@@ -48,7 +48,7 @@ extension Rollout {
         package var isForced = false
         /// False for a version that cannot run beside the former one.
         package var allowsStandbys = true
-        /// How many clusters may be under way at once, after the first. nil for half of them, up to `usualParallelMax`, and
+        /// How many clusters may be under way at once, after the first. nil for half of them, up to `usualParallel`, and
         /// for one without standbys.
         package var parallel: Int?
 

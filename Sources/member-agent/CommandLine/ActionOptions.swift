@@ -74,7 +74,7 @@ struct ParallelOption: ParsableArguments {
         help: .init(
             """
             How many clusters may be under way at once, after the first. \
-            [default: half of them, at most \(Rollout.usualParallelMax); 1 without standbys]
+            [default: half of them, at most \(Rollout.usualParallelMax) or what four identify turns allow; 1 without standbys]
             """, valueName: "n"))
     var parallel: Int?
 
