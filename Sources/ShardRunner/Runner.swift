@@ -62,6 +62,8 @@ package struct Runner: Sendable {
     package var mayStartEarly = false
     /// A cluster in back-off does not start before this.
     var notBefore = Instant.zero
+    /// Nor does a standby before this, unless it gets a shard meanwhile.
+    var standsByFrom = Instant.zero
     /// Whether its host can renew its leases, and so start the program again without a coordinator.
     var isKept = false
     private let settings: Settings
@@ -236,7 +238,9 @@ package struct Runner: Sendable {
                 return shards.held.filter { !$0.isSurplus }.isLost || mustEnd ? giveBack(.lost) : nil
             }
             if mustEnd { return giveBack(.lost) }
-            guard now >= notBefore else { return nil }
+            guard now >= notBefore, now >= standsByFrom || !shards.held.allSatisfy(\.grant.isStandby) else {
+                return nil
+            }
             if mayStartEarly || shards.standsBy {
                 return .running(ProgramRun(on: settled, of: &shards, settings, at: now, &outbox))
             }

@@ -262,6 +262,7 @@ struct HostClusters: Sendable {
             settings.runner, cluster: grants, expectsReports: expectsReports
         )
         if let record, !first.isStandby { runner.notBefore = record.notBefore }
+        if first.isStandby { runner.standsByFrom = standbyStart(of: shards, at: now) }
         let taken = finished.union(processes.filter(\.takesRoom).map(\.program.index))
         let index = ([record?.index ?? 0] + (0...taken.count)).first { !taken.contains($0) } ?? 0
         lastID += 1
@@ -272,6 +273,16 @@ struct HostClusters: Sendable {
         program.fleet = fleet
         processes.append(ClusterProcess(identity, shards: shards, program))
         hand(isWanted ? .tick : .end, to: processes.count - 1, at: now, &outbox)
+    }
+
+    /// Standbys that share a bucket identify one after the other anyway. Loading all at once would only slow the running bots.
+    private func standbyStart(of shards: [Int], at now: Instant) -> Instant {
+        guard let facts, facts.shards != nil else { return now }
+        let buckets = Set(shards.map { $0 % facts.buckets })
+        return processes.filter {
+            $0.takesRoom && $0.shards.contains { buckets.contains($0 % facts.buckets) }
+        }
+        .reduce(now) { max($0, $1.program.runner.standsByFrom + .seconds(5)) }
     }
 
     private mutating func hand(

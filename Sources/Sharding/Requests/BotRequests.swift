@@ -33,6 +33,8 @@ struct BotRequests: Sendable {
     /// The pool whose questions were held back until the last answer.
     private var resumed: ApplicationID?
     private var lastKey: UInt64
+    /// No repetition is due before this. It is read after each input, so it is not searched for.
+    private var dueAt: Instant?
     private var voters: [NodeID] = []
     /// nil unless this node renews leases itself when no coordinator answers.
     private var confirmed: ConfirmedSessions?
@@ -102,6 +104,7 @@ struct BotRequests: Sendable {
             self[route: application].hasShortLeases = true
         }
         let parked = unpark(question, of: application)
+        dueAt = Instant.earlier(nextDeadline, now + Self.repetitionPeriod)
         lastKey += 1
         let key = lastKey
         requests[key] = Request(
@@ -292,13 +295,13 @@ struct BotRequests: Sendable {
             }
         }
         for application in routes.keys where !messages.isEmpty { routes[application]?.onRepetitions() }
+        dueAt = requests.values.reduce(now + Self.repetitionPeriod) {
+            min($0, ($1.askedAt.last ?? now) + period(of: $1))
+        }
         return (messages, replies)
     }
 
-    var nextDeadline: Instant? {
-        requests.values.lazy.compactMap { request in request.askedAt.last.map { $0 + period(of: request) } }
-            .min()
-    }
+    var nextDeadline: Instant? { requests.isEmpty ? nil : dueAt }
 
     /// When hundreds of bots start, repeating their connects would keep the voters from answering them.
     private func period(of request: Request) -> Instant.Span {

@@ -108,6 +108,11 @@ struct LargeRun {
         let shards = world.shards + world.shards / 128 * 16
         act("growth", on: shards, within: 1.5) { world in
             world.resize(to: shards, .live)
+            world.run(seconds: 4)
+            // The standbys of a host load one after the other.
+            guard
+                world.hosted.programs.count(where: { $1.isStandby }) <= world.hosts.count * world.buckets / 8
+            else { return false }
             world.run(seconds: 1_000) { $0.hosted.programs.allSatisfy { $1.count == shards } }
             return Self.answering(world) == shards
         }
