@@ -14,5 +14,5 @@ COPY package*.json ./
 RUN npm install --omit=dev --install-links /usr/share/rollcall/adapters/discord.js
 COPY . ./
 USER 10001
-ENTRYPOINT ["member-agent", "exec", "--processes=auto", "--restart=always", "--"]
+ENTRYPOINT ["member-agent", "exec", "--processes=auto", "--restart=always", "--rest-limit=50", "--"]
 CMD ["node", "bot.js"]

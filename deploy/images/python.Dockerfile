@@ -11,5 +11,5 @@ COPY requirements.txt ./
 RUN pip install --no-cache-dir --requirement requirements.txt /opt/rollcall-adapter
 COPY . ./
 USER 10001
-ENTRYPOINT ["member-agent", "exec", "--processes=auto", "--restart=always", "--"]
+ENTRYPOINT ["member-agent", "exec", "--processes=auto", "--restart=always", "--rest-limit=50", "--"]
 CMD ["python", "bot.py"]

@@ -142,8 +142,10 @@ enum PoolProblems {
             pool.spares > 0
             ? ""
             : " Under \(command: "member-agent exec"), add a host, or raise --processes, --max-processes or --shards."
+        let each = ShardPool.processes(of: pool.holders.filter(\.isOfCluster)).map(\.count).max() ?? 1
         let start: Phrase =
-            wait ?? "Start \(.count(unknown, "more process", "more processes")) of the bot.\(room)"
+            wait
+            ?? "Start \(.count((unknown + each - 1) / each, "more process", "more processes")) of the bot.\(room)"
         return [
             Problem(
                 .botDown, pool.name, .down, shards: offline, .list(what),

@@ -285,7 +285,10 @@ struct Standbys: Sendable {
                 drop(shard, hasFailed: true, &leases, at: now)
             }
         }
-        if failure != nil, wishes.isEmpty, !resize.isLive { (failure, pause) = (nil, (.zero, .zero)) }
+        // A failed deploy says nothing about the code that a resize starts.
+        if failure != nil, wishes.isEmpty, !resize.isLive || failure?.serial != 0 {
+            (failure, pause) = (nil, (.zero, .zero))
+        }
         open = needed(leases, resize, at: now).filter { table[$0] == nil }
         loads = [:]
         guard resize.isLive, !open.isEmpty else { return }

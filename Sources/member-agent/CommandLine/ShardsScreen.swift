@@ -150,11 +150,13 @@ struct ShardsScreen {
         func count(_ state: String) -> (Int, String) {
             (pool.shards.count { $0.connection?.state == state }, state)
         }
+        let coming = free(in: pool).count { $0 >= pool.resize?.formerShards ?? .max }
         let wrong: [(count: Int, word: String)] = [
             (pool.shards.count { $0.state == .lost }, "lost"), count("disconnected"), count("silent"),
             count("restarting"),
-            (free(in: pool).count, "free"),
+            (free(in: pool).count - coming, "free"),
             (pool.shards.count { $0.state == .grace }, "in grace"), count("starting"),
+            (coming, "not added yet"),
         ].filter { $0.0 > 0 }
         let all = Figures.plural(total, "shard", "shards")
         let state = count("connected").0 == total ? "connected" : "held"

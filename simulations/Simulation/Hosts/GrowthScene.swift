@@ -20,6 +20,8 @@ enum GrowthScene: CaseIterable {
     case straddlingBesideHang
     /// A holder crashes while the standbys hold events that it has handled.
     case newHolder
+    /// A deploy has just failed, and its code was taken back.
+    case afterFailedDeploy
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -27,7 +29,7 @@ enum GrowthScene: CaseIterable {
             switch scene {
             case .largeSteps: (32, 16)
             case .smallStep: (63, 16)
-            case .slowHolder, .turnBack, .crowded, .newHolder: (3, 1)
+            case .slowHolder, .turnBack, .crowded, .newHolder, .afterFailedDeploy: (3, 1)
             case .straddling, .straddlingBesideHang: (6, 4)
             }
         var world = ProductWorld(seed: seed, hosts: 3, shards: shards, buckets: 16)
@@ -67,6 +69,13 @@ enum GrowthScene: CaseIterable {
             }
             let dark = world.hosted.discord.darkSeconds(from: first, at: world.milliseconds)
             if dark.min() ?? 0 > 15 { return "all guilds have waited for the slow holder" }
+        case .afterFailedDeploy:
+            world.hosted.code.life = 500
+            guard !world.deploy() else { return "a broken version was deployed" }
+            world.hosted.code.life = nil
+            world.resize(to: 4, .live)
+            world.run(seconds: 25) { $0.runs(4) }
+            guard world.runs(4) else { return "the resize waits because of the deploy" }
         case .turnBack:
             world.hosted.code.hookSpan = 3_000
             world.hosted.ambush = (.restoring, { world, _ in world.resize(to: 3, .stepwise) })

@@ -1,6 +1,7 @@
 import GossipCore
 import Membership
 import ShardRunner
+import Sharding
 
 /// A large bot with 16 shards a process starts, goes through faults, is deployed, and grows by an uneven step. The seeds 1024
 /// and 4096 have so many shards, and all others 320. Odd seeds have short leases.
