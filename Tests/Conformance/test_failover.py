@@ -156,7 +156,7 @@ def test_the_first_identify_uses_the_turn_of_exec_and_the_second_waits(new_mesh,
 def test_a_cluster_is_given_back_if_its_exec_hangs_up_before_the_grant(new_mesh):
     node = new_mesh(**POOL).add()
     # A `HostMessage` with one claim: for one shard, at a host with room for one process.
-    claim = bytes([10, *[0] * 16, *[7] * 8, 1, 1, 0, 0, 0])
+    claim = bytes([10, *[0] * 16, *[7] * 8, 1, 1, 0, 0, 0, 0])
     body = bytes([1, 1, len(claim)]) + claim + bytes(4)
     head = f"POST /beat HTTP/1.1\r\nAuthorization: {shards.SECRET}\r\nContent-Type: application/vnd.rollcall.host\r\n"
 
