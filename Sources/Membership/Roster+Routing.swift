@@ -96,6 +96,10 @@ extension Roster {
             clusters.take(message, of: application, in: node.own.incarnation, at: moment, into: &effects)
             failures.record(message.failures, as: node.own.id, at: moment.wall, into: &effects)
             for failure in message.failures { outputs.keep(failure, at: moment) }
+            // Only until the host has the size. If all hosts kept following, the cost would be hosts times shards.
+            if message.looks {
+                poolBoard.follow(until: now + .seconds(2), shards, otherVoters, at: now, into: &effects)
+            }
             if !message.turnsBegun.isEmpty {
                 withShards(.turnsBegun(application, message.turnsBegun), at: now)
             }

@@ -283,10 +283,11 @@ struct HostTests {
     @Test("A large bot starts near Discord's limit, and its traffic stays small", arguments: [2, 3])
     func large(seed: UInt64) { #expect(ProductStory.large.perform(seed: seed).violation == nil) }
 
-    @Test("Every node knows the room of each of 20 hosts")
+    @Test("Of 20 hosts, only the voters keep a pool's table, and a look at any shows the room of all")
     func manyHosts() {
         var world = ProductWorld(nodes: 20, shards: 2)
         world.start(0..<20, apart: 0)
+        #expect(world.hosts.indices.count { world.mesh.picture($0)?.pools.first?.source != .stale } == 5)
         for host in world.hosts.indices { world.mesh.request(at: host) { .look($0, nil) } }
         world.run(seconds: 3)
         for host in world.hosts.indices {

@@ -23,7 +23,7 @@ package struct HostMessage: Hashable, Sendable {
 
     /// Whether it says more than its requests.
     package var hasNews: Bool {
-        !clusters.isEmpty || !startedAs.isEmpty || !failures.isEmpty || !turnsBegun.isEmpty
+        looks || !clusters.isEmpty || !startedAs.isEmpty || !failures.isEmpty || !turnsBegun.isEmpty
     }
 
     package init() {}

@@ -277,10 +277,10 @@ struct HostClusters: Sendable {
 
     /// Standbys that share a bucket identify one after the other anyway. Loading all at once would only slow the running bots.
     private func standbyStart(of shards: [Int], at now: Instant) -> Instant {
-        guard let facts, facts.shards != nil else { return now }
-        let buckets = Set(shards.map { $0 % facts.buckets })
+        guard let count = share.buckets else { return now }
+        let buckets = Set(shards.map { $0 % count })
         return processes.filter {
-            $0.takesRoom && $0.shards.contains { buckets.contains($0 % facts.buckets) }
+            $0.takesRoom && $0.shards.contains { buckets.contains($0 % count) }
         }
         .reduce(now) { max($0, $1.program.runner.standsByFrom + .seconds(5)) }
     }

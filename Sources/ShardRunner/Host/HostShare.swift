@@ -25,6 +25,8 @@ package struct HostShare: Sendable {
     private let shardsEach: Int
     /// The size of the pool; nil until it is known.
     private var shards: Int?
+    /// Discord's `max_concurrency`, likewise.
+    private(set) var buckets: Int?
     /// The living nodes that are not drained.
     private var nodes = 1
     /// When the pool first gave this host a cluster, or said that it has none.
@@ -49,7 +51,7 @@ package struct HostShare: Sendable {
 
     mutating func take(_ facts: HostFacts) {
         nodes = max(facts.nodes, 1)
-        if facts.shards != nil { (shards, doubtsSize) = (facts.shards, false) }
+        if facts.shards != nil { (shards, buckets, doubtsSize) = (facts.shards, facts.buckets, false) }
     }
 
     mutating func take(_ answer: NodeAnswer, at now: Instant) {

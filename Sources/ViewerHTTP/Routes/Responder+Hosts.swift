@@ -9,7 +9,7 @@ extension Responder {
         guard let message = HostMessage(encoded: Array(body.readableBytesView)) else {
             return .now(.detail("the body is no message of a host", .badRequest))
         }
-        if message.looks { _ = service.look(at: nil) }
+
         // A new cluster could take a number that is about to be imported. The host reports again in 5 s.
         var news = message
         if service.isImporting { (news.clusters, news.startedAs) = ([], "") }

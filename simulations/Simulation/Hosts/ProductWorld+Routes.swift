@@ -65,7 +65,7 @@ extension ProductWorld {
                 report.gateway = .starting
                 message.requests[index] = .beat(session, report)
             }
-            if message.looks { mesh.request(at: host) { .look($0, nil) } }
+
             if message.hasNews {
                 mesh.input(.host(Self.application, message), to: host)
             }
