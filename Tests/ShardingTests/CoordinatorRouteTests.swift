@@ -12,6 +12,15 @@ struct CoordinatorRouteTests {
         (0..<6).map { route.target(repetition: $0, turn: route.turn, voters, at: .zero + .seconds(second)) }
     }
 
+    @Test("A node that happens to ask the coordinator first can confirm its permits there")
+    func luckyGuess() {
+        var route = CoordinatorRoute(turn: 0)
+        route.onAnswer(from: voters[2], isFirstTry: true, voters, at: .zero)
+        #expect(route.presumedCoordinator == voters[2])
+        route.know(voters[1])
+        #expect(route.presumedCoordinator == voters[1])
+    }
+
     @Test(
         "Two requests try all voters, and the one that answered goes first", arguments: 1..<5,
         0..<4 as Range<UInt64>)

@@ -73,7 +73,7 @@ struct BotRequests: Sendable {
         self[route: application].know(coordinator)
     }
 
-    func coordinator(of application: ApplicationID) -> NodeID? { routes[application]?.coordinator }
+    func coordinator(of application: ApplicationID) -> NodeID? { routes[application]?.presumedCoordinator }
 
     private subscript(route application: ApplicationID) -> CoordinatorRoute {
         get { routes[application] ?? CoordinatorRoute(turn: own.low) }

@@ -39,6 +39,9 @@ struct CoordinatorRoute: Sendable {
         return true
     }
 
+    /// A voter that passes a question on names the coordinator. So one that has answered without that is the coordinator.
+    var presumedCoordinator: NodeID? { coordinator ?? detour?.voter }
+
     mutating func know(_ node: NodeID) {
         if node != coordinator { (coordinator, detour) = (node, nil) }
     }

@@ -4,16 +4,19 @@ import ShardRunner
 import Sharding
 
 /// A large bot with 16 shards a process starts, goes through faults, is deployed, and grows by an uneven step. The seeds 1024
-/// and 4096 have so many shards, and all others 320. Odd seeds have short leases.
+/// and 4096 have so many shards, and all others 320. Seed 64 has as many hosts as 4096, for comparison. Odd seeds have short leases.
 struct LargeRun {
     /// Datagrams a second for each host, over any ten seconds. That covers a new coordinator, which reads all slots once.
     private static let trafficMax = 75
+    /// Among many hosts, the news of their deaths and returns keeps gossip at its full rate for all that time.
+    private static let fullGossip = 80
 
     private var world: ProductWorld
     private var peak = 0
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
-        let (shards, hosts, buckets) = [1_024: (1_024, 8, 16), 4_096: (4_096, 64, 64)][seed] ?? (320, 4, 16)
+        let (shards, hosts, buckets) =
+            [64: (320, 64, 16), 1_024: (1_024, 8, 16), 4_096: (4_096, 64, 64)][seed] ?? (320, 4, 16)
         var world = ProductWorld(
             seed: seed, hosts: hosts, shards: shards, buckets: buckets, identifies: shards * 5)
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 16) }
@@ -58,7 +61,8 @@ struct LargeRun {
         world.heal()
         watch(seconds: 20)
         world.facts.count("datagrams a second, around a cut", peak)
-        expect(peak <= Self.trafficMax * world.hosts.count, "a cut causes \(peak) datagrams a second")
+        let most = Self.trafficMax + (world.hosts.count > 8 ? Self.fullGossip : 0)
+        expect(peak <= most * world.hosts.count, "a cut causes \(peak) datagrams a second")
         waitForAll(within: 0, "the return from a cut")
         expectStarts(of: world.shards)
     }
