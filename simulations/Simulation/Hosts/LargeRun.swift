@@ -118,7 +118,9 @@ struct LargeRun {
             guard
                 world.hosted.programs.count(where: { $1.isStandby }) <= world.hosts.count * world.buckets / 8
             else { return false }
-            world.run(seconds: 1_000) { $0.hosted.programs.allSatisfy { $1.count == shards } }
+            world.run(seconds: 1_000) {
+                $0.hosted.programs.allSatisfy { $1.count == shards && !$1.isStandby }
+            }
             return Self.answering(world) == shards
         }
     }
