@@ -37,8 +37,9 @@ struct JointSwitch: Sendable {
 
     init(_ counts: ShardCounts) { self.counts = counts }
 
-    /// The period of beats during an attempt. Up to 2,000 shards, that makes at most 4,000 beats a second.
-    var paceMilliseconds: Int { min(max(counts.current / 2, 100), 1_000) }
+    /// The period of beats during an attempt. Up to 1,200 shards, that makes at most 4,000 beats a second. Events wait for
+    /// about four beats, and an interaction has 3 s.
+    var paceMilliseconds: Int { min(max(counts.current / 2, 100), 600) }
     /// For one stage: 13 s to catch up and for the hooks, and time to pass on the keys. Standbys hold events for a minute.
     private var stageSpan: Instant.Span { .seconds(min(15 + counts.current / 50, 50)) }
 
