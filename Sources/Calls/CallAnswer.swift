@@ -13,19 +13,30 @@ package struct CallAnswer: Hashable, Sendable {
 
     /// As HTTP says it.
     package let status: Int
-    /// The members of a JSON object.
-    private let members: [UInt8]
+    /// In JSON.
+    private let object: [UInt8]
 
-    package var document: [UInt8] { Array("{".utf8) + members + "}\n".utf8 }
+    package var document: [UInt8] { object + "\n".utf8 }
 
-    func line(id: UInt64) -> [UInt8] { Array(#"{"type":"answer","id":\#(id),"#.utf8) + members + "}\n".utf8 }
+    func line(id: UInt64) -> [UInt8] {
+        JSONWriter.line("answer") { json in
+            json.field("id", id)
+            json.members(of: object)
+        }
+    }
 
-    private init(status: Int, members: [UInt8]) { (self.status, self.members) = (status, members) }
+    private init(status: Int, isComplete: Bool, _ members: (inout JSONWriter) -> Void = { _ in }) {
+        self.status = status
+        object = JSONWriter.document { json in
+            json.field("complete", isComplete)
+            members(&json)
+        }
+    }
 
-    static let done = CallAnswer(status: 200, members: Array(#""complete":true"#.utf8))
+    static let done = CallAnswer(status: 200, isComplete: true)
 
     init(refusing fault: Fault) {
-        status =
+        let status =
             switch fault.code {
             case .tooLarge: 413
             case .noSuchShard: 404
@@ -33,27 +44,22 @@ package struct CallAnswer: Hashable, Sendable {
             case .unreachable: 503
             default: 400
             }
-        members = Array(#""complete":false,\#(Self.members(fault))"#.utf8)
+        self.init(status: status, isComplete: false) { $0.fields(of: fault) }
     }
 
     init(_ entries: [Entry], missing: [Int], shards: Int) {
-        var (results, isComplete) = ([UInt8](), missing.isEmpty && !entries.isEmpty)
-        for entry in entries.sorted(by: { $0.shards.lexicographicallyPrecedes($1.shards) }) {
-            if !results.isEmpty { results += ",".utf8 }
-            let (process, node) = (entry.process.map(JSONText.quoted) ?? "null", JSONText.quoted(entry.node))
-            results += #"{"process":\#(process),"node":\#(node),"shards":\#(Self.list(entry.shards)),"#.utf8
-            switch entry.result {
-            case .success(let value): results += Array(#""value":"#.utf8) + value
-            case .failure(let fault):
-                results += Self.members(fault).utf8
-                isComplete = false
+        let isComplete =
+            missing.isEmpty && !entries.isEmpty && entries.allSatisfy { (try? $0.result.get()) != nil }
+        self.init(status: isComplete ? 200 : 502, isComplete: isComplete) { json in
+            json.field("shard_count", shards)
+            json.field("missing", numbers: missing)
+            json.key("results")
+            json.array { json in
+                for entry in entries.sorted(by: { $0.shards.lexicographicallyPrecedes($1.shards) }) {
+                    json.object { $0.fields(of: entry) }
+                }
             }
-            results += "}".utf8
         }
-        status = isComplete ? 200 : 502
-        let head =
-            #""complete":\#(isComplete),"shard_count":\#(shards),"missing":\#(Self.list(missing)),"results":["#
-        members = Array(head.utf8) + results + "]".utf8
     }
 
     /// The totals of a pool. The coordinator counts the guilds, so that every node says the same.
@@ -68,19 +74,28 @@ package struct CallAnswer: Hashable, Sendable {
             ?? running.reduce(0) { $0 + min($1.report.guilds ?? 0, UInt64(UInt32.max)) }
         let isComplete =
             pool.health.guilds?.isComplete == true && pool.source != .stale && running.count == shards
-        self.init(
-            status: 200,
-            members: Array(
-                #""complete":\#(isComplete),"guilds":\#(guilds),"shards":\#(shards),"running_shards":\#(running.count)"#
-                    .utf8))
+        self.init(status: 200, isComplete: isComplete) { json in
+            json.field("guilds", guilds)
+            json.field("shards", shards)
+            json.field("running_shards", running.count)
+        }
+    }
+}
+
+extension JSONWriter {
+    fileprivate mutating func fields(of entry: CallAnswer.Entry) {
+        field("process", entry.process)
+        field("node", entry.node)
+        field("shards", numbers: entry.shards)
+        switch entry.result {
+        case .success(let value): field("value", json: value)
+        case .failure(let fault): fields(of: fault)
+        }
     }
 
-    private static func members(_ fault: Fault) -> String {
-        let name = fault.name.isEmpty ? "" : #","name":\#(JSONText.quoted(fault.name))"#
-        return #""error":"\#(fault.code.rawValue)","message":\#(JSONText.quoted(fault.message))\#(name)"#
-    }
-
-    private static func list(_ numbers: [Int]) -> String {
-        "[\(numbers.map(String.init).joined(separator: ","))]"
+    fileprivate mutating func fields(of fault: Fault) {
+        field("error", fault.code.rawValue)
+        field("message", fault.message)
+        if !fault.name.isEmpty { field("name", fault.name) }
     }
 }

@@ -104,8 +104,11 @@ extension Call {
 
     /// The line that tells a process to run it.
     func line(id: UInt64) -> [UInt8] {
-        Array(#"{"type":"call","id":\#(id),"name":\#(JSONText.quoted(name)),"args":"#.utf8) + arguments
-            + "}\n".utf8
+        JSONWriter.line("call") { json in
+            json.field("id", id)
+            json.field("name", name)
+            json.field("args", json: arguments)
+        }
     }
 }
 

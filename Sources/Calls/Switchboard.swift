@@ -90,7 +90,7 @@ package struct Switchboard: Sendable {
             guard processes.count < CallLimits.processesMax else { return [.close(.process(process))] }
             processes.add(process, of: application)
             cutters[process] = LineCutter()
-            write(Array("{\"type\":\"welcome\",\"restart\":true}\n".utf8), to: .process(process))
+            write(JSONWriter.line("welcome") { $0.field("restart", true) }, to: .process(process))
         case .received(.process(let process), let bytes): read(bytes, from: process)
         case .received(let connection, let bytes):
             if case .dialled(let node) = connection { peers.onMessage(from: node) }
@@ -150,7 +150,7 @@ package struct Switchboard: Sendable {
     }
 
     private mutating func complain(_ message: String, to process: UInt64) {
-        write(Array("{\"type\":\"error\",\"message\":\"\(message)\"}\n".utf8), to: .process(process))
+        write(JSONWriter.line("error") { $0.field("message", message) }, to: .process(process))
     }
 
     private mutating func admit(

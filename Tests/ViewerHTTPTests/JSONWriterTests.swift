@@ -1,4 +1,5 @@
 import GossipCore
+import Membership
 import Testing
 
 @testable import ViewerHTTP
@@ -9,6 +10,20 @@ struct JSONWriterTests {
         var json = JSONWriter()
         write(&json)
         return String(decoding: json.bytes, as: UTF8.self)
+    }
+
+    @Test("A line of the channel stays one line, whatever its text and its copied members")
+    func line() {
+        let inner = JSONWriter.document { $0.field("shards", numbers: [1, 2]) }
+        let line = JSONWriter.line("refused") { json in
+            json.field("message", "a \"b\"\n")
+            json.members(of: JSONWriter.document { _ in })
+            json.members(of: inner)
+            json.field("args", json: Array("null".utf8))
+        }
+        #expect(
+            String(decoding: line, as: UTF8.self)
+                == #"{"type":"refused","message":"a \"b\"\n","shards":[1,2],"args":null}"# + "\n")
     }
 
     @Test("There are commas only between values")

@@ -1,5 +1,6 @@
 import GossipCore
 import GossipRuntime
+import Membership
 import Sharding
 
 #if canImport(Glibc)
@@ -102,26 +103,49 @@ package final class ChannelSocket {
         switch news {
         case .turn(let shard):
             let end = Clocks.wall().milliseconds + Self.turnMilliseconds
-            tell(#""type":"turn","shard":\#(shard),"until":\#(end)"#, to: index)
-        case .leader(let isLeader): tell(#""type":"leader","is_leader":\#(isLeader)"#, to: index)
-        case .restShare(let share): tell(#""type":"rest","share":\#(share)"#, to: index)
+            tell("turn", to: index) { json in
+                json.field("shard", shard)
+                json.field("until", end)
+            }
+        case .leader(let isLeader): tell("leader", to: index) { $0.field("is_leader", isLeader) }
+        case .restShare(let share): tell("rest", to: index) { $0.field("share", share) }
         case .lease(let end):
             let left = max((end - Clocks.monotonic()).nanoseconds / 1_000_000, 0)
             let until = Clocks.wall().milliseconds + UInt64(left)
-            tell(#""type":"lease","until":\#(until),"milliseconds":\#(left)"#, to: index)
+            tell("lease", to: index) { json in
+                json.field("until", until)
+                json.field("milliseconds", left)
+            }
         case .begin(let shard, let time):
-            tell(#""type":"begin","shard":\#(shard),"from":\#(time)"#, to: index)
+            tell("begin", to: index) { json in
+                json.field("shard", shard)
+                json.field("from", time)
+            }
         case .close(let shards, let limit):
-            tell(#""type":"close","shards":\#(shards),"limit":\#(limit)"#, to: index)
+            tell("close", to: index) { json in
+                json.field("shards", shards)
+                json.field("limit", limit)
+            }
         case .restore(let shard, let shards, let parts):
-            let list = parts.map {
-                #"{"shard":\#($0.shard),"from":\#($0.from),"keys":\#($0.keys),"is_partial":\#($0.isPartial)}"#
-            }.joined(separator: ",")
-            tell(#""type":"restore","shard":\#(shard),"shards":\#(shards),"parts":[\#(list)]"#, to: index)
-        case .forget(let shard): tell(#""type":"forget","shard":\#(shard)"#, to: index)
-        case .reopen: tell(#""type":"reopen""#, to: index)
-        case .finish: tell(#""type":"finish""#, to: index)
-        case .switchOver: tell(#""type":"switch""#, to: index)
+            tell("restore", to: index) { json in
+                json.field("shard", shard)
+                json.field("shards", shards)
+                json.key("parts")
+                json.array { json in
+                    for part in parts {
+                        json.object { json in
+                            json.field("shard", part.shard)
+                            json.field("from", part.from)
+                            json.field("keys", numbers: part.keys)
+                            json.field("is_partial", part.isPartial)
+                        }
+                    }
+                }
+            }
+        case .forget(let shard): tell("forget", to: index) { $0.field("shard", shard) }
+        case .reopen: tell("reopen", to: index)
+        case .finish: tell("finish", to: index)
+        case .switchOver: tell("switch", to: index)
         }
         flush(&connections[index])
     }
@@ -137,26 +161,28 @@ package final class ChannelSocket {
                 return nil
             }
             connections[index].isOwner = true
-            tell(#""type":"welcome""#, to: index)
+            tell("welcome", to: index)
             return .hello(hasGate: hasGate, hasSteps: hasSteps)
         case .message(let message) where connections[index].isOwner: return message
         case .message(.calls): (connections[index].isClosed, connections[index].isForCalls) = (true, true)
         case .message: refuse(index, "The first message must be hello.")
         case .invalid:
-            tell(#""type":"error","message":"A line was no valid message, and was ignored.""#, to: index)
+            tell("error", to: index) { $0.field("message", "A line was no valid message, and was ignored.") }
         case .tooLong:
-            tell(#""type":"error","message":"A line was over 64 KiB, and was ignored.""#, to: index)
+            tell("error", to: index) { $0.field("message", "A line was over 64 KiB, and was ignored.") }
         }
         return nil
     }
 
     private func refuse(_ index: Int, _ reason: String) {
-        tell(#""type":"refused","message":"\#(reason)""#, to: index)
+        tell("refused", to: index) { $0.field("message", reason) }
         flush(&connections[index])
         connections[index].isClosed = true
     }
 
-    private func tell(_ fields: String, to index: Int) { connections[index].unsent += "{\(fields)}\n".utf8 }
+    private func tell(_ type: String, to index: Int, _ members: (inout JSONWriter) -> Void = { _ in }) {
+        connections[index].unsent += JSONWriter.line(type, members)
+    }
 
     private func read(_ connection: inout Connection) -> [ChannelReader.Item] {
         guard connection.reader.wantsBytes else { return connection.reader.take([]) }

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import GossipCore
+import Membership
 import Sharding
 
 /// The figures of one run of a program, for its beats and for the view.
@@ -37,9 +38,12 @@ struct ProgramMetrics: Sendable {
         let share =
             max(usage.processorSeconds - measured.processorSeconds, 0) / max((now - measured.at).seconds, 1)
         measured = (now, usage.processorSeconds)
-        extra = Array(
-            #"{"memory_mib":\#(usage.residentBytes >> 20),"cpu_percent":\#(Int(share * 100)),"cpu_seconds":\#(Int(usage.processorSeconds)),"restarts":\#(restarts)}"#
-                .utf8)
+        extra = JSONWriter.document { [restarts] json in
+            json.field("memory_mib", usage.residentBytes >> 20)
+            json.field("cpu_percent", Int(share * 100))
+            json.field("cpu_seconds", Int(usage.processorSeconds))
+            json.field("restarts", restarts)
+        }
     }
 
     func fill(_ report: inout SessionReport, of session: String) {

@@ -1,4 +1,5 @@
 import GossipCore
+import Membership
 
 /// The accepted tokens for some routes; several during a rotation. Without any, the routes are open.
 struct Tokens: Sendable {

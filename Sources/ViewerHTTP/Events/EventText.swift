@@ -1,3 +1,5 @@
+import Membership
+
 /// Writes server-sent events (WHATWG HTML, section 9.2). The data is always one line, because JSON escapes line ends.
 struct EventText {
     private(set) var bytes: [UInt8] = []

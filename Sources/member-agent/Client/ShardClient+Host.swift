@@ -72,7 +72,8 @@ extension ShardClient: NodeLink {
         else { return .replies(replies, nil) }
         // Without a snapshot, nothing is registered.
         let facts = await place(
-            Array(#"{"identity":"exec"}"#.utf8), query: exchange.message.looks ? "look=yes" : "")
+            JSONWriter.document { $0.field("identity", "exec") },
+            query: exchange.message.looks ? "look=yes" : "")
         return .replies(
             replies,
             NodeNews(

@@ -149,25 +149,30 @@ struct ShardClient: Sendable {
     )
         async throws(ShardRefusal) -> (NodeAnswer, lifelines: [String])
     {
-        var fields =
+        let body = JSONWriter.document { json in
+            json.field("session_id", session)
             switch health {
-            case nil: ""
-            case .starting: #","gateway_state":"starting""#
-            case .connected: #","gateway_state":"connected""#
-            case .disconnected(nil): #","gateway_state":"disconnected""#
-            case .disconnected(let code?): #","gateway_state":"disconnected","close_code":\#(code)"#
-            case .hung(let seconds): #","gateway_state":"hung","hung_seconds":\#(seconds)"#
+            case nil: break
+            case .starting: json.field("gateway_state", "starting")
+            case .connected: json.field("gateway_state", "connected")
+            case .disconnected(let code):
+                json.field("gateway_state", "disconnected")
+                if let code { json.field("close_code", code) }
+            case .hung(let seconds):
+                json.field("gateway_state", "hung")
+                json.field("hung_seconds", seconds)
             }
-        if gate.hasGate { fields += #","has_gate":true"# }
-        if gate.loadingGuilds > 0 { fields += #","loading_guilds":\#(gate.loadingGuilds)"# }
-        if let standby = gate.standby { fields += #","standby_for":\#(standby.shards)"# }
-        if let guilds = figures.guilds { fields += #","guild_count":\#(guilds)"# }
-        if let latency = figures.latency { fields += #","latency":\#(Double(latency) / 1e6)"# }
-        if !figures.extra.isEmpty { fields += #","extra":"# + String(decoding: figures.extra, as: UTF8.self) }
-        if let rest = figures.rest {
-            fields += #","rest_limit":\#(rest.limit),"rest_demand":\#(rest.demand)"#
+            if gate.hasGate { json.field("has_gate", true) }
+            if gate.loadingGuilds > 0 { json.field("loading_guilds", gate.loadingGuilds) }
+            if let standby = gate.standby { json.field("standby_for", standby.shards) }
+            if let guilds = figures.guilds { json.field("guild_count", guilds) }
+            if let latency = figures.latency { json.field("latency", Double(latency) / 1e6) }
+            if !figures.extra.isEmpty { json.field("extra", json: figures.extra) }
+            if let rest = figures.rest {
+                json.field("rest_limit", rest.limit)
+                json.field("rest_demand", rest.demand)
+            }
         }
-        let body = Array("{\"session_id\":\(JSONText.quoted(session))\(fields)}".utf8)
         let request = HTTPRequest(
             method: .POST, path: "/beat", headers: gate.standby.map { terms(of: $0.place) } ?? [:], body: body
         )

@@ -50,12 +50,17 @@ struct CallCommand: AsyncParsableCommand {
         }
         let client = try Sidecar(http: http, shardSecretFile: shardSecretFile).client(
             RunSettings.Host.environment)
-        let target = [shard.map { #""shard":\#($0),"# }, guild.map { #""guild":\#($0),"# }].compactMap(\.self)
-            .joined()
-        let head = #"{"name":\#(JSONText.quoted(name)),"timeout":\#(timeout),\#(target)"args":"#
+        let arguments = try json()
+        let body = JSONWriter.document { json in
+            json.field("name", name)
+            json.field("timeout", timeout)
+            if let shard { json.field("shard", shard) }
+            if let guild { json.field("guild", guild) }
+            json.field("args", json: arguments)
+        }
         let request = HTTPRequest(
             method: .POST, path: "/call", headers: ["Authorization": secret(of: client)],
-            body: Array(head.utf8) + (try json()) + "}".utf8)
+            body: body)
         // No other node is tried, because the call may have run.
         let node = client.nodes[0]
         let answer = try await node.send(request, within: .milliseconds(Int64(timeout * 1_000) + 5_000))

@@ -38,9 +38,13 @@ struct LineLogHandler: LogHandler {
                 ("time", time), ("level", event.level.rawValue), ("message", event.message.description),
             ]
             fields += pairs
-            write(
-                "{" + fields.map { JSONText.quoted($0) + ":" + JSONText.quoted($1) }.joined(separator: ",")
-                    + "}")
+            let line = JSONWriter.document { json in
+                for (name, value) in fields {
+                    json.key(text: name)
+                    json.string(value)
+                }
+            }
+            write(String(decoding: line, as: UTF8.self))
         }
     }
 

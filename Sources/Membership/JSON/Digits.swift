@@ -1,6 +1,7 @@
 /// Appends numbers as ASCII text, without creating a `String`.
 extension [UInt8] {
-    mutating func appendDecimal<Number: FixedWidthInteger>(_ value: Number) {
+    @inlinable
+    package mutating func appendDecimal<Number: FixedWidthInteger>(_ value: Number) {
         var magnitude = UInt64(value.magnitude)
         if value < 0 { append(UInt8(ascii: "-")) }
         if magnitude < 10 {
@@ -16,7 +17,7 @@ extension [UInt8] {
     }
 
     /// At least `width` digits, filled with zeros.
-    mutating func appendDecimal(_ value: Int, width: Int) {
+    package mutating func appendDecimal(_ value: Int, width: Int) {
         var power = 1
         for _ in 1..<Swift.max(width, 1) { power *= 10 }
         while power > 1, value < power {
@@ -27,7 +28,7 @@ extension [UInt8] {
     }
 
     /// Two lowercase digits.
-    mutating func appendHexadecimal(_ byte: UInt8) {
+    package mutating func appendHexadecimal(_ byte: UInt8) {
         for digit in [byte >> 4, byte & 15] {
             append(digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10)
         }

@@ -1,27 +1,46 @@
 /// Writes a JSON document as UTF-8 without white space.
 ///
-/// `JSONEncoder` would take ten times as long, and a view of 5,000 clusters has over 3 MB.
-struct JSONWriter {
-    private(set) var bytes: [UInt8] = []
+/// `JSONEncoder` would take ten times as long, and a view of 5,000 clusters has over 3 MB. The generic parts are
+/// inlinable, so that other modules specialize them.
+@usableFromInline
+package struct JSONWriter {
+    @usableFromInline package internal(set) var bytes: [UInt8] = []
     /// Whether the current object or array already has a value.
-    private var needsComma = false
+    @usableFromInline var needsComma = false
 
-    init(capacity: Int = 512) { bytes.reserveCapacity(capacity) }
+    package init(capacity: Int = 512) { bytes.reserveCapacity(capacity) }
+
+    /// One object, whose members `members` writes.
+    package static func document(_ members: (inout JSONWriter) -> Void) -> [UInt8] {
+        var json = JSONWriter(capacity: 128)
+        json.object(members)
+        return json.bytes
+    }
+
+    /// A message of the channel: one object with its `type` first, and a newline.
+    package static func line(_ type: String, _ members: (inout JSONWriter) -> Void = { _ in }) -> [UInt8] {
+        var line = document { json in
+            json.field("type", type)
+            members(&json)
+        }
+        line.append(UInt8(ascii: "\n"))
+        return line
+    }
 
     // Containers.
 
-    @inline(__always)
-    mutating func object(_ members: (inout JSONWriter) -> Void) {
+    @inlinable @inline(__always)
+    package mutating func object(_ members: (inout JSONWriter) -> Void) {
         container(open: "{", close: "}", members)
     }
 
-    @inline(__always)
-    mutating func array(_ elements: (inout JSONWriter) -> Void) {
+    @inlinable @inline(__always)
+    package mutating func array(_ elements: (inout JSONWriter) -> Void) {
         container(open: "[", close: "]", elements)
     }
 
-    @inline(__always)
-    private mutating func container(
+    @inlinable @inline(__always)
+    mutating func container(
         open: Unicode.Scalar, close: Unicode.Scalar, _ content: (inout JSONWriter) -> Void
     ) {
         separate()
@@ -35,8 +54,8 @@ struct JSONWriter {
     // Members of an object.
 
     /// - Parameter name: must need no escaping.
-    @inline(__always)
-    mutating func key(_ name: StaticString) {
+    @inlinable @inline(__always)
+    package mutating func key(_ name: StaticString) {
         separate()
         bytes.append(UInt8(ascii: "\""))
         name.withUTF8Buffer { bytes.append(contentsOf: $0) }
@@ -46,52 +65,73 @@ struct JSONWriter {
     }
 
     /// A key that may need escaping.
-    mutating func key(text name: String) {
+    package mutating func key(text name: String) {
         string(name)
         bytes.append(UInt8(ascii: ":"))
         needsComma = false
     }
 
-    mutating func field(_ name: StaticString, _ value: String) {
+    package mutating func field(_ name: StaticString, _ value: String) {
         key(name)
         string(value)
     }
 
     /// A nil becomes `null`.
-    mutating func field(_ name: StaticString, _ value: String?) {
+    package mutating func field(_ name: StaticString, _ value: String?) {
         key(name)
         if let value { string(value) } else { null() }
     }
 
-    mutating func field(_ name: StaticString, _ value: Double) {
+    package mutating func field(_ name: StaticString, _ value: Double) {
         key(name)
         number(value)
     }
 
-    mutating func field(_ name: StaticString, _ value: Double?) {
+    package mutating func field(_ name: StaticString, _ value: Double?) {
         key(name)
         if let value { number(value) } else { null() }
     }
 
-    mutating func field(_ name: StaticString, _ value: some FixedWidthInteger) {
+    @inlinable
+    package mutating func field(_ name: StaticString, _ value: some FixedWidthInteger) {
         key(name)
         number(value)
     }
 
-    mutating func field(_ name: StaticString, _ value: Bool) {
+    package mutating func field(_ name: StaticString, _ value: Bool) {
         key(name)
         bool(value)
     }
 
+    @inlinable
+    package mutating func field(_ name: StaticString, numbers: [some FixedWidthInteger]) {
+        key(name)
+        array { json in for number in numbers { json.number(number) } }
+    }
+
+    /// - Parameter json: a complete JSON value.
+    package mutating func field(_ name: StaticString, json: [UInt8]) {
+        key(name)
+        value(json)
+    }
+
+    /// Copies the members of an object that `document` has written.
+    package mutating func members(of document: [UInt8]) {
+        guard document.count > 2 else { return }
+        separate()
+        needsComma = true
+        bytes += document.dropFirst().dropLast()
+    }
+
     // Values.
 
-    mutating func null() { raw("null") }
+    package mutating func null() { raw("null") }
 
-    mutating func bool(_ value: Bool) { raw(value ? "true" : "false") }
+    package mutating func bool(_ value: Bool) { raw(value ? "true" : "false") }
 
     /// The shortest text for the number, always with a point or an exponent, as Python prints a float. JSON has no
     /// infinity and no NaN: they become the largest finite number and zero.
-    mutating func number(_ value: Double) {
+    package mutating func number(_ value: Double) {
         separate()
         needsComma = true
         if value == 0 {
@@ -109,13 +149,14 @@ struct JSONWriter {
         }
     }
 
-    mutating func number(_ value: some FixedWidthInteger) {
+    @inlinable
+    package mutating func number(_ value: some FixedWidthInteger) {
         separate()
         needsComma = true
         decimal(value)
     }
 
-    mutating func string(_ value: String) {
+    package mutating func string(_ value: String) {
         separate()
         needsComma = true
         bytes.append(UInt8(ascii: "\""))
@@ -125,7 +166,7 @@ struct JSONWriter {
     }
 
     /// A string whose bytes need no escaping.
-    mutating func quoted(_ write: (inout [UInt8]) -> Void) {
+    package mutating func quoted(_ write: (inout [UInt8]) -> Void) {
         separate()
         needsComma = true
         bytes.append(UInt8(ascii: "\""))
@@ -134,7 +175,7 @@ struct JSONWriter {
     }
 
     /// - Parameter json: a complete JSON value.
-    mutating func value(_ json: [UInt8]) {
+    package mutating func value(_ json: [UInt8]) {
         separate()
         needsComma = true
         bytes.append(contentsOf: json)
@@ -142,8 +183,8 @@ struct JSONWriter {
 
     // Helpers.
 
-    @inline(__always)
-    private mutating func separate() {
+    @inlinable @inline(__always)
+    mutating func separate() {
         if needsComma { bytes.append(UInt8(ascii: ",")) }
     }
 
@@ -153,7 +194,8 @@ struct JSONWriter {
         text.withUTF8Buffer { bytes.append(contentsOf: $0) }
     }
 
-    private mutating func decimal<Number: FixedWidthInteger>(_ value: Number) {
+    @inlinable
+    mutating func decimal<Number: FixedWidthInteger>(_ value: Number) {
         bytes.appendDecimal(value)
     }
 

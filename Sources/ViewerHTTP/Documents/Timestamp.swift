@@ -1,3 +1,4 @@
+import Membership
 import GossipCore
 
 /// The calendar date and time of a wall-clock time, in UTC.
