@@ -1,6 +1,7 @@
 import GossipRuntime
 import Membership
 import NIOCore
+import NIOHTTP1
 import NIOPosix
 import Synchronization
 
@@ -26,16 +27,19 @@ final class CallRelay: Sendable {
     deinit { program.whenSuccess { $0.close(promise: nil) } }
 
     private static func connect(_ program: any Channel, to node: NodeClient, _ secret: Secret) {
-        let request =
-            "GET /calls HTTP/1.1\r\nHost: \(node.endpoint)\r\nAuthorization: \(secret.text)\r\n"
-            + "Connection: Upgrade\r\nUpgrade: rollcall-calls\r\n\r\n"
+        let request = HTTPRequestHead(
+            version: .http1_1, method: .GET, uri: "/calls",
+            headers: ["Host": "\(node.endpoint)", "Authorization": secret.text])
         ClientBootstrap(group: program.eventLoop).connectTimeout(.seconds(3))
             .channelOption(.socketOption(.so_keepalive), value: 1)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     let pipeline = channel.pipeline.syncOperations
                     try node.protection()?.protect(pipeline, to: node.endpoint.host)
-                    try pipeline.addHandler(UpgradeHandler(program: program, endpoint: "\(node.endpoint)"))
+                    let handler = UpgradeHandler(request, program: program, endpoint: "\(node.endpoint)")
+                    try pipeline.addHTTPClientHandlers(
+                        leftOverBytesStrategy: .forwardBytes, withClientUpgrade: ([handler], { _ in }))
+                    try pipeline.addHandler(handler)
                 }
             }
             .connect(host: node.endpoint.host, port: Int(node.endpoint.port))
@@ -44,70 +48,79 @@ final class CallRelay: Sendable {
                     return refuse(program, "No node answers at \(node.endpoint).", seconds: 1)
                 }
                 program.closeFuture.whenComplete { _ in channel.close(promise: nil) }
-                channel.writeAndFlush(ByteBuffer(string: request), promise: nil)
             }
     }
 
     /// - Parameter seconds: when the program should try again.
     fileprivate static func refuse(_ program: any Channel, _ message: String, seconds: Int) {
-        let line =
-            #"{"type":"refused","message":\#(JSONText.quoted(message)),"retry_after":\#(seconds)}"# + "\n"
-        program.writeAndFlush(ByteBuffer(string: line)).whenComplete { _ in program.close(promise: nil) }
+        let line = JSONWriter.line("refused") { json in
+            json.field("message", message)
+            json.field("retry_after", seconds)
+        }
+        program.writeAndFlush(ByteBuffer(bytes: line)).whenComplete { _ in program.close(promise: nil) }
     }
 }
 
-/// Reads the head of the node's answer, and then joins the two connections.
-private final class UpgradeHandler: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-    typealias InboundOut = ByteBuffer
+/// Asks the node for the upgrade. Then it joins the two connections, or tells the program why not.
+private final class UpgradeHandler: ChannelInboundHandler, RemovableChannelHandler,
+    NIOHTTPClientProtocolUpgrader
+{
+    typealias InboundIn = HTTPClientResponsePart
+    typealias OutboundOut = HTTPClientRequestPart
 
+    let supportedProtocol = "rollcall-calls"
+    let requiredUpgradeHeaders: [String] = []
+
+    private let request: HTTPRequestHead
     private let program: any Channel
     private let endpoint: String
-    /// nil once it is read.
-    private var head: [UInt8]? = []
+    /// nil once the node has answered.
+    private var timeout: Scheduled<Void>?
 
-    private static let headBytesMax = 16_384
-    private static let end = Array("\r\n\r\n".utf8)
-
-    init(program: any Channel, endpoint: String) { (self.program, self.endpoint) = (program, endpoint) }
-
-    func channelActive(context: ChannelHandlerContext) {
-        context.eventLoop.assumeIsolated().scheduleTask(in: .seconds(5)) {
-            if self.head != nil { context.close(promise: nil) }
-        }
+    init(_ request: HTTPRequestHead, program: any Channel, endpoint: String) {
+        (self.request, self.program, self.endpoint) = (request, program, endpoint)
     }
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard let bytes = head.map({ $0 + unwrapInboundIn(data).readableBytesView }) else {
-            return context.fireChannelRead(data)
+    func channelActive(context: ChannelHandlerContext) {
+        timeout = context.eventLoop.scheduleTask(in: .seconds(5)) { [node = context.channel] in
+            node.close(promise: nil)
         }
-        guard let end = bytes.indices.first(where: { bytes[$0...].starts(with: Self.end) }) else {
-            head = bytes
-            if bytes.count > Self.headBytesMax { context.close(promise: nil) }
-            return
-        }
-        head = nil
-        let status = String(decoding: bytes.dropFirst("HTTP/1.1 ".count).prefix(3), as: UTF8.self)
-        guard status == "101" else {
-            let remedy = status == "403" ? "It refuses the secret." : "Calls need a node of 0.5.0 or later."
-            // An older node counts each try as a wrong token.
-            let seconds = status.hasPrefix("5") ? 1 : 30
-            return CallRelay.refuse(
-                program, "The node at \(endpoint) answered \(status). \(remedy)", seconds: seconds)
-        }
+        context.write(wrapOutboundOut(.head(request)), promise: nil)
+        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
+    }
+
+    func addCustom(upgradeRequestHeaders: inout HTTPHeaders) {}
+
+    func shouldAllowUpgrade(upgradeResponse: HTTPResponseHead) -> Bool { true }
+
+    func upgrade(context: ChannelHandlerContext, upgradeResponse: HTTPResponseHead) -> EventLoopFuture<Void> {
         do {
             try context.pipeline.syncOperations.addHandler(Copier(to: program))
             try program.pipeline.syncOperations.addHandler(Copier(to: context.channel))
-            try program.syncOptions?.setOption(.autoRead, value: true)
+            timeout.take()?.cancel()
+            // NIO's upgrade handler refuses writes until it has left the pipeline.
+            context.eventLoop.execute { [program] in
+                try? program.syncOptions?.setOption(.autoRead, value: true)
+            }
         } catch { context.close(promise: nil) }
-        context.fireChannelRead(wrapInboundOut(ByteBuffer(bytes: bytes[(end + Self.end.count)...])))
+        return context.pipeline.syncOperations.removeHandler(self)
     }
 
-    func channelInactive(context: ChannelHandlerContext) {
-        if head.take() != nil {
-            CallRelay.refuse(program, "The node at \(endpoint) gave no answer.", seconds: 1)
-        }
-        context.fireChannelInactive()
+    /// Only a refusal gets here.
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        guard timeout != nil, case .head(let head) = unwrapInboundIn(data) else { return }
+        let remedy =
+            head.status == .forbidden ? "It refuses the secret." : "Calls need a node of 0.5.0 or later."
+        // An older node counts each try as a wrong token.
+        refuse("answered \(head.status.code). \(remedy)", seconds: head.status.code >= 500 ? 1 : 30)
+    }
+
+    func channelInactive(context: ChannelHandlerContext) { refuse("gave no answer.", seconds: 1) }
+
+    private func refuse(_ reason: String, seconds: Int) {
+        guard let timeout = timeout.take() else { return }
+        timeout.cancel()
+        CallRelay.refuse(program, "The node at \(endpoint) \(reason)", seconds: seconds)
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
