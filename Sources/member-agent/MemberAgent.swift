@@ -1,4 +1,6 @@
+import AgentSettings
 import ArgumentParser
+import Console
 import GossipRuntime
 import NIOCore
 import ShardRunner
@@ -15,7 +17,6 @@ import ShardRunner
 /// 2 (wrong usage or configuration).
 @main
 struct MemberAgent: ParsableCommand {
-    static let version = "0.6.0"
     /// For event loops and signals, whose libraries end the process if they get no file.
     private static let filesMin = 40
 
@@ -31,7 +32,7 @@ struct MemberAgent: ParsableCommand {
 
             Exit codes: 0 done, 1 failed, 2 wrong usage or configuration.
             """,
-        version: version,
+        version: Release.version,
         groupedSubcommands: [
             CommandGroup(
                 name: "Daily",

@@ -1,8 +1,9 @@
 import GossipCore
 import Testing
 
-@testable import member_agent
+@testable import AgentSettings
 @testable import GossipRuntime
+@testable import member_agent
 
 @Suite("The address that a node advertises")
 struct AddressChoiceTests {

@@ -5,8 +5,10 @@ import NIOPosix
 import Testing
 import ViewerHTTP
 
-@testable import member_agent
+@testable import AgentExec
+@testable import AgentSettings
 @testable import GossipRuntime
+@testable import member_agent
 
 @Suite("A node", .serialized)
 struct AgentTests {

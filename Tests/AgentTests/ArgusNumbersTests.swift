@@ -1,8 +1,9 @@
 import Testing
 
-@testable import member_agent
 @testable import GossipRuntime
+@testable import Integrations
 @testable import Membership
+@testable import member_agent
 
 @Suite("Numbers of an Argus control plane")
 struct ArgusNumbersTests {

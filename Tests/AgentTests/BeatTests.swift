@@ -4,6 +4,7 @@ import NIOCore
 import Testing
 import ViewerHTTP
 
+@testable import AgentSettings
 @testable import member_agent
 
 @Suite("Heartbeats that are answered at once", .serialized)

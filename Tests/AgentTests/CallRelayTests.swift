@@ -4,6 +4,9 @@ import NIOCore
 import NIOPosix
 import Testing
 
+@testable import AgentClient
+@testable import AgentExec
+@testable import AgentSettings
 @testable import member_agent
 
 @Suite("The relay for calls", .timeLimit(.minutes(1)))

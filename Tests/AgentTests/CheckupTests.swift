@@ -3,6 +3,9 @@ import Membership
 import NIOHTTP1
 import Testing
 
+@testable import AgentClient
+@testable import AgentSettings
+@testable import Console
 @testable import member_agent
 
 @Suite("The doctor")
@@ -100,6 +103,6 @@ struct CheckupTests {
 
     @Test("The version of this program has the form that nodes can send")
     func ownVersion() {
-        #expect(AgentVersion(MemberAgent.version)?.text == MemberAgent.version)
+        #expect(AgentVersion(Release.version)?.text == Release.version)
     }
 }

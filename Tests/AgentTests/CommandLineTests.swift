@@ -1,8 +1,10 @@
 import ArgumentParser
 import Testing
 
-@testable import member_agent
+@testable import AgentClient
+@testable import AgentSettings
 @testable import GossipRuntime
+@testable import member_agent
 
 @Suite("The command line")
 struct CommandLineTests {

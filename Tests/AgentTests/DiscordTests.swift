@@ -6,8 +6,11 @@ import NIOSSL
 import Sharding
 import Testing
 
-@testable import member_agent
+@testable import AgentClient
+@testable import AgentSettings
 @testable import GossipRuntime
+@testable import Integrations
+@testable import member_agent
 
 @Suite("Asking Discord")
 struct DiscordTests {
@@ -33,7 +36,7 @@ struct DiscordTests {
             let asker = DiscordAsker(
                 applications: [application], address: address,
                 client: WebClient(group: MultiThreadedEventLoopGroup.singleton, trust: trust),
-                mailbox: mailbox,
+                tell: { mailbox.tell($0) },
                 log: lines.logger)
             var words: [GatewayInfo?] = []
             for _ in 0..<times {
@@ -65,7 +68,7 @@ struct DiscordTests {
         let asked = try #require(result.asked.first)
         #expect(asked.method == .GET && asked.path == "/api/v10/gateway/bot")
         #expect(asked.headers["Authorization"] == ["Bot " + Self.token])
-        #expect(asked.headers["User-Agent"] == ["DiscordBot (rollcall, \(MemberAgent.version))"])
+        #expect(asked.headers["User-Agent"] == ["DiscordBot (rollcall, \(Release.version))"])
         #expect(asked.headers["Host"][0].hasPrefix("127.0.0.1:"))
         #expect(
             result.log.contains {
@@ -122,7 +125,7 @@ struct DiscordTests {
         let mailbox = Mailbox<Letter>()
         let asker = DiscordAsker(
             applications: [ShardSettings.Application(name: "default")], address: .discord,
-            client: WebClient(group: MultiThreadedEventLoopGroup.singleton), mailbox: mailbox,
+            client: WebClient(group: MultiThreadedEventLoopGroup.singleton), tell: { mailbox.tell($0) },
             log: LogLines().logger)
         asker.ask(ApplicationID(name: "default"))
         #expect(try await letter(in: mailbox) == nil)

@@ -4,6 +4,7 @@ import NIOPosix
 import NIOSSL
 import Synchronization
 
+@testable import AgentSettings
 @testable import member_agent
 
 /// A server on loopback with prepared answers. It records the requests.

@@ -1,8 +1,9 @@
 import GossipCore
 import Testing
 
-@testable import member_agent
+@testable import AgentSettings
 @testable import GossipRuntime
+@testable import member_agent
 
 @Suite("Keys and the state directory")
 struct KeyTests {

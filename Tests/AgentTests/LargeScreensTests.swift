@@ -2,6 +2,8 @@ import GossipCore
 import NIOHTTP1
 import Testing
 
+@testable import AgentClient
+@testable import Console
 @testable import member_agent
 
 @Suite("1,024 shards in a terminal")

@@ -2,6 +2,7 @@ import GossipRuntime
 import Testing
 import ViewerHTTP
 
+@testable import AgentSettings
 @testable import member_agent
 
 @Suite("The worker token and the read token")

@@ -1,6 +1,7 @@
 import Logging
 import Synchronization
 
+@testable import Console
 @testable import member_agent
 
 /// Collects log lines for a test.

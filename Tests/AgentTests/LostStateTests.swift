@@ -2,6 +2,7 @@ import ArgumentParser
 import GossipCore
 import Testing
 
+@testable import AgentSettings
 @testable import GossipRuntime
 @testable import member_agent
 

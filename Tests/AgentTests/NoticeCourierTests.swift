@@ -5,9 +5,12 @@ import NIOHTTP1
 import NIOPosix
 import Testing
 
+@testable import AgentClient
+@testable import AgentSettings
+@testable import GossipRuntime
+@testable import Integrations
 @testable import Operations
 @testable import member_agent
-@testable import GossipRuntime
 
 @Suite("Sending changes to a webhook")
 struct NoticeCourierTests {

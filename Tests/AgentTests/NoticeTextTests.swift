@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import Testing
 
+@testable import Integrations
 @testable import Operations
 @testable import member_agent
 

@@ -1,6 +1,8 @@
 import AsyncHTTPClient
 import Testing
 
+@testable import AgentClient
+@testable import AgentSettings
 @testable import member_agent
 
 @Suite("The proxy for outgoing requests")

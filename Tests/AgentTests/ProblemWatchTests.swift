@@ -3,6 +3,7 @@ import Membership
 import Sharding
 import Testing
 
+@testable import Integrations
 @testable import Operations
 @testable import member_agent
 

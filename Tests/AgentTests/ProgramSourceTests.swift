@@ -4,6 +4,9 @@ import Membership
 import ShardRunner
 import Testing
 
+@testable import AgentExec
+@testable import AgentSettings
+@testable import Console
 @testable import member_agent
 
 @Suite("What `exec` and `start` give a program")

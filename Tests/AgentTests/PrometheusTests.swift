@@ -3,6 +3,9 @@ import Membership
 import NIOHTTP1
 import Testing
 
+@testable import AgentClient
+@testable import AgentSettings
+@testable import Integrations
 @testable import member_agent
 
 @Suite("Reading Prometheus")

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import AgentSettings
 @testable import member_agent
 
 @Suite("Settings that are read again")

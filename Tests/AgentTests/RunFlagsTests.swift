@@ -1,6 +1,7 @@
 import ArgumentParser
 import Testing
 
+@testable import AgentSettings
 @testable import member_agent
 
 @Suite("The plain command line of run")

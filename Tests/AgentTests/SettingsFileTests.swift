@@ -1,7 +1,8 @@
 import Testing
 
-@testable import member_agent
+@testable import AgentSettings
 @testable import GossipRuntime
+@testable import member_agent
 
 @Suite("The configuration file")
 struct SettingsFileTests {

@@ -1,6 +1,8 @@
 import GossipRuntime
 import Testing
 
+@testable import AgentSettings
+@testable import Console
 @testable import member_agent
 
 @Suite("docs/settings.md")

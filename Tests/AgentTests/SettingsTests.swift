@@ -1,11 +1,12 @@
-import ViewerHTTP
-import Membership
-import GossipCore
 import FoundationEssentials
+import GossipCore
+import Membership
 import Testing
+import ViewerHTTP
 
-@testable import member_agent
+@testable import AgentSettings
 @testable import GossipRuntime
+@testable import member_agent
 
 @Suite("Settings")
 struct SettingsTests {

@@ -2,8 +2,9 @@ import ArgumentParser
 import GossipCore
 import Testing
 
-@testable import member_agent
+@testable import AgentSettings
 @testable import GossipRuntime
+@testable import member_agent
 
 @Suite("Setting up a host")
 struct SetupTests {

@@ -1,9 +1,10 @@
-import ViewerHTTP
 import GossipCore
 import Membership
 import Sharding
 import Testing
+import ViewerHTTP
 
+@testable import AgentSettings
 @testable import member_agent
 
 @Suite("Settings of shards")

@@ -1,6 +1,8 @@
 import NIOHTTP1
 import Testing
 
+@testable import AgentClient
+@testable import Console
 @testable import member_agent
 
 @Suite("The shards in a terminal")

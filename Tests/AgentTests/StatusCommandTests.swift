@@ -1,6 +1,8 @@
 import Membership
 import Testing
 
+@testable import AgentClient
+@testable import Console
 @testable import Operations
 @testable import member_agent
 

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Console
 @testable import member_agent
 
 @Suite("Output in a terminal")

@@ -3,6 +3,7 @@ import Membership
 import NIOCore
 import NIOPosix
 
+@testable import AgentSettings
 @testable import member_agent
 
 /// A complete node without HTTP, for a test.

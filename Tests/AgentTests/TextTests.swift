@@ -3,8 +3,10 @@ import Logging
 import Synchronization
 import Testing
 
-@testable import member_agent
+@testable import AgentClient
+@testable import Console
 @testable import GossipRuntime
+@testable import member_agent
 
 @Suite("Text for people and collectors")
 struct TextTests {

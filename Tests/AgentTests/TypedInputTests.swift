@@ -1,12 +1,15 @@
-import Sharding
 import ArgumentParser
 import GossipCore
 import Membership
+import Sharding
 import Testing
 
+@testable import AgentSettings
+@testable import Console
+@testable import GossipRuntime
+@testable import Integrations
 @testable import Operations
 @testable import member_agent
-@testable import GossipRuntime
 
 @Suite("Input as people type and save it")
 struct TypedInputTests {

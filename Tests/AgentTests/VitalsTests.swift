@@ -6,9 +6,10 @@ import NIOHTTP1
 import Synchronization
 import Testing
 
+@testable import Console
+@testable import GossipRuntime
 @testable import ViewerHTTP
 @testable import member_agent
-@testable import GossipRuntime
 
 @Suite("A blocked log, a stuck loop and a slow disk")
 struct VitalsTests {

@@ -1,4 +1,7 @@
+import AgentClient
+import AgentSettings
 import ArgumentParser
+import Console
 import FoundationEssentials
 import GossipRuntime
 import NIOCore

@@ -1,4 +1,6 @@
+import AgentClient
 import ArgumentParser
+import Console
 
 struct AdmitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,5 +1,9 @@
+import AgentClient
+import AgentExec
+import AgentSettings
 import ArgumentParser
 import Calls
+import Console
 import GossipCore
 import GossipRuntime
 import Membership
@@ -86,7 +90,7 @@ struct CallCommand: AsyncParsableCommand {
         let environment = RunSettings.Host.environment
         guard client.secret == Sidecar.noSecret else { return client.secret.text }
         let reader = SettingsReader(flags: [:], environment: environment)
-        return ClientOptions.localAccess(at: client.nodes[0].endpoint, reader, environment)?.token
+        return NodeSearch.localAccess(at: client.nodes[0].endpoint, reader, environment)?.token
             ?? client.secret.text
     }
 

@@ -1,3 +1,4 @@
+import AgentSettings
 import ArgumentParser
 import GossipCore
 import GossipRuntime

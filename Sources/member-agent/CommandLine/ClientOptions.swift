@@ -1,4 +1,7 @@
+import AgentClient
+import AgentSettings
 import ArgumentParser
+import Console
 import GossipRuntime
 
 /// The flags that name a running node and its token. Without them, a command finds the node on this host.
@@ -42,7 +45,7 @@ struct ClientOptions: ParsableArguments {
     var envFile: String?
 
     func client(environment: [String: String] = RunSettings.Host.environment) throws(Failure) -> NodeClient {
-        try Self.client(reader(environment: environment), environment)
+        try NodeSearch.client(reader(environment: environment), environment)
     }
 
     /// For commands that only root on the node's host may use. The operator's token is not enough.
@@ -51,46 +54,10 @@ struct ClientOptions: ParsableArguments {
     {
         let reader = try reader(environment: environment)
         let endpoint = try reader.node(.http)?.endpoint.onThisHost
-        guard let local = Self.localAccess(at: endpoint, reader, environment) else {
+        guard let local = NodeSearch.localAccess(at: endpoint, reader, environment) else {
             throw .failed("Run this on the host of the node, with sudo.")
         }
         return NodeClient(local, at: endpoint)
-    }
-
-    static func client(
-        _ reader: SettingsReader, _ environment: [String: String]
-    ) throws(Failure) -> NodeClient {
-        let asked = try reader.node(.http)
-        // ROLLCALL_HTTP also tells the node where to bind, and that may be a wildcard address.
-        let endpoint = asked?.endpoint.onThisHost
-        let access = try AccessSettings(reader)
-        let token = access.viewerTokens.first
-        var client =
-            localAccess(at: endpoint, reader, environment).map { NodeClient($0, at: endpoint, token: token) }
-            ?? NodeClient(
-                endpoint: endpoint ?? .default(of: .http),
-                token: token ?? access.readTokens.first,
-                security: asked?.isSecure ?? false ? .checked : .none)
-        client.verbatimTokens = reader.verbatimTokens
-        return client
-    }
-
-    /// - Returns: nil if there is no such node on this host, or this user may not read its state directory.
-    static func localAccess(
-        at endpoint: Endpoint?, _ reader: SettingsReader, _ environment: [String: String]
-    ) -> LocalAccess? {
-        stateDirectories(reader, environment).flatMap(LocalAccess.all)
-            .first { endpoint.map($0.isAnswered) ?? true }
-    }
-
-    /// Where the node on this host may keep its state: the directory that is set, else that of the service and that of this user.
-    private static func stateDirectories(_ reader: SettingsReader, _ environment: [String: String])
-        -> [String]
-    {
-        let named = reader[.stateDir]?.text
-        let usual = named ?? RunSettings.Host.current(environment: environment).stateDirectory
-        let besideArgus = ArgusSettings(reader).stateDirectory(otherwise: usual)
-        return [besideArgus, named == nil ? "/var/lib/rollcall" : nil, usual].compactMap(\.self)
     }
 
     private func reader(environment: [String: String]) throws(Failure) -> SettingsReader {

@@ -1,4 +1,6 @@
+import AgentSettings
 import ArgumentParser
+import Console
 import GossipRuntime
 import Logging
 

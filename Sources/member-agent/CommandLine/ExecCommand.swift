@@ -1,4 +1,6 @@
+import AgentExec
 import ArgumentParser
+import Console
 import GossipRuntime
 import ShardRunner
 

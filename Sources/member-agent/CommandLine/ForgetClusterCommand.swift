@@ -1,4 +1,6 @@
+import AgentClient
 import ArgumentParser
+import Console
 
 struct ForgetClusterCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,6 @@
+import AgentClient
 import ArgumentParser
+import Console
 import GossipRuntime
 import ViewerHTTP
 
@@ -16,7 +18,7 @@ struct ForgetOptions: ParsableArguments {
             "--down-for takes a duration such as \(TypedTime.durationExamples), not '\(downFor)'.")
     }
 
-    func isOldEnough(since: String?, _ moment: Moment) -> Bool {
+    func isOldEnough(since: String?, _ moment: Console.Moment) -> Bool {
         guard let seconds = downFor.flatMap(TypedTime.seconds) else { return true }
         return moment.seconds(since: since).map { $0 >= seconds } ?? false
     }

@@ -1,6 +1,9 @@
+import AgentClient
 import ArgumentParser
+import Console
 import FoundationEssentials
 import GossipRuntime
+import Integrations
 import Membership
 import NIOHTTP1
 

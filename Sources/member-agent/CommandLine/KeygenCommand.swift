@@ -1,3 +1,4 @@
+import AgentSettings
 import ArgumentParser
 
 struct KeygenCommand: ParsableCommand {

@@ -1,4 +1,6 @@
+import AgentClient
 import ArgumentParser
+import Console
 import FoundationEssentials
 import GossipRuntime
 
@@ -26,7 +28,7 @@ struct MembersCommand: AsyncParsableCommand {
 
     /// The output: a summary, a row for each node with dead and suspect ones first, then the voters.
     static func screen(
-        _ members: [MemberAnswer], _ status: StatusAnswer, _ moment: Moment, pools: [PoolAnswer] = []
+        _ members: [MemberAnswer], _ status: StatusAnswer, _ moment: Console.Moment, pools: [PoolAnswer] = []
     ) -> Screen {
         let shards = shardsByNode(pools)
         var table = TextTable([

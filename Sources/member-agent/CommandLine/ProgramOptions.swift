@@ -1,6 +1,11 @@
+import AgentClient
+import AgentExec
+import AgentSettings
 import ArgumentParser
+import Console
 import GossipCore
 import GossipRuntime
+import Integrations
 import Logging
 import Membership
 import NIOCore

@@ -1,3 +1,4 @@
+import AgentSettings
 import ArgumentParser
 import FoundationEssentials
 import GossipCore

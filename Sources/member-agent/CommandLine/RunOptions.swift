@@ -1,3 +1,4 @@
+import AgentSettings
 import ArgumentParser
 
 /// The flags of `run`, as text. `RunSettings` checks them together with the environment and the

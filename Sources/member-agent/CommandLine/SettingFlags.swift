@@ -1,3 +1,4 @@
+import AgentSettings
 import ArgumentParser
 
 /// The argument parser tells the groups of its help apart by their types.

@@ -1,4 +1,7 @@
+import AgentClient
+import AgentSettings
 import ArgumentParser
+import Console
 import GossipRuntime
 
 struct ShardsCommand: AsyncParsableCommand {

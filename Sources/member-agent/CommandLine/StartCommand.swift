@@ -1,3 +1,5 @@
+import AgentExec
+import AgentSettings
 import ArgumentParser
 import GossipRuntime
 import ShardRunner

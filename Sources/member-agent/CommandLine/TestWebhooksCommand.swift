@@ -1,4 +1,6 @@
+import AgentClient
 import ArgumentParser
+import Console
 import GossipRuntime
 import NIOCore
 

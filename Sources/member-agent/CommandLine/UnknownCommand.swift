@@ -1,4 +1,5 @@
 import ArgumentParser
+import Console
 import GossipRuntime
 
 /// The answer to a word that is no command: the one that was probably meant, and a list of all.

@@ -1,6 +1,7 @@
+import AgentSettings
 import ArgumentParser
-import RollcallCommit
 import Membership
+import RollcallCommit
 
 /// `--version` prints the bare number, because scripts read it.
 struct VersionCommand: ParsableCommand {
@@ -9,6 +10,6 @@ struct VersionCommand: ParsableCommand {
 
     func run() {
         let commit = buildCommit().isEmpty ? "unknown" : buildCommit()
-        print("\(MemberAgent.version), commit \(commit), feature level \(FeatureLevel.current.number)")
+        print("\(Release.version), commit \(commit), feature level \(FeatureLevel.current.number)")
     }
 }

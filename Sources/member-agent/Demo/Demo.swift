@@ -1,3 +1,5 @@
+import AgentSettings
+import Console
 import GossipCore
 import GossipRuntime
 import Logging

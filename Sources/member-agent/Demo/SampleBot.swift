@@ -1,9 +1,12 @@
-import ShardRunner
-import GossipCore
+import AgentClient
+import AgentExec
+import AgentSettings
 import FoundationEssentials
+import GossipCore
 import GossipRuntime
 import NIOCore
 import NIOHTTP1
+import ShardRunner
 
 /// A simulated bot process. It registers, asks for shards and sends heartbeats with its metrics, all over the HTTP API.
 /// If the node does not know it, it registers again.

@@ -1,5 +1,6 @@
 import GossipCore
 import GossipRuntime
+import Integrations
 import Membership
 import Operations
 import Sharding

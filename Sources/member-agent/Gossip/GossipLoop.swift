@@ -1,12 +1,15 @@
-import ViewerHTTP
+import AgentClient
+import AgentSettings
 import GossipCore
 import GossipRuntime
+import Integrations
 import Logging
 import Membership
 import NIOCore
 import NIOPosix
 import Operations
 import Synchronization
+import ViewerHTTP
 
 /// The gossip of a running node: its roster on an event loop, and what other threads share with it.
 final class GossipLoop: Sendable {
@@ -50,7 +53,8 @@ final class GossipLoop: Sendable {
         let (loop, mailbox, known) = (channel.eventLoop, Mailbox<Letter>(), KnownClusters())
         let history = AsyncStream<(NodeID, [UInt8])>.makeStream(bufferingPolicy: .bufferingOldest(512))
         let asker = DiscordAsker(
-            applications: plan.applications, address: plan.discord, client: web, mailbox: mailbox, log: log)
+            applications: plan.applications, address: plan.discord, client: web, tell: { mailbox.tell($0) },
+            log: log)
         var roster = Roster(
             settings: plan.settings, configuration: plan.configuration, restored: plan.restored,
             now: Clocks.monotonic())

@@ -1,3 +1,4 @@
+import Console
 import GossipCore
 import GossipRuntime
 import Membership

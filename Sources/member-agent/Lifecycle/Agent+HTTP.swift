@@ -1,5 +1,8 @@
+import AgentExec
+import AgentSettings
 import GossipCore
 import GossipRuntime
+import Integrations
 import Logging
 import Membership
 import NIOCore

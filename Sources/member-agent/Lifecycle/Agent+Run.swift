@@ -1,4 +1,7 @@
+import AgentExec
+import AgentSettings
 import CRollcallSodium
+import Console
 import GossipRuntime
 import Logging
 import NIOCore

@@ -1,11 +1,13 @@
-import Sharding
-import RollcallCommit
+import AgentClient
+import AgentSettings
 import GossipCore
 import GossipRuntime
 import Logging
 import Membership
 import NIOCore
 import NIOPosix
+import RollcallCommit
+import Sharding
 
 /// A running node: its state directory, its store and its gossip. The HTTP service is separate.
 struct Agent: Sendable {
@@ -133,7 +135,7 @@ extension RunSettings {
         settings.newMeshCommand = newMeshCommand
         settings.notifies = !notices.isEmpty
         settings.readsPrometheus = prometheus != nil
-        settings.version = AgentVersion(MemberAgent.version)
+        settings.version = AgentVersion(Release.version)
         settings.commit = AgentVersion(buildCommit())
         return settings
     }

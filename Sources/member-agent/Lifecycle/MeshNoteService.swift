@@ -1,3 +1,4 @@
+import AgentSettings
 import GossipCore
 import GossipRuntime
 import Logging

@@ -1,7 +1,9 @@
-import Membership
+import AgentSettings
+import Console
 import GossipCore
 import GossipRuntime
 import Logging
+import Membership
 import NIOPosix
 import ServiceLifecycle
 import UnixSignals

@@ -1,0 +1,32 @@
+package import NIOCore
+import NIOPosix
+package import NIOSSL
+
+/// TLS for connections to other services and to nodes.
+package struct TransportSecurity: Sendable {
+    package let configuration: TLSConfiguration
+
+    /// - Parameters:
+    ///   - trust: the trusted root certificates.
+    ///   - more: a file with further ones.
+    ///   - checksServer: whether the server must prove its name.
+    package init(trust: NIOSSLTrustRoots = .default, more: String? = nil, checksServer: Bool = true) {
+        var configuration = TLSConfiguration.makeClientConfiguration()
+        configuration.trustRoots = trust
+        if let more { configuration.additionalTrustRoots = [.file(more)] }
+        configuration.minimumTLSVersion = .tlsv12
+        configuration.applicationProtocols = ["http/1.1"]
+        if !checksServer { configuration.certificateVerification = .none }
+        self.configuration = configuration
+    }
+
+    /// Reads the root certificates, which takes milliseconds.
+    func makeContext() throws -> NIOSSLContext { try NIOSSLContext(configuration: configuration) }
+
+    package func protect(_ pipeline: ChannelPipeline.SynchronousOperations, to host: String) throws {
+        // SNI allows only names; the certificate of an IP address is checked against the address itself.
+        let isLiteral = (try? SocketAddress(ipAddress: host, port: 0)) != nil
+        try pipeline.addHandler(
+            NIOSSLClientHandler(context: makeContext(), serverHostname: isLiteral ? nil : host))
+    }
+}

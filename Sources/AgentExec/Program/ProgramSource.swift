@@ -1,0 +1,125 @@
+package import Console
+import FoundationEssentials
+package import GossipRuntime
+import Logging
+package import ShardRunner
+import Synchronization
+import SystemPackage
+
+/// Finds the command, the directory and the variables of a program, afresh for each start (docs/environment.md).
+package final class ProgramSource: Sendable {
+    /// As it was when `exec` began. `exec` takes its own settings from these variables.
+    package let first: ProgramSpec
+    package let warnings: [String]
+    private let given: Given
+    private let state: Mutex<(file: ProgramEnvFile?, last: ProgramSpec)>
+
+    /// - Parameter command: empty for `BOT_COMMAND`.
+    package init(
+        _ command: [String], file path: String?, dialect: DotEnv.Dialect = .usual,
+        environment: [String: String]
+    )
+        throws(Failure)
+    {
+        var given = Given(command, environment)
+        var file = path.map { ProgramEnvFile(path: given.absolute($0), dialect: dialect) }
+        var warnings: [String] = []
+        // After a reboot there is no former reading to fall back on.
+        let skip = { (defect: TypedText.Defect) in warnings.append("Skipped in bot.env, \(defect).") }
+        let variables = try file?.variables(beside: environment, skip: dialect == .unit ? skip : nil) ?? [:]
+        // systemd's variables are only defaults, unless a drop-in has named a bot of its own.
+        if dialect == .usual || environment["BOT_COMMAND"] != nil {
+            // After `source .env`, edits of the file must still count.
+            given.overrides = environment.filter { !$1.isEmpty && variables[$0] != $1 }
+            let hidden = variables.keys.filter { given.overrides[$0] != nil }.sorted()
+            if let file, !hidden.isEmpty {
+                warnings.append(
+                    "The environment overrides \(hidden.joined(separator: ", ")) of \(file.name).")
+            }
+        }
+        given.isDescribed = file != nil
+        let first = try given.program(with: variables)
+        (self.given, self.warnings, self.first) = (given, warnings, first)
+        state = Mutex((file, first))
+    }
+
+    /// Of the newest start.
+    package var environment: [String: String] { state.withLock { $0.last.environment } }
+
+    /// A mistake in the file fails a standby, whose cluster runs on. Any other start uses the last good reading.
+    package func program(isStandby: Bool) throws(Failure) -> ProgramSpec {
+        var (file, program) = state.withLock { $0 }
+        defer { state.withLock { $0 = (file, program) } }
+        do {
+            program = try given.program(with: file?.variables(beside: given.environment) ?? [:])
+        } catch {
+            if isStandby { throw error }
+            Logger(label: "member-agent").warning("\(error) The program starts with the former settings.")
+        }
+        return program
+    }
+
+    /// What `exec` was started with.
+    private struct Given {
+        let command: [String]
+        let environment: [String: String]
+        /// The working directory by the path that the user took, so that a symbolic link in it can be switched.
+        let directory: String
+        /// The variables that the file cannot change.
+        var overrides: [String: String] = [:]
+        /// Whether `BOT_COMMAND` and `BOT_DIRECTORY` count. Without a file they may mean something else to the program.
+        var isDescribed = false
+
+        init(_ command: [String], _ environment: [String: String]) {
+            (self.command, self.environment) = (command, environment)
+            let here = try? Stat(FilePath("."))
+            let named = ["BOT_DIRECTORY", "PWD"].compactMap { environment[$0] }.first {
+                guard $0.hasPrefix("/"), let there = try? Stat(FilePath($0)) else { return false }
+                return there.inode == here?.inode && there.deviceID == here?.deviceID
+            }
+            directory = named ?? FileManager.default.currentDirectoryPath
+        }
+
+        func program(with variables: [String: String]) throws(Failure) -> ProgramSpec {
+            var program = ProgramSpec(
+                command: command, environment: environment.merging(variables) { $1 }.merging(overrides) { $1 }
+            )
+            let described = isDescribed ? program.environment : [:]
+            if command.isEmpty {
+                guard let words = TypedText.words(described["BOT_COMMAND"] ?? "") else {
+                    throw .usage("BOT_COMMAND lacks a closing quote.")
+                }
+                guard !words.isEmpty else {
+                    throw .usage(
+                        "The environment file names no program. Add a line such as BOT_COMMAND=python bot.py."
+                    )
+                }
+                program.command = words.map(withHome)
+            }
+            if let named = described["BOT_DIRECTORY"], !named.isEmpty {
+                let path = absolute(["~", "$HOME"].contains(named) ? "~/" : named)
+                guard FileAccess.exists(path + "/.") else {
+                    throw .usage(
+                        "BOT_DIRECTORY is \(TerminalText.printable(path)), which is no directory that this user can enter."
+                    )
+                }
+                program.directory = path
+            } else if directory.hasPrefix("/"), FileAccess.exists(directory + "/.") {
+                program.directory = directory
+            }
+            if let path = program.directory { program.environment["PWD"] = path }
+            return program
+        }
+
+        func absolute(_ path: String) -> String {
+            FilePath(FileAccess.exists(directory) ? directory : "").pushing(FilePath(withHome(path))).string
+        }
+
+        private func withHome(_ path: String) -> String {
+            guard let home = environment["HOME"], path.hasPrefix("~/") || path.hasPrefix("$HOME/") else {
+                return path
+            }
+            return home + path.drop { $0 != "/" }
+        }
+    }
+}
