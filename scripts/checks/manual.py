@@ -1,4 +1,4 @@
-"""Checks the manual: links and anchors, citations from other files, and the table of contents."""
+"""Checks the manual: links and anchors, citations from other files, the table of contents, and the guides' words."""
 
 import re
 import subprocess
@@ -12,6 +12,12 @@ ROOT = Path(__file__).resolve().parents[2]
 CONTENTS = ROOT / "docs/README.md"
 # Recordings of earlier releases cite the manual of their time.
 RECORDINGS = ROOT / "Tests/Releases"
+# An operator should get by with host, node, region, cluster, shard, standby and voter.
+REFERENCE_TERMS = re.compile(
+    r"\b(?:announcement|beat|coordinator|dark|epoch|fleet|gate|gossip|holder|incarnation|keeper|lapse|leader|lease|lifeline"
+    r"|lineage|margin|mesh|pool|sidecar|slot|spare|tombstone|witness)(?:e?[sd])?\b",
+    re.IGNORECASE,
+)
 
 
 def prose(page: Path) -> str:
@@ -25,10 +31,11 @@ def links(text: str) -> list[str]:
 
 @cache
 def anchors(page: Path) -> set[str]:
-    """Returns the anchors that GitHub gives the headings. Repeated ones get a number."""
+    """Returns the anchors that GitHub gives the headings, where repeated ones get a number, and the explicit ones."""
     headings = re.findall(r"(?m)^#+ (.*)", prose(page))
     counts = Counter(re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings)
-    return {f"{name}-{index}" if index else name for name, count in counts.items() for index in range(count)}
+    explicit = set(re.findall(r'<a id="([^"]+)">', prose(page)))
+    return explicit | {f"{name}-{index}" if index else name for name, count in counts.items() for index in range(count)}
 
 
 def broken_references(file: Path) -> Iterator[str]:
@@ -48,6 +55,18 @@ def broken_references(file: Path) -> Iterator[str]:
             yield f"{file.relative_to(ROOT)}: no such heading: {target}"
 
 
+def guides() -> list[Path]:
+    [section] = re.findall(r"(?ms)^## Guides$(.*?)^## ", prose(CONTENTS))
+    return [CONTENTS.parent / target.partition("#")[0] for target in links(section)]
+
+
+def misplaced_terms(guide: Path) -> Iterator[str]:
+    """Flags, commands and output in backticks are exempt, as are anchors and the targets of links."""
+    text = re.sub(r"`[^`]*`|\]\([^)]*\)|<a id=[^>]*>", " ", prose(guide))
+    for term in sorted({term.lower() for term in REFERENCE_TERMS.findall(text)}):
+        yield f'{guide.relative_to(ROOT)}: "{term}" belongs in the reference. Use plain words in a guide'
+
+
 def main() -> int:
     listing = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
     files = [ROOT / name for name in subprocess.check_output(listing, cwd=ROOT, text=True).split("\0")]
@@ -56,6 +75,7 @@ def main() -> int:
     contents = prose(CONTENTS)
     pages = sorted(set(CONTENTS.parent.glob("*.md")) - {CONTENTS})
     errors += [f"docs/README.md does not list {page.name}" for page in pages if page.name not in links(contents)]
+    errors += [error for guide in guides() if guide.is_file() for error in misplaced_terms(guide)]
 
     for error in errors:
         print(error)
