@@ -28,7 +28,7 @@ package struct ShardTerms: Hashable, Sendable {
     }
 }
 
-/// The times of `--failover fast` (docs/failover.md). A slot says only that its lease is short, so `promise` and `grace` are
+/// The times of `--failover fast` (docs/leases.md). A slot says only that its lease is short, so `promise` and `grace` are
 /// part of the register's format: a later release must not raise them.
 package enum ShortLease {
     package static let promise = Instant.Span.seconds(10)
