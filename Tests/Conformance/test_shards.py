@@ -242,7 +242,8 @@ def test_every_shard_is_granted_once(new_mesh):
 
 
 def test_a_pool_shrinks_by_resize_alone_and_a_shard_outside_of_it_gets_401(new_mesh):
-    mesh = new_mesh(shard_secret=SECRET, max_shards=4, max_concurrency=4, max_seconds=5, lease_grace=1).grow(2)
+    # No beats are sent while a node restarts or a command runs. A lease that expired meanwhile would get 404.
+    mesh = new_mesh(shard_secret=SECRET, max_shards=4, max_concurrency=4, max_seconds=600, lease_grace=1).grow(2)
     home, other = mesh.nodes
     sessions = [take(home)["session_id"] for _ in range(4)]
     other.terminate()
@@ -262,9 +263,10 @@ def test_a_pool_shrinks_by_resize_alone_and_a_shard_outside_of_it_gets_401(new_m
             status_code = beat(home, session).status_code
             if status_code in (401, 404):
                 ended.setdefault(session, status_code)
+                disconnect(home, session)
         return len(ended) == 4
     eventually("all bots were told to stop", all_told, within=60, every=0.2)
-    assert sorted(ended.values()) == [401, 401, 404, 404], "the last two shards do not exist any more"
+    assert [ended[session] for session in sessions] == [404, 404, 401, 401], "the last two shards do not exist any more"
     eventually("the new size is shown", lambda: status(home)["total_shards"] == 2)
     assert sorted(take(node, within=20)["shard_id"] for node in (home, other)) == [0, 1]
     eventually("no other is given out", lambda: says(connect(home), 401, NONE_FREE), within=20)
