@@ -259,15 +259,11 @@ def test_the_page_fits_a_phone(calm, open_view, total):
     assert not view.is_wider_than_the_window
 
 
-def test_the_page_is_fast_with_ten_thousand_shards(calm, open_view):
+def test_an_update_keeps_the_cells_of_ten_thousand_shards(calm, open_view):
     pool = held(10_000)
     view = open_view(calm.nodes[0], "#/shards", before=Pools(pool).stand_in)
     expect(view.heading).to_have_text("All 10,000 shards are held.", timeout=30_000)
-    first = float(view.page.evaluate("document.documentElement.dataset.drawn"))
     view.page.evaluate("for (const it of document.querySelectorAll('.ten > a')) it.known = true")
     pool.lose(4321)
     expect(view.heading).to_have_text("1 of 10,000 shards is lost.", timeout=30_000)
     assert view.page.evaluate("[...document.querySelectorAll('.ten > a')].filter(it => !it.known).length") == 0
-    update = float(view.page.evaluate("document.documentElement.dataset.drawn"))
-    # benchmarks/run view checks the real limit on a quiet machine. This limit is ten times as high.
-    assert update < 500, f"{first:.0f} ms at first, {update:.0f} ms an update"

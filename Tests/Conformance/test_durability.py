@@ -152,7 +152,7 @@ def test_a_bot_at_a_node_without_a_majority_is_pending_and_gets_its_number_later
         body = answer.json()
         assert (body["number"], body["settled"]) == (None, False)
         assert len(body["lease"]) == 43
-        assert answer.elapsed.total_seconds() < 5, "a bot's start waits for this answer"
+        assert not node.status()["has_majority"], "the answer, and so a bot's start, did not wait for a majority"
         assert "asia-1" not in node.clusters(), "a pending cluster is not in Argus's view"
         pending = node.full_clusters()["asia-1"]
         assert pending["number"] is None and pending["status"] == "up"

@@ -448,7 +448,8 @@ def test_the_limits_have_their_documented_defaults(new_plane):
     for setting in ("register_limit", "beat_limit", "read_limit"):
         del plane.settings[setting]
     plane.start()
-    registered = [plane.register("a", "asia").status_code for _ in range(70)]
-    assert 60 <= registered.count(200) < 70 and registered[-1] == 429
-    reads = [plane.get("/api/config").status_code for _ in range(135)]
-    assert 120 <= reads.count(200) < 135 and reads[-1] == 429
+    for limit, ask in (60, lambda: plane.register("a", "asia")), (120, lambda: plane.get("/api/config")):
+        began = time.monotonic()
+        statuses = [ask().status_code for _ in range(2 * limit)]
+        refilled = limit * (time.monotonic() - began) / 60
+        assert set(statuses) == {200, 429} and limit <= statuses.count(200) <= limit + refilled

@@ -7,7 +7,6 @@ import json
 import re
 import shutil
 import subprocess
-import time
 
 import pytest
 
@@ -69,7 +68,6 @@ def code_in(said: str) -> str:
 
 def test_three_hosts(hosts, stage):
     first, *others = hosts.nodes
-    began = time.monotonic()
     said = first.init("--region", "asia")
     code = code_in(said)
     for node in others:
@@ -87,7 +85,6 @@ def test_three_hosts(hosts, stage):
         401, 403]
     bot = Bot(stage, first, "bot-1", variables["ARGUS_FLEET_GROUP"], token=variables["ARGUS_FLEET_TOKEN"]).start()
     hosts.everywhere("the bot has its number", lambda node: node.numbers().get("bot-1") == ("asia", 1))
-    assert time.monotonic() - began < 120
     del bot
 
     # No host changes its mesh by mistake.

@@ -12,7 +12,7 @@ from mesh import QUICK, Mesh
 from planes import agent_binary
 from shards import (HEADERS, LOST, NO_HEADER, NONE_FREE, SECRET, WRONG_SECRET, beat, board, connect, disconnect,
                     drain, identify, keeps, resize, says, status, take)
-from waiting import eventually, throughout
+from waiting import BUSY, eventually, throughout
 
 POOL = {"bootstrap_expect": 3, "shard_secret": SECRET, "max_shards": 100, "max_concurrency": 100, "max_seconds": 60}
 """There are more shards than the tests on the shared mesh take, because a shard that was returned has to wait."""
@@ -300,7 +300,14 @@ def test_an_empty_instance_counts_as_missing(nodes):
 
 def test_only_identifies_of_the_same_bucket_are_five_seconds_apart(new_mesh):
     mesh = started(new_mesh(**POOL | {"max_shards": 4, "max_concurrency": 2}))
-    one, two, three = (take(mesh.nodes[i]) for i in range(3))
+
+    def first_grant() -> tuple[float, dict]:
+        sent, answer = time.monotonic(), connect(mesh.nodes[0])
+        says(answer, 200)
+        return sent, answer.json()
+    began, one = eventually("the first shard is granted", first_grant, within=20, every=0.2)
+    two, three = (take(node) for node in mesh.nodes[1:])
+    granted = time.monotonic()
     assert [shard["shard_id"] for shard in (one, two, three)] == [0, 1, 2]
     at = {}
     for node, shard in zip(mesh.nodes, (one, two, three)):
@@ -309,8 +316,8 @@ def test_only_identifies_of_the_same_bucket_are_five_seconds_apart(new_mesh):
         says(answer, 200)
         assert set(answer.json()) == {"permit_seconds"} and 0 < answer.json()["permit_seconds"] <= 0.5
     # A permit is valid for half a second, so the first one may be used that late.
-    assert at[2] - at[0] >= 5.0
-    assert two["sleep_duration"] < 5 <= three["sleep_duration"] + 0.5
+    assert at[2] - granted >= 5.5
+    assert two["sleep_duration"] < 5 <= granted - began + three["sleep_duration"]
 
 
 # Failures
@@ -338,7 +345,7 @@ def test_sessions_of_a_killed_node_move_to_others_and_silent_ones_are_freed(new_
         assert answer.status_code in (200, 401, 503), answer.text
         if answer.status_code == 200:
             free_at[answer.json()["shard_id"]] = time.monotonic() - began
-        assert time.monotonic() - began < 15 + 20, f"only these shards became free: {free_at}"
+        assert time.monotonic() - began < BUSY * (15 + 20), f"only these shards became free: {free_at}"
         time.sleep(0.3)
     # No shard was free while its bot could still run or close its connection.
     assert set(free_at) == {silent["shard_id"], expires["shard_id"]}
@@ -360,23 +367,23 @@ def test_sessions_survive_a_restart_of_their_node(new_mesh):
     assert keeps(mesh.nodes[1], shard["session_id"])
 
 
-def test_without_a_majority_bots_get_503_and_not_401(new_mesh):
+@pytest.mark.parametrize("identifies", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_without_a_majority_bots_get_503_and_not_401(new_mesh, identifies):
     mesh = started(new_mesh(**SHORT))
     alone = mesh.nodes[0]
     sessions = [take(alone)["session_id"] for _ in range(3)]
     says(connect(alone), 401, NONE_FREE)
     for session in sessions:
         says(beat(alone, session), 204)
-    sent = time.monotonic()
     for node in mesh.nodes[1:]:
         node.kill()
-    eventually("no coordinator may answer", lambda: beat(alone, sessions[0]).status_code == 503, within=8)
-    assert time.monotonic() - sent < 4 + 3.5, "this must take 4 s of the coordinator and 3 s of the bot at most"
+    time.sleep(4)  # The coordinator's lease. No beat that is sent after it may be accepted.
 
     def refused() -> bool:
         return says(beat(alone, sessions[0]), 503) and says(connect(alone), 503)
     throughout("503", refused, seconds=8)
-    says(identify(alone, sessions[0]), 503)
+    if identifies:  # The node looks for a coordinator for 45 s before it answers.
+        says(identify(alone, sessions[0]), 503)
 
 
 def test_a_drained_node_grants_no_shards_and_its_bots_run_on(new_mesh):

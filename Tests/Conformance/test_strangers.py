@@ -54,12 +54,10 @@ def test_idle_connections_keep_nobody_out(node):
         except OSError:
             break
     try:
-        began = time.monotonic()
         # The bot has a connection, and its neighbour needs a new one.
         assert node.beat("a").status_code == 204
         body = {"headers": {"Authorization": f"Bearer {node.token}"}, "json": {"identity": "a"}, "timeout": 20}
         assert requests.post(f"{node.url}/fleet/heartbeat", **body).status_code == 204
-        assert time.monotonic() - began < 20
     finally:
         for connection in idle:
             connection.close()

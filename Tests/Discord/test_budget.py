@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import subprocess
 import threading
-import time
 
 import pytest
 import requests
@@ -23,7 +22,8 @@ RESERVE = 20
 CRASHING = 3
 LEFT = RESERVE + 1 + 2 * CRASHING
 """One identify for a bot that stays, and two for each bot that crashes. Their second one comes 5 s after the first."""
-DAY_MS = 12_000
+DAY_MS = 30_000
+"""The deadline for spending those identifies, which takes about 7 s."""
 
 
 class CrashLoop(threading.Thread):
@@ -101,9 +101,8 @@ def test_crashing_bots_leave_a_reserve_of_identifies_until_the_next_day(world):
     for loop in world.loops:
         loop.refused.clear()
     eventually("all crashing bots are refused", lambda: all(loop.refused for loop in world.loops))
-    asked = time.monotonic()
-    shards.says(shards.identify(node, stays["session_id"]), 503)
-    assert time.monotonic() - asked < 5
+    shards.says(refusal := shards.identify(node, stays["session_id"]), 503)
+    assert refusal.headers["Retry-After"] == "60", "a request that only timed out is told to retry after 1 s"
     shards.says(shards.beat(node, stays["session_id"]), 204)
     spent = world.count("identify")
     assert CRASHING + 1 < spent <= LEFT - RESERVE and world.count("new_day") == 0

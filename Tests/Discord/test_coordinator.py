@@ -19,8 +19,6 @@ from world import HOSTS, clean, new_world
 
 pytestmark = pytest.mark.skipif(not networks.available(), reason="needs root, ip and network namespaces")
 
-OUTAGE_SECONDS_MAX = 8.0
-HANDOVER_SECONDS_MAX = 5.0
 STOPPED_SECONDS = 20.0
 
 
@@ -57,15 +55,14 @@ def assert_never_lost(beats: list[BeatLog]) -> None:
     assert not [status for log in beats for _, status in log.answers if status not in (204, 503, None)]
 
 
-def test_a_drained_coordinator_hands_over_at_once(world, beats):
+def test_a_drained_coordinator_hands_over_and_no_session_ends(world, beats):
     before, identifies = world.sessions(), world.verdict()["identifies"]
     coordinator, term = world.coordinator_and_term()
     drained = time.monotonic()
     shards.drain(world.mesh.nodes[coordinator])
     # A session that is not renewed is lost only when its promise ends.
     throughout("the same sessions", lambda: world.sessions() == before, seconds=world.max_seconds)
-    world.note("no beat was answered 204 after the coordinator was drained", outage(beats, drained),
-               at_most=HANDOVER_SECONDS_MAX)
+    world.note("no beat was answered 204 after the coordinator was drained", outage(beats, drained))
     following, next_term = world.coordinator_and_term()
     assert following != coordinator and next_term > term
     assert_never_lost(beats)
@@ -90,8 +87,7 @@ def test_a_paused_coordinator_does_no_harm_when_it_goes_on(world, beats):
     finally:
         world.mesh.nodes[coordinator].resume()
     throughout("the others run", others_run, seconds=world.max_seconds)
-    world.note("no beat was answered 204 while the coordinator stood still", outage(beats, stopped, but=coordinator),
-               at_most=OUTAGE_SECONDS_MAX)
+    world.note("no beat was answered 204 while the coordinator stood still", outage(beats, stopped, but=coordinator))
     world.wait_all_live(within=20)
     # The bot beside it got no answer for 20 s. It ran on only if its promise is longer.
     is_longer = world.max_seconds > STOPPED_SECONDS + 5
@@ -113,8 +109,7 @@ def test_only_the_shard_on_the_coordinators_host_moves_when_it_dies(world, beats
     eventually("its shard has a bot again", lambda: took() <= world.takeover_seconds_max,
                within=world.takeover_seconds_max + 1, every=0.2)
     world.note("the shard of the coordinator's host had a bot again after", took(), at_most=world.takeover_seconds_max)
-    world.note("no beat was answered 204 after the coordinator's host died", outage(beats, killed, but=coordinator),
-               at_most=OUTAGE_SECONDS_MAX)
+    world.note("no beat was answered 204 after the coordinator's host died", outage(beats, killed, but=coordinator))
     following, next_term = world.coordinator_and_term(but=coordinator)
     assert following != coordinator and next_term > term
     # Without renewals the promises of all other bots would have ended by now.

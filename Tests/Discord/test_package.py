@@ -41,6 +41,7 @@ class Answers:
     def __init__(self, *answers: web.Response, after: float = 0) -> None:
         self.answers, self.after = list(answers), after
         self.requests: list[str] = []
+        self.arrivals: list[float] = []
         self.after_crash: list[str] = []
         self.bodies: list[dict[str, Any]] = []
 
@@ -48,6 +49,7 @@ class Answers:
         # Before any `await`, because a subclass sets `answers` for each request.
         said = self.answers.pop(0) if len(self.answers) > 1 else self.answers[0]
         self.requests.append(request.path)
+        self.arrivals.append(now())
         if "Rollcall-Crashed" in request.headers:
             self.after_crash.append(request.path)
         if request.can_read_body:
@@ -80,11 +82,13 @@ def test_a_problem_is_logged_once_with_its_remedy(caplog):
 
 
 def test_a_lease_counts_from_when_the_request_was_sent():
+    answers = Answers(granted(), after=0.5)
+
     async def connect() -> tuple[float, Lease]:
-        async with Answers(granted(), after=0.5).open() as sidecar:
+        async with answers.open() as sidecar:
             return now(), await sidecar.connect()
     sent_at, shard = asyncio.run(connect())
-    assert sent_at + 60 <= shard.ends_at < sent_at + 60.4
+    assert sent_at + 60 <= shard.ends_at <= answers.arrivals[0] + 60
 
 
 @pytest.mark.parametrize(("said", "is_over"), [
@@ -106,15 +110,16 @@ def test_beats_say_how_late_the_event_loop_is(monkeypatch):
     async def keep() -> list[float]:
         beats = Answers(answer(204, **FOR_A_MINUTE))
         async with beats.open() as one:
-            keeping = asyncio.create_task(one.keep(lease(), lambda: {"guild_count": 7}))
-            for blocked in (0.0, 0.3, 0.3):
-                await asyncio.sleep(0.1)
-                time.sleep(blocked)
-            await asyncio.sleep(0.3)
-            keeping.cancel()
+            shard = lease()
+
+            def block(_: str) -> None:
+                asyncio.get_running_loop().call_soon(time.sleep, 0.5)
+                if len(beats.bodies) == 3:
+                    shard.end()
+            await one.keep(shard, follow=block)
         return [body["loop_delay"] for body in beats.bodies]
-    delays = asyncio.run(keep())
-    assert delays[0] == 0 and 0.05 < max(delays) <= 0.2
+    # A delay counts as one period at most, and moves the average by half.
+    assert asyncio.run(asyncio.wait_for(keep(), 30)) == pytest.approx([0, 0.1, 0.15])
 
 
 @pytest.mark.parametrize(("extra", "first", "sent"), [

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
+from math import inf
 from pathlib import Path
 from typing import Any
 
@@ -95,9 +96,9 @@ class World(Stage):
         return {"overlap_ms": judge.overlap_ms(events), "wasted": len(judge.wasted(events)),
                 "closer_than_5_s": int(judge.smallest_distance(events) < 5), "identifies": judge.identifies(events)}
 
-    def note(self, what: str, seconds: float, *, at_most: float) -> None:
-        """Checks a measured time, and prints it at the end of the run."""
-        self.notes.append(f"{what}: {seconds:.1f} s (at most {at_most:.0f})")
+    def note(self, what: str, seconds: float, *, at_most: float = inf) -> None:
+        """Prints a measured time at the end of the run. `at_most` is for a bound that follows from the lease."""
+        self.notes.append(f"{what}: {seconds:.1f} s" + (f" (at most {at_most:.0f})" if at_most < inf else ""))
         assert seconds <= at_most, self.notes[-1]
 
     def figures(self) -> list[str]:

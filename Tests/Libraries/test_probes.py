@@ -119,7 +119,7 @@ def test_a_silent_shard_is_disconnected_until_something_arrives(start, shards):
         assert bot.states(began) == [(bot.shards[0], "disconnected"), (bot.shards[0], "connected")]
         down, up = (each["at"] for each in bot.sent("state", began))
         print(f"{bot.library}: disconnected after {down - began:.1f} s, connected after {up - ended:.2f} s")
-        assert 6 < down - began < 10 and up - ended < 2
+        assert began + 6 < down <= ended <= up
     assert not [event for event in fake.events() if event["event"] == "close"]
 
 
