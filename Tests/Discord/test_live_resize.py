@@ -52,7 +52,10 @@ class LiveStage(Stage):
         return Counter(event["id"] for event in self.fake.events() if event["event"] == "message")
 
     def delays(self) -> list[float]:
-        """For each handled message, the seconds from when its session got it."""
+        """For each handled message, the seconds from when its session got it.
+
+        The bot notes the arrival. The fake's time of sending would add the skew, and the seconds that a busy fake falls behind.
+        """
         return [float(line.split()[1]) for log in self.directory.glob("handled-*") for line in log.read_text().splitlines()]
 
 

@@ -87,14 +87,12 @@ struct RolloutStoryTests {
         stage.world.mesh.input(.undrain, to: 0)
         try stage.begin(.evacuate, at: 1)
         #expect(stage.finish() == .done && [0, 1].compactMap(stage.holder).contains { $0 < 3 })
+        // A drained node hands its vote over only when another is ready for it.
+        stage.run(seconds: 120) { !$0.world.voters.contains(1) }
         stage.crash(1)
         stage.run(seconds: 20)
         let judgement = try #require(stage.mesh.assessment(0)?.judgement)
-        // A drained node hands its vote over only if another is ready for it.
-        let lostVote =
-            judgement.margin.voters.contains { $0.name == "host-1" } ? ["Voter host-1 does not vote"] : []
-        #expect(
-            judgement.problems.map(\.what.plain) == lostVote + ["Node host-1 was drained and switched off"])
+        #expect(judgement.problems.map(\.what.plain) == ["Node host-1 was drained and switched off"])
     }
 
     @Test("A bot that does not know the order is stopped by a 404")

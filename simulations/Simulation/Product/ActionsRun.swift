@@ -160,7 +160,8 @@ private struct CrashSpread {
         let present = world.operations.compactMap(\.rollout?.message)
         let messages = exchange(&formerMessages, with: present) + present
         guard let (crashedAt, shards) = crash else { return nil }
-        // A process that crashes just as it is asked to stop looks as if it obeyed.
+        // A move that has asked a process to stop takes the end of its session for obedience, whatever ended it. So
+        // this one crash is excused (docs/invariants.md, "No harm"), and the next one counts again.
         let isAsked = shards.contains { shard in
             messages.contains { $0.hasPrefix("Waiting for the bot of shard \(shard) ") }
         }

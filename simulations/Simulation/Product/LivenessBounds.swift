@@ -12,6 +12,7 @@ struct LivenessBounds {
         var rivals: Set<Int> = []
 
         /// How many turns may come first: those of its own bucket, or those that a shard of an earlier round waits for.
+        /// Other buckets count because Discord asks that shards start in order, round by round (docs/identifies.md).
         func turns(before shard: Int, buckets: Int) -> Int {
             rivals.map { rival in
                 let queue = rivals.count { $0 % buckets == rival % buckets }

@@ -84,6 +84,7 @@ extension ProductWorld {
     /// Tests the last promise that hosts may fail, by failing that many of the voters that really vote.
     /// - Returns: the hosts, which the caller starts again.
     mutating func testPromise() -> [Int] {
+        // A margin describes the voters at the time of its answer: two of five may fail, but not two of a later three.
         guard let promise = reader?.promise, promise.hosts > 0, reader?.promisedVoters.count == voters.count,
             promise.at - lastChangeAt > TruthRecord.tolerance
         else {

@@ -53,6 +53,8 @@ struct TruthChecker {
     private var missedOutage: String? {
         for (shard, state) in truth.shards.enumerated() where state.failed.isEstablished(at: now) {
             if awaitsFirstBeat(shard), judgement.bots != .up { continue }
+            // A bot that was killed before its first beat looks like a living one that beats seldom, and those get 45 s.
+            // A node may name no problem for so long, but it may never say that the bots are up.
             if judgement.bots == .up || judgement.isHealthy && !state.unreported.isRecent(at: now, plus: 45) {
                 return "it misses the outage of shard \(shard)"
             }
