@@ -37,6 +37,7 @@ def test_a_bot_without_a_cluster_has_figures_and_its_extra_is_text(new_mesh, ope
     expect(view.page.locator("td .extra")).to_have_text(["[1]"], timeout=20_000)
 
 
+@pytest.mark.long
 def test_the_bar_counts_shards_while_the_clusters_are_up_and_the_bot_is_down(new_mesh, open_view):
     node = new_mesh(max_shards=1, shard_secret=shards.SECRET, ttl_factor=600).add()
     node.register("bot", "asia")
@@ -50,6 +51,7 @@ def test_the_bar_counts_shards_while_the_clusters_are_up_and_the_bot_is_down(new
     eventually("the bar agrees with the headline", is_shown, within=60)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("margin", [None, {"summary": []}])
 def test_there_is_no_green_bar_under_down_and_no_empty_margin(calm, open_view, margin):
     def change(overview):
@@ -68,6 +70,7 @@ def test_the_margin_has_a_sentence_for_each_phrase_with_its_links(calm, open_vie
     assert view.accessibility() == [] and not view.is_wider_than_the_window
 
 
+@pytest.mark.long
 def test_the_margin_of_a_real_mesh_follows_the_loss_of_a_voter(new_mesh, open_view):
     mesh = new_mesh().grow(3)
     mesh.wait_voters(3)

@@ -11,7 +11,7 @@ PHONE = {"viewport": {"width": 360, "height": 700}, "is_mobile": True, "has_touc
 HAS_CLIPPED_TABLE = "[...document.querySelectorAll('.table')].some((it) => it.scrollWidth > it.clientWidth)"
 
 
-@pytest.mark.parametrize("device", [{}, PHONE], ids=["desktop", "phone"])
+@pytest.mark.parametrize("device", [{}, pytest.param(PHONE, marks=pytest.mark.long)], ids=["desktop", "phone"])
 def test_the_history_of_two_thousand_shards_shows_an_outage_with_its_cause(new_mesh, open_view, device):
     [node] = new_mesh(max_shards=2000, shard_secret=shards.SECRET).grow(1).nodes
     headers = shards.HEADERS | {"Rollcall-Identify": "ask"}
@@ -39,6 +39,7 @@ def test_the_history_of_two_thousand_shards_shows_an_outage_with_its_cause(new_m
     assert view.accessibility() == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("place", ["#/", "#/fleet/asia", "#/network"])
 def test_no_column_is_clipped_on_a_phone(calm, open_view, place):
     view = open_view(calm.nodes[0], place, **PHONE)
@@ -46,6 +47,7 @@ def test_no_column_is_clipped_on_a_phone(calm, open_view, place):
     assert not view.page.evaluate(HAS_CLIPPED_TABLE)
 
 
+@pytest.mark.long
 def test_a_retired_cluster_is_no_problem_and_a_drained_node_is_marked(new_mesh, open_view):
     [node] = new_mesh(max_shards=1, shard_secret=shards.SECRET).grow(1).nodes
     eventually("the mesh has its level", lambda: node.status()["mesh_level"] >= 2)

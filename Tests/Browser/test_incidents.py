@@ -78,7 +78,8 @@ STORIES = {
 }
 
 
-@pytest.mark.parametrize("story", STORIES)
+@pytest.mark.parametrize("story", [
+    name if name == "markup in a name" else pytest.param(name, marks=pytest.mark.long) for name in STORIES])
 def test_each_incident_has_one_row(open_history, story):
     records, texts = STORIES[story]
     rows = open_history(records).page.locator(".incidents > li")
@@ -86,6 +87,7 @@ def test_each_incident_has_one_row(open_history, story):
     expect(rows).to_contain_text(texts)
 
 
+@pytest.mark.long
 def test_a_row_opens_to_its_records_and_the_filter_keeps_only_outages(open_history):
     records, _ = STORIES["a dead node"]
     view = open_history([*records, event(2000, "drained", "b")])
@@ -99,6 +101,7 @@ def test_a_row_opens_to_its_records_and_the_filter_keeps_only_outages(open_histo
     assert view.accessibility() == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("device", [{}, PHONE], ids=["mouse", "touch"])
 def test_pointing_near_a_short_outage_shows_its_values(open_history, device):
     view = open_history([outage(1800, 1, "hung", 2)], **device)
@@ -111,6 +114,7 @@ def test_pointing_near_a_short_outage_shows_its_values(open_history, device):
     expect(tip).to_be_hidden()
 
 
+@pytest.mark.long
 def test_the_axis_has_round_local_times_and_the_arrow_keys_walk_along_it(open_history):
     view = open_history([outage(1800, 1, "hung", 2)])
     expect(view.page.locator(".axis time")).to_have_text(["07:40", "07:50", "08:00", "08:10", "08:20", "08:30"])

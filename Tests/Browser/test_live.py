@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from crowd import Crowd
 from playwright.sync_api import expect
 from waiting import eventually
@@ -17,6 +18,7 @@ def crowded(mesh, fleets: dict[str, int]) -> Crowd:
     return crowd
 
 
+@pytest.mark.long
 def test_an_empty_page_explains_how_to_add_a_bot_and_shows_the_first_one(new_mesh, open_view):
     mesh = new_mesh().grow(1)
     node = mesh.nodes[0]
@@ -59,6 +61,7 @@ def test_a_cluster_that_stops_is_shown_at_once_and_its_last_metrics_are_marked(n
         crowd.close()
 
 
+@pytest.mark.long
 def test_a_high_metric_has_a_sign_and_a_word(new_mesh, open_view):
     mesh = new_mesh().grow(1)
     crowd = crowded(mesh, {"asia": 2})
@@ -76,6 +79,7 @@ def test_a_high_metric_has_a_sign_and_a_word(new_mesh, open_view):
         crowd.close()
 
 
+@pytest.mark.long
 def test_letters_that_only_look_latin_are_marked(new_mesh, open_view):
     node = new_mesh().grow(1).nodes[0]
     node.register("bot-1", "asia")
@@ -89,6 +93,7 @@ def test_letters_that_only_look_latin_are_marked(new_mesh, open_view):
     assert view.accessibility() == []
 
 
+@pytest.mark.long
 def test_a_list_can_be_sorted_and_filtered_by_clusters_that_are_down(new_mesh, open_view):
     mesh = new_mesh(ttl_factor=3).grow(1)
     crowd = crowded(mesh, {"asia": 12})
@@ -106,6 +111,7 @@ def test_a_list_can_be_sorted_and_filtered_by_clusters_that_are_down(new_mesh, o
         crowd.close()
 
 
+@pytest.mark.long
 def test_a_dead_node_and_its_clusters_are_one_problem(new_mesh, open_view):
     mesh = new_mesh(ttl_factor=600).grow(3)
     crowd = crowded(mesh, {"asia": 3, "europe": 6})
@@ -126,6 +132,7 @@ def test_a_dead_node_and_its_clusters_are_one_problem(new_mesh, open_view):
         crowd.close()
 
 
+@pytest.mark.long
 def test_a_lost_majority_is_shown_with_missing_voters_and_pending_clusters(new_mesh, open_view):
     mesh = new_mesh(ttl_factor=600, bootstrap_expect=3).grow(3)
     here, *others = mesh.nodes
@@ -158,6 +165,7 @@ def test_a_lost_majority_is_shown_with_missing_voters_and_pending_clusters(new_m
     view.sees(re.compile("^2 of 3 voters alive, no voter's host may fail$"))
 
 
+@pytest.mark.long
 def test_the_page_of_a_killed_node_says_so_and_links_to_others(new_mesh, open_view):
     mesh = new_mesh(ttl_factor=600).grow(2)
     crowd = crowded(mesh, {"asia": 4})
@@ -182,6 +190,7 @@ def test_the_page_of_a_killed_node_says_so_and_links_to_others(new_mesh, open_vi
         crowd.close()
 
 
+@pytest.mark.long
 def test_the_page_polls_if_the_event_stream_fails(new_mesh, open_view):
     mesh = new_mesh(ttl_factor=600).grow(1)
     node = mesh.nodes[0]
@@ -218,6 +227,7 @@ def test_names_are_never_interpreted_as_html(new_mesh, open_view):
     assert "Rollcall" in view.page.title()
 
 
+@pytest.mark.long
 def test_a_page_with_a_missing_part_says_so_and_loads_again(calm, open_view):
     grid = "**/assets/grid.js"
 

@@ -45,6 +45,7 @@ def test_links_lead_to_a_cluster_and_the_back_button_returns(calm, open_view):
     expect(view.heading).to_contain_text("asia All 30")
 
 
+@pytest.mark.long
 def test_the_back_button_restores_the_scroll_position_of_a_list(calm, open_view):
     view = open_view(calm.nodes[0], "#/fleet/asia", viewport={"width": 1000, "height": 400})
     last = view.page.get_by_role("link", name="asia #30", exact=True)
@@ -68,6 +69,7 @@ def test_each_page_has_an_address_that_survives_a_reload(calm, open_view, name):
     view.expect_place(place)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("name", PLACES)
 def test_each_page_is_accessible(calm, open_view, name, scheme):
@@ -77,6 +79,7 @@ def test_each_page_is_accessible(calm, open_view, name, scheme):
     assert view.accessibility() == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", PLACES)
 def test_each_page_fits_a_phone(calm, open_view, name):
     place, heading = PLACES[name]
@@ -85,6 +88,7 @@ def test_each_page_fits_a_phone(calm, open_view, name):
     assert not view.is_wider_than_the_window
 
 
+@pytest.mark.long
 def test_a_fleet_can_be_sorted_and_filtered_and_the_address_keeps_the_filter(calm, open_view):
     view = open_view(calm.nodes[0], "#/fleet/asia")
     expect(view.rows).to_have_count(30)
@@ -101,6 +105,7 @@ def test_a_fleet_can_be_sorted_and_filtered_and_the_address_keeps_the_filter(cal
     assert guilds == sorted(guilds, reverse=True)
 
 
+@pytest.mark.long
 def test_a_cluster_shows_its_history_and_its_data(calm, open_view):
     view = open_view(calm.nodes[1], "#/cluster/europe-bot-0002")
     expect(view.page.locator("dl.cards .card")).to_have_count(9)
@@ -114,6 +119,7 @@ def test_a_cluster_shows_its_history_and_its_data(calm, open_view):
     view.sees("Got number 2 in europe")
 
 
+@pytest.mark.long
 def test_relative_times_have_the_exact_time_as_a_title(calm, open_view):
     view = open_view(calm.nodes[0], "#/cluster/asia-bot-0001")
     time = view.page.locator("main time").first
@@ -121,6 +127,7 @@ def test_relative_times_have_the_exact_time_as_a_title(calm, open_view):
     expect(time).to_have_attribute("datetime", re.compile(r"^20\d\d-\d\d-\d\dT"))
 
 
+@pytest.mark.long
 def test_the_network_page_lists_the_nodes_and_links_to_their_views(calm, open_view):
     view = open_view(calm.nodes[0], "#/network")
     here, other = calm.nodes
@@ -135,6 +142,7 @@ def test_the_network_page_lists_the_nodes_and_links_to_their_views(calm, open_vi
     expect(view.page.locator(".facts-list").first).to_contain_text(f"Group key{hint}")
 
 
+@pytest.mark.long
 def test_the_network_page_shows_the_version_of_each_node(calm, open_view):
     view = open_view(calm.nodes[0], "#/network")
     version = calm.nodes[0].status()["version"]
@@ -145,6 +153,7 @@ def test_the_network_page_shows_the_version_of_each_node(calm, open_view):
     view.sees(f"version {version} on all nodes")
 
 
+@pytest.mark.long
 def test_the_network_page_shows_an_upgrade(calm, open_view):
     def upgraded(view) -> None:
         """Shows the middle of an upgrade: nodes have two versions, and one reports none."""
@@ -162,6 +171,7 @@ def test_the_network_page_shows_an_upgrade(calm, open_view):
     assert view.accessibility() == []
 
 
+@pytest.mark.long
 def test_the_view_works_with_the_keyboard_alone(calm, open_view):
     view = open_view(calm.nodes[0])
     expect(view.heading).to_have_text("All 40 clusters are up.")
@@ -189,6 +199,7 @@ def test_the_view_works_with_the_keyboard_alone(calm, open_view):
     expect(view.heading).to_contain_text("europe #3")
 
 
+@pytest.mark.long
 def test_an_unknown_address_shows_an_error(calm, open_view):
     view = open_view(calm.nodes[0], "#/no/such/place")
     expect(view.heading).to_have_text("This page does not exist.")

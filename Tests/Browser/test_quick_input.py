@@ -16,6 +16,7 @@ CLICK_AND_TYPE = """([button, box]) => {
     ("#/shards?show=lost", "All 4", "#/shards?find=2"),
     ("#/fleet/asia?show=down", "All 30", "#/fleet/asia?find=2"),
 ], ids=["shards", "fleet"])
+@pytest.mark.long
 def test_a_search_keeps_the_filter_that_was_just_chosen(calm, open_view, start, button, end):
     pool = Pool(4)
     for shard in range(4):

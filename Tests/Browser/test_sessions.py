@@ -45,6 +45,7 @@ def cell(view, shard: int):
     return view.page.locator(".shard-grid").get_by_role("link", name=re.compile(rf"^Shard {shard},"))
 
 
+@pytest.mark.long
 def test_each_shard_links_to_the_cluster_or_node_of_its_session(pooled, open_view):
     view = open_view(pooled.other, "#/shards")
     expect(view.heading).to_have_text("1 of 6 shards is free.")
@@ -64,6 +65,7 @@ def test_each_shard_links_to_the_cluster_or_node_of_its_session(pooled, open_vie
     expect(view.page.locator(".problems > li")).to_contain_text(" has no bot", timeout=40_000)
 
 
+@pytest.mark.long
 def test_the_shard_of_an_ended_session_goes_to_the_next_bot(pooled, open_view):
     view = open_view(pooled.here, "#/shards")
     expect(view.heading).to_have_text("1 of 6 shards is free.")
@@ -76,6 +78,7 @@ def test_the_shard_of_an_ended_session_goes_to_the_next_bot(pooled, open_view):
     expect(view.rows.nth(2)).to_contain_text(pooled.other.name)
 
 
+@pytest.mark.long
 def test_the_shards_of_a_killed_node_are_lost_and_then_free(pooled, open_view):
     view = open_view(pooled.here, "#/shards")
     expect(view.heading).to_have_text("1 of 6 shards is free.")
@@ -92,6 +95,7 @@ def test_the_shards_of_a_killed_node_are_lost_and_then_free(pooled, open_view):
     expect(view.heading).to_have_text("2 of 6 shards are free.", timeout=60_000)
 
 
+@pytest.mark.long
 def test_the_terminal_shows_the_shards(pooled):
     node = pooled.here
     guilds = str(pooled.sessions[4].guilds)
@@ -113,6 +117,7 @@ def test_the_terminal_shows_the_shards(pooled):
     assert "no application called music" in piped(node, "shards", "--application", "music").stdout
 
 
+@pytest.mark.long
 def test_watched_shards_are_updated_and_bots_of_a_drained_node_run_on(pooled):
     window = Window(pooled.here, "shards", "--watch", columns=90, rows=20)
     try:

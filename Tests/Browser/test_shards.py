@@ -65,6 +65,7 @@ def test_the_grid_shows_the_state_of_each_shard_and_links_to_its_holder(calm, op
     expect(chosen).to_contain_text("node-1")
 
 
+@pytest.mark.long
 def test_problems_are_shown_with_what_to_do(calm, open_view, troubled):
     troubled.pools[0].problems = [problem("10 of 40 shards", " have no bot", why="They are offline.", remedy="Start 10 bots.")]
     view = open_view(calm.nodes[0], "#/shards", before=troubled.stand_in)
@@ -78,6 +79,7 @@ def test_problems_are_shown_with_what_to_do(calm, open_view, troubled):
     assert view.accessibility() == []
 
 
+@pytest.mark.long
 def test_a_cluster_shows_its_shards_of_the_pool(calm, open_view, troubled):
     view = open_view(calm.nodes[0], "#/cluster/asia-bot-0004", before=troubled.stand_in)
     leases = view.page.locator(".leases li")
@@ -90,6 +92,7 @@ def test_a_cluster_shows_its_shards_of_the_pool(calm, open_view, troubled):
     expect(view.rows).to_have_count(4)
 
 
+@pytest.mark.long
 def test_the_navigation_has_the_shards_only_if_there_is_a_pool(calm, open_view):
     without = open_view(calm.nodes[0], before=Pools(Pool(None)).stand_in)
     expect(without.heading).to_have_text("All 40 clusters are up.")
@@ -102,6 +105,7 @@ def test_the_navigation_has_the_shards_only_if_there_is_a_pool(calm, open_view):
     expect(view.heading).to_have_text("All 8 shards are held.")
 
 
+@pytest.mark.long
 def test_the_page_of_an_empty_pool_explains_how_to_use_it(calm, open_view):
     pools = Pools(Pool(None))
     view = open_view(calm.nodes[0], "#/shards", before=pools.stand_in)
@@ -117,6 +121,7 @@ def test_the_page_of_an_empty_pool_explains_how_to_use_it(calm, open_view):
     expect(view.page.locator("main pre")).to_have_count(0)
 
 
+@pytest.mark.long
 def test_an_update_loads_and_draws_only_what_changed(calm, open_view):
     pool = held(300)
     pools = Pools(pool)
@@ -133,6 +138,7 @@ def test_an_update_loads_and_draws_only_what_changed(calm, open_view):
     expect(cell(view, 17)).to_have_attribute("href", "#/shards?find=17")
 
 
+@pytest.mark.long
 def test_shards_can_be_filtered_and_searched_and_the_address_keeps_that(calm, open_view, troubled):
     view = open_view(calm.nodes[0], "#/shards", before=troubled.stand_in)
     view.page.get_by_role("button", name="Lost 2").click()
@@ -157,6 +163,7 @@ def test_shards_can_be_filtered_and_searched_and_the_address_keeps_that(calm, op
     assert view.accessibility() == []
 
 
+@pytest.mark.long
 def test_the_remaining_seconds_count_down(calm, open_view):
     pool = held(4)
     pool.end(2, left=9)
@@ -167,6 +174,7 @@ def test_the_remaining_seconds_count_down(calm, open_view):
     eventually("a second passed", lambda: int(left.inner_text().split()[0]) < first)
 
 
+@pytest.mark.long
 def test_the_rows_can_be_sorted(calm, open_view):
     view = open_view(calm.nodes[0], "#/shards", before=Pools(held(150)).stand_in)
     expect(view.rows).to_have_count(100)
@@ -177,6 +185,7 @@ def test_the_rows_can_be_sorted(calm, open_view):
     expect(view.rows).to_have_count(150)
 
 
+@pytest.mark.long
 def test_each_application_has_its_own_page(calm, open_view):
     music = Pool(6, "music / \u0627")
     music.hold(0)
@@ -196,6 +205,7 @@ def test_each_application_has_its_own_page(calm, open_view):
     view.sees("This node has no application with this name.")
 
 
+@pytest.mark.long
 def test_the_grid_works_with_the_keyboard_alone(calm, open_view, troubled):
     view = open_view(calm.nodes[0], "#/shards", before=troubled.stand_in)
     page = view.page
@@ -227,6 +237,7 @@ def test_the_grid_works_with_the_keyboard_alone(calm, open_view, troubled):
     expect(cell(view, 12)).to_be_visible()
 
 
+@pytest.mark.long
 def test_the_focus_stays_on_its_shard_while_the_pool_changes(calm, open_view):
     pool = held(40)
     view = open_view(calm.nodes[0], "#/shards", before=Pools(pool).stand_in)
@@ -236,6 +247,7 @@ def test_the_focus_stays_on_its_shard_while_the_pool_changes(calm, open_view):
     assert focused(view).startswith("Shard 5, lost")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("total", [40, 500])
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_the_page_is_accessible(calm, open_view, scheme, total):
@@ -251,6 +263,7 @@ def test_the_page_is_accessible(calm, open_view, scheme, total):
     assert view.accessibility() == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("total", [40, 2000])
 def test_the_page_fits_a_phone(calm, open_view, total):
     view = open_view(calm.nodes[0], "#/shards", before=Pools(held(total)).stand_in,
@@ -259,6 +272,7 @@ def test_the_page_fits_a_phone(calm, open_view, total):
     assert not view.is_wider_than_the_window
 
 
+@pytest.mark.long
 def test_an_update_keeps_the_cells_of_ten_thousand_shards(calm, open_view):
     pool = held(10_000)
     view = open_view(calm.nodes[0], "#/shards", before=Pools(pool).stand_in)

@@ -1,10 +1,12 @@
 """The pages say where values come from, and never show an unknown one as zero."""
 
+import pytest
 from playwright.sync_api import expect
 
 from services import serving, vector
 
 
+@pytest.mark.long
 def test_unknown_values_are_dashes_and_the_source_is_named(new_mesh, open_view):
     with serving(lambda request: vector([({"cluster": "bot"}, "77")] if "guilds" in request.path else [])) as port:
         [node] = new_mesh(prometheus_url=f"http://127.0.0.1:{port}", heartbeat_interval=1, ttl_factor=600).grow(1).nodes

@@ -78,6 +78,7 @@ def test_watch_needs_json_in_a_pipe(calm):
     assert "--json" in refused.stderr
 
 
+@pytest.mark.long
 def test_a_watched_view_is_updated_and_fits_the_window(new_mesh, window):
     mesh = new_mesh(ttl_factor=3).grow(1)
     crowd = crowded(mesh, {"asia": 30})
@@ -104,6 +105,7 @@ def test_a_watched_view_is_updated_and_fits_the_window(new_mesh, window):
         crowd.close()
 
 
+@pytest.mark.long
 def test_the_view_of_a_dead_node_shows_the_last_data_and_its_age(new_mesh, window):
     mesh = new_mesh(ttl_factor=600).grow(1)
     node = mesh.nodes[0]
@@ -120,6 +122,7 @@ def test_the_view_of_a_dead_node_shows_the_last_data_and_its_age(new_mesh, windo
     view.shows("the cluster again", lambda lines: lines[0] == "The only cluster is up.")
 
 
+@pytest.mark.long
 def test_members_lists_dead_nodes_first_and_doctor_says_what_to_do(new_mesh, window):
     mesh = new_mesh(ttl_factor=600).grow(3)
     members = window(mesh.nodes[0], "members", "--watch")

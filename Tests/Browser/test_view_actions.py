@@ -23,6 +23,7 @@ def running(new_mesh, own):
     return *mesh.nodes, holder
 
 
+@pytest.mark.long
 def test_every_node_shows_a_rolling_restart_and_its_failure_until_it_is_repeated(running, open_view):
     leader, other, holder = running
     views = [open_view(leader), open_view(other, viewport={"width": 360, "height": 700})]
@@ -51,6 +52,7 @@ def test_every_node_shows_a_rolling_restart_and_its_failure_until_it_is_repeated
         expect(row).to_have_count(0)
 
 
+@pytest.mark.long
 def test_an_action_whose_node_has_stopped_is_shown_as_interrupted(running, open_view):
     other, leader, _ = running
     begin(leader, f"{RESTART}?shard=0&soak=1h")
@@ -60,6 +62,7 @@ def test_an_action_whose_node_has_stopped_is_shown_as_interrupted(running, open_
     expect(row).to_contain_text("The restart at node-1 was interrupted")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("fault, value, reason", [
     ("is_stopped", True, "has lost it again"), ("close_code", 4004, "with close code 4004")])
 def test_the_leading_node_says_why_the_restart_of_one_shard_failed(running, open_view, fault, value, reason):
@@ -73,6 +76,7 @@ def test_the_leading_node_says_why_the_restart_of_one_shard_failed(running, open
     expect(open_view(other).page.locator(".actions > li")).to_contain_text(["The restart at node-0 failed"])
 
 
+@pytest.mark.long
 def test_the_title_shows_an_outage_on_other_pages_and_in_a_hidden_tab(running, open_view):
     _, other, holder = running
     shown, hidden = open_view(other, "#/network"), open_view(other)
@@ -87,6 +91,7 @@ def test_the_title_shows_an_outage_on_other_pages_and_in_a_hidden_tab(running, o
     expect(shown.page).to_have_title("Rollcall")
 
 
+@pytest.mark.long
 def test_a_resize_is_shown_after_its_command_has_ended(running, open_view):
     leader, other, _ = running
     begin(leader, "/v1/shards/default/resize?shards=2")

@@ -15,7 +15,7 @@ SECONDS = float(os.environ.get("ROLLCALL_CHAOS_SECONDS", "20"))
 SEED = os.environ.get("ROLLCALL_CHAOS_SEED")
 
 
-@pytest.mark.parametrize("seed", [SEED] if SEED else ["first", "second"])
+@pytest.mark.parametrize("seed", [SEED] if SEED else ["first", pytest.param("second", marks=pytest.mark.long)])
 def test_numbers_answered_during_crashes_and_pauses_stay_valid(new_mesh, seed):
     mesh = new_mesh(ttl_factor=60).grow(5)
     chance = random.Random(seed)

@@ -53,7 +53,8 @@ NODE = textwrap.dedent('''
     setInterval(() => require("fs").appendFileSync(
         LOG, `${name} ${SHARD_ID}/${SHARD_COUNT} ${SHARDS} ${Date.now() / 1000}\\n`), 100);
 ''')
-LANGUAGES = ["shell", "python", *(["node"] if shutil.which("node") else [])]
+LANGUAGES = ["shell", *(pytest.param(name, marks=pytest.mark.long)
+                        for name in ["python", *(["node"] if shutil.which("node") else [])])]
 
 
 class Exec:
@@ -145,7 +146,7 @@ def test_a_process_with_several_shards_loses_them_together_and_gets_further_ones
     assert two.lines()[1][1:3] == ["none/5", "[0,3,4]"]
 
 
-@pytest.mark.parametrize("before, after, processes, room", [(6, 12, 4, 3), (2, 4, 1, 4)])
+@pytest.mark.parametrize("before, after, processes, room", [(6, 12, 4, 3), pytest.param(2, 4, 1, 4, marks=pytest.mark.long)])
 def test_a_pool_grows_whose_processes_have_several_shards(new_mesh, start, before, after, processes, room):
     node = new_mesh(**SHORT | {"max_shards": before}).grow(1).nodes[0]
     bots = [start(node, SEVERAL, shard_count=room) for _ in range(-(-before // room))]
@@ -160,6 +161,7 @@ def test_a_pool_grows_whose_processes_have_several_shards(new_mesh, start, befor
     eventually("all new shards have a program", runs_all, within=240)
 
 
+@pytest.mark.long
 def test_a_process_whose_shards_are_of_two_sizes_of_the_pool_holds_up_no_resize(new_mesh, start):
     node = new_mesh(**SHORT | {"max_shards": 2, "max_concurrency": 1}).grow(1).nodes[0]
     small = start(node, SEVERAL)

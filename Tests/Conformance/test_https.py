@@ -88,6 +88,7 @@ def test_a_command_names_a_missing_file_of_authorities(node):
     assert refused.returncode == 1 and "or those in /absent.pem" in one_sentence(refused.stderr)
 
 
+@pytest.mark.long
 def test_the_memory_of_exec_does_not_grow_with_its_requests(own, tmp_path, files):
     authority = Authority(tmp_path).issue(files)
     settings = {"token": TOKEN, "max_shards": 8, "max_concurrency": 8, "failover": "fast"}

@@ -47,6 +47,7 @@ def assert_true(promises: dict[str, int | None], final: dict[str, int]) -> None:
     assert {i: n for i, n in promises.items() if n is not None and final[i] != n} == {}
 
 
+@pytest.mark.long
 def test_numbers_after_a_partition_into_three_and_two_nodes(five):
     mesh = five
     promises = register_all(mesh.nodes, [f"before-{i}" for i in range(5)])

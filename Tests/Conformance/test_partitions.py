@@ -25,7 +25,7 @@ def cut_until_noticed(mesh: CutMesh, lost: int) -> None:
                            lambda: node.members()[other.name] == "dead", within=60)
 
 
-@pytest.mark.parametrize("lost", [0, 1, 2])
+@pytest.mark.parametrize("lost", [0, 1, pytest.param(2, marks=pytest.mark.long)])
 def test_only_the_larger_side_of_a_partition_gives_numbers(wired, lost):
     mesh = wired
     assert mesh.nodes[lost].register("a-0", "asia").json()["number"] == 1
@@ -90,6 +90,7 @@ def test_numbers_after_all_nodes_were_cut_off(wired):
     assert tables[0] == tables[1] == tables[2]
 
 
+@pytest.mark.long
 def test_numbers_answered_on_an_unstable_network_stay_valid(wired):
     mesh = wired
     answered = {}

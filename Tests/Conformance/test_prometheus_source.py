@@ -115,6 +115,7 @@ def test_all_nodes_show_what_a_real_prometheus_has_scraped(world, stack, tmp_pat
     wait_doctor(home, "not shown: odd.")
 
 
+@pytest.mark.long
 def test_a_prometheus_that_scrapes_two_meshes_needs_a_selector(world, stack, tmp_path):
     """Each mesh has an `older` and a `larger`, which differ only in that. `twice` is one bot under two addresses."""
     def target(mesh, name, uptime, guilds, hosts=("127.0.0.1",)):

@@ -1,5 +1,6 @@
 """Real bots with handover through a restart and an evacuation. `benchmarks/run outages` does the same with ten."""
 
+import pytest
 import judge
 import shards
 import test_outages
@@ -11,6 +12,7 @@ def grants(world):
     return [bot.log.read_text().count("Got shard") for bot in world.bots]
 
 
+@pytest.mark.long
 def test_a_restart_and_an_evacuation_lose_no_event_and_a_broken_version_stops_the_restart(world):
     world.bot_environment = {"ROLLCALL_HANDOVER": "1"}
     world.start(1, spares=0, nodes=3)

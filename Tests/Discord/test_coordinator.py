@@ -71,6 +71,7 @@ def test_a_drained_coordinator_hands_over_and_no_session_ends(world, beats):
     world.mesh.wait_voters(HOSTS, within=60)
 
 
+@pytest.mark.long
 def test_a_paused_coordinator_does_no_harm_when_it_goes_on(world, beats):
     before, identifies = world.sessions(), world.verdict()["identifies"]
     coordinator, term = world.coordinator_and_term()

@@ -22,7 +22,7 @@ def start(world: Stage, shard_count: int) -> BotProcess:
                          ROLLCALL_HTTP=f"{node.host}:{node.port}", SECRET_KEY=SECRET).start()
 
 
-@pytest.mark.parametrize("shard_count", [3, 1])
+@pytest.mark.parametrize("shard_count", [3, pytest.param(1, marks=pytest.mark.long)])
 def test_bots_identify_in_their_turn_also_when_discord_ends_all_sessions(world, shard_count):
     for _ in range(6 // shard_count):
         start(world, shard_count)

@@ -46,6 +46,7 @@ def test_a_bot_identifies_if_discord_has_ended_the_session(stage):
     assert judge.identifies(stage.fake.events()) == 2 and judge.wasted(stage.fake.events()) == []
 
 
+@pytest.mark.long
 def test_a_rolling_restart_costs_no_identify_and_loses_no_event(own, tmp_path):
     """Ten bots on five hosts are restarted one after the other, under 200 messages a second."""
     world = own(World(tmp_path, max_seconds=30, lease_grace=5, shards=BOTS, guilds=GUILDS))

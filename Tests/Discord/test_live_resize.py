@@ -64,6 +64,7 @@ def open_stage(own, tmp_path):
     return lambda count: own(LiveStage(tmp_path, count)).begin(count)
 
 
+@pytest.mark.long
 def test_a_live_resize_costs_one_identify_a_shard_and_loses_no_event(open_stage):
     stage = open_stage(8)
     time.sleep(SKEW_MS / 1000)
@@ -83,6 +84,7 @@ def test_a_live_resize_costs_one_identify_a_shard_and_loses_no_event(open_stage)
                within=45)
 
 
+@pytest.mark.long
 def test_nothing_is_handled_twice_if_a_bot_a_host_and_the_coordinator_die_meanwhile(open_stage):
     stage = open_stage(4)
     stage.resize(8)

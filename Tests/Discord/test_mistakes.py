@@ -37,8 +37,8 @@ def check_doctor(node: AgentPlane, text: str) -> None:
     assert said.returncode == 1 and text in " ".join(said.stdout.split()), said.stdout + said.stderr
 
 
-@pytest.mark.parametrize(("count", "choice"), [
-    (3, "run"), *(pytest.param(*more, marks=pytest.mark.long) for more in [(3, "stop"), (5, "run"), (5, "stop")])])
+@pytest.mark.long
+@pytest.mark.parametrize(("count", "choice"), [(3, "run"), (3, "stop"), (5, "run"), (5, "stop")])
 def test_most_voters_are_lost_at_once(new_stage, count, choice):
     stage = new_stage(count, count, without_majority=choice)
     stage.add_bots(count)

@@ -69,6 +69,7 @@ def test_a_bot_that_cannot_fetch_a_guild_identifies_and_then_handles_its_events(
     assert len(world.events("identify")) == 2 and judge.overlap_ms(world.fake.events()) == 0
 
 
+@pytest.mark.long
 def test_a_spare_replaces_a_killed_bot_whose_forked_worker_lives_on(world):
     bot = world.wait_ready(world.add())
     for _ in range(2):

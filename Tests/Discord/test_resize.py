@@ -36,6 +36,7 @@ def world(own, tmp_path):
     return own(Stage(tmp_path, 3, shard_count=4, fake={"max_concurrency": 4}, max_seconds=15, lease_grace=2))
 
 
+@pytest.mark.long
 def test_a_pool_grows_from_four_to_eight_shards_and_back(world):
     world.add_bots(4)
     world.wait_pool(4, within=60)

@@ -32,7 +32,7 @@ def new_crew(own, tmp_path):
     return lambda *arguments, **settings: own(Crew(tmp_path / str(next(numbers)), *arguments, **settings))
 
 
-@pytest.mark.parametrize("library", marked(ALL, short=("discord.py", PACKAGE)))
+@pytest.mark.parametrize("library", marked(ALL, short=("discord.py",)))
 def test_processes_on_three_hosts_work_together_and_notice_a_ban(new_crew, library):
     crew = new_crew(library, 3, 3)
     for host in range(3):
