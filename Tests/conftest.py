@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import itertools
+import os
+from collections import Counter
 from contextlib import ExitStack, closing
 from pathlib import Path
 
@@ -14,12 +16,14 @@ from fakes import Fake  # noqa: E402
 from mesh import Mesh  # noqa: E402
 
 OWNED = pytest.StashKey[list]()
+PROCESSOR_SECONDS = pytest.StashKey[float]()
 
 
 def pytest_addoption(parser):
     parser.addoption("--long", action="store_true", help="also run the tests that are marked as long")
     parser.addoption("--default-seconds", action="store_true",
                      help="Discord: run the acceptance tests with MAX_SECONDS 60 and a grace of 10 s, which takes minutes")
+    parser.addoption("--times", type=Path, help="write each test's duration and processor time to this file")
     parser.addoption("--pictures", type=Path, help="Operations: save a picture of the view at each problem in this folder")
 
 
@@ -58,9 +62,21 @@ def new_fake(own, tmp_path):
     return lambda **settings: own(Fake(tmp_path / f"discord-{next(numbers)}", **settings))
 
 
+def processor_seconds() -> float:
+    """The time of this process, and of the children whose end it has awaited."""
+    return sum(os.times()[:4])
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_protocol(item):
+    item.stash[PROCESSOR_SECONDS] = processor_seconds()
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item):
     report = yield
+    if report.when == "teardown":
+        report.processor_seconds = processor_seconds() - item.stash[PROCESSOR_SECONDS]
     if report.failed:
         things = [*item.stash.get(OWNED, []), *(item.funcargs or {}).values()]
         for thing in {id(it): it for it in things if callable(getattr(it, "logs", None))}.values():
@@ -68,8 +84,20 @@ def pytest_runtest_makereport(item):
     return report
 
 
-def pytest_terminal_summary(terminalreporter):
+def write_times(reports, file: Path) -> None:
+    seconds, processor = Counter(), Counter()
+    for report in reports:
+        if isinstance(report, pytest.TestReport):
+            seconds[report.nodeid] += report.duration
+            processor[report.nodeid] += getattr(report, "processor_seconds", 0)
+    file.write_text("".join(f"{took:7.2f} s {processor[test]:7.2f} s of processor  {test[:200]}\n"
+                            for test, took in seconds.most_common()))
+
+
+def pytest_terminal_summary(terminalreporter, config):
     """Prints the figures that tests gave to `record_property`, also those of failed tests."""
+    if (file := config.getoption("--times")) and not hasattr(config, "workerinput"):
+        write_times(itertools.chain(*terminalreporter.stats.values()), file)
     for report in itertools.chain(*terminalreporter.stats.values()):
         if getattr(report, "when", None) == "teardown" and report.user_properties:
             terminalreporter.write_line(report.head_line)

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import subprocess
 import sys
+import threading
 import time
 from collections import Counter
 from pathlib import Path
@@ -30,6 +32,8 @@ class Fake:
         program = PROGRAMS / ("strict_discord.py" if strict else "fake_discord.py")
         directory.mkdir(parents=True, exist_ok=True)
         self.log = directory / "discord.jsonl"
+        self._events: list[judge.Event] = []
+        self._bytes_read, self._reading = 0, threading.Lock()
         self.port = free_port()
         flags = [part for key, value in settings.items() for part in (f"--{key.replace('_', '-')}", str(value))]
         self.errors = directory / "discord.log"
@@ -56,10 +60,16 @@ class Fake:
         return answer.json()
 
     def events(self, since: float = 0.0) -> list[judge.Event]:
-        return judge.since(judge.read(self.log), since)
+        """Parses only the new lines, because tests ask many times a second."""
+        with self._reading, self.log.open("rb") as log:
+            log.seek(self._bytes_read)
+            *lines, _incomplete = log.read().split(b"\n")
+            self._events += map(json.loads, lines)
+            self._bytes_read += sum(len(line) + 1 for line in lines)
+            return judge.since(self._events, since)
 
     def live(self) -> dict[int, judge.Life]:
-        return judge.live_at(judge.read(self.log), time.monotonic())
+        return judge.live_at(self.events(), time.monotonic())
 
     def close(self) -> None:
         self.process.kill()

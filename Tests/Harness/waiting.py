@@ -11,9 +11,13 @@ BUSY = 3
 """How many times as long as usual everything may take, because a test shares its machine with others."""
 
 
-def eventually(thing: str, probe: Callable[[], Any], *, within: float = 10.0, every: float = 0.05) -> Any:
-    """Returns the first true value of `probe`. A failed assertion or lookup in it means "not yet"."""
-    deadline = time.monotonic() + BUSY * within
+def eventually(thing: str, probe: Callable[[], Any], *, within: float = 10.0, every: float | None = None) -> Any:
+    """Returns the first true value of `probe`. A failed assertion or lookup in it means "not yet".
+
+    Without `every`, the pauses grow from 0.05 to 0.2 s, so that a long wait leaves the processor to others.
+    """
+    began = time.monotonic()
+    deadline = began + BUSY * within
     last: Any = None
     while True:
         try:
@@ -24,7 +28,7 @@ def eventually(thing: str, probe: Callable[[], Any], *, within: float = 10.0, ev
             last = error
         if time.monotonic() > deadline:
             raise AssertionError(f"not within {BUSY * within} s: {thing}; at last: {last!r}")
-        time.sleep(every)
+        time.sleep(min(0.2, 0.05 + (time.monotonic() - began) / 20) if every is None else every)
 
 
 def throughout(thing: str, probe: Callable[[], Any], *, seconds: float, every: float = 0.1) -> None:
