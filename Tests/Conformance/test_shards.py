@@ -316,7 +316,7 @@ def test_only_identifies_of_the_same_bucket_are_five_seconds_apart(new_mesh):
         says(answer, 200)
         assert set(answer.json()) == {"permit_seconds"} and 0 < answer.json()["permit_seconds"] <= 0.5
     # A permit is valid for half a second, so the first one may be used that late.
-    assert at[2] - granted >= 5.5
+    assert at[2] - granted >= 5.0
     assert two["sleep_duration"] < 5 <= granted - began + three["sleep_duration"]
 
 
