@@ -50,6 +50,15 @@ class Start(Stage):
         fleets = requests.get(f"{self.url}/api/fleet/view", timeout=5).json()["fleets"]
         return {f"{fleet['name']} #{it['number']}": it for fleet in fleets for it in fleet["clusters"]}
 
+    def programs(self) -> list[int]:
+        """The ids of the processes that became ready, in that order."""
+        return [int(pid) for pid in re.findall(r"Process (\d+) is ready", self.bot.log.read_text())]
+
+    def operate(self, *words: str) -> str:
+        done = subprocess.run([agent_binary(), *words], env=self.bot.environment, capture_output=True, text=True, timeout=300)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout + done.stderr
+
     def wait_said(self, text: str, count: int = 1) -> None:
         eventually(f"it says {text!r}", lambda: self.bot.log.read_text().count(text) >= count, within=90, every=0.2)
 
@@ -83,6 +92,42 @@ def test_one_command_runs_a_sharded_bot_twice_with_the_same_names(start, library
     assert judge.overlap_ms(events) == 0 and judge.wasted(events) == []
     with pytest.raises(requests.ConnectionError):
         host.clusters()
+
+
+@pytest.mark.parametrize("library", [*PYTHON_LIBRARIES, pytest.param("discord.js", marks=long)])
+def test_a_bot_starts_crashes_is_deployed_and_stops(start, library):
+    host = start(library, 1)
+    host.fake.control("set", json={"heartbeat_ms": 41_250, "route_limit": 1000})
+    host.bot.start()
+    host.wait_said("is ready, with 2 guilds")
+    all_answer(host.fake, 2)
+
+    os.kill(host.programs()[0], signal.SIGKILL)
+    host.wait_said("is ready, with 2 guilds", 2)
+    all_answer(host.fake, 2)
+    assert judge.overlap_ms(host.fake.events()) == 0
+
+    eventually("a standby can take over", within=30, every=0.5,
+               probe=lambda: "Standbys would take over" in host.operate("restart", "--all", "--dry-run"))
+    host.fake.control("talk", rate=10)
+    host.operate("restart", "--all", "--soak", "1s")
+    host.wait_pool(1, within=30)
+    host.fake.control("talk", rate=0)
+
+    def count(kind: str, field: str) -> Counter[str]:
+        return Counter(str(event[field]) for event in host.fake.events() if event["event"] == kind)
+    eventually("no message is lost", lambda: count("reply", "content") >= count("message", "id"), within=20)
+    all_answer(host.fake, 2)
+
+    assert host.bot.terminate(60) == 0
+    eventually("no session is left", lambda: not host.live())
+    events = host.fake.events()
+    _, former, standby = judge.lives(events)
+    assert standby.begin < former.end < standby.end
+    assert count("reply", "content") == count("message", "id")
+    assert judge.identifies(events) == 3 and judge.smallest_distance(events) >= 5
+    assert [event["by"] for event in events if event["event"] == "close"] == ["bot"] * 3
+    assert [os.path.exists(f"/proc/{pid}") for pid in host.programs()] == [False] * 3
 
 
 @long

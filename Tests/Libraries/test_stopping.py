@@ -54,7 +54,7 @@ def steps(bot):
     return re.findall(r"Step: (\w+)", bot.log.read_text())
 
 
-@pytest.mark.parametrize("library", LIBRARIES)
+@pytest.mark.parametrize("library", PYTHON_LIBRARIES)
 @pytest.mark.parametrize(("style", "until"), [
     ("run", "connected"), pytest.param("start replaced sharded", "connected", marks=long),
     pytest.param("run", "identify", marks=long)])
