@@ -4,7 +4,7 @@
 
 Method
 - Real nodes on loopback, with the profile `local`. Each row has its own mesh, of one or three voters.
-- Each wait is measured once, and divided by a reference from the same mesh. The tests check the answers, but not their times.
+- Each wait is measured once, and divided by a reference from the same mesh. The tests check only the answers.
 """
 
 from __future__ import annotations

@@ -55,7 +55,8 @@ class Start(Stage):
         return [int(pid) for pid in re.findall(r"Process (\d+) is ready", self.bot.log.read_text())]
 
     def operate(self, *words: str) -> str:
-        done = subprocess.run([agent_binary(), *words], env=self.bot.environment, capture_output=True, text=True, timeout=300)
+        done = subprocess.run([agent_binary(), *words], env=self.bot.environment, capture_output=True, text=True,
+                              timeout=300)
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout + done.stderr
 
