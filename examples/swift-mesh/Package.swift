@@ -3,7 +3,6 @@ import PackageDescription
 
 let package = Package(
     name: "swift-mesh",
-    platforms: [.macOS(.v15)],
     dependencies: [
         // In a project of your own, give the git URL instead (docs/swift.md).
         .package(name: "rollcall", path: "../..")
