@@ -17,6 +17,8 @@ package struct Configuration: Sendable {
     package var hasSeeds: Bool
     /// The seed of the node's random generator.
     package var seed: UInt64
+    /// A space whose entries make room in the map, and so must always get in. With one, hosts have no shares (`EntryShares`).
+    package var reservedSpace: Keyspace?
     /// Nil only after `init(unsigned:...)`.
     package private(set) var voting: VotingSettings?
 

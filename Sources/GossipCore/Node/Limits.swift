@@ -30,6 +30,8 @@ package enum Limits {
     /// Entries of the map. 25,000 identities need two each (registration, number), and so do 5,000 nodes (notice,
     /// admission). Twice that leaves room for voter sets, and lets one host's share hold all registrations.
     package static let entriesMax = 131_072
+    /// From this many entries on, only `Configuration.reservedSpace` grows.
+    package static let unreservedEntriesMax = entriesMax / 8 * 7
     /// Datagrams that a replay window covers (RFC 6479).
     package static let replayWindowBits = 2_048
     /// Boots that have a replay window. The one that was heard least recently makes room.

@@ -9,6 +9,12 @@ extension Node {
         for key in replica.keys(where: isObsolete) { remove(key, into: &outbox) }
     }
 
+    /// Sets the rule only for entries from peers. The domain removes held ones itself.
+    package mutating func refuse(by rule: @escaping Obsolescence) { obsolescence = rule }
+
+    /// Makes later writes win against entries that the map no longer holds.
+    package mutating func stampWrites(above ticks: UInt64) { replica.raiseClock(to: ticks) }
+
     func isObsolete(_ entry: Entry) -> Bool {
         guard let obsolescence else { return false }
         guard entry.key.space == Admission.space else { return obsolescence(entry) }
@@ -22,7 +28,8 @@ extension Node {
         if obsolescence != nil { remove(Admission.entryKey(member), into: &outbox) }
     }
 
-    private mutating func remove(_ key: EntryKey, into outbox: inout Outbox) {
+    /// Removes an entry from this map and disk. Peers send it again unless the rule refuses it.
+    package mutating func remove(_ key: EntryKey, into outbox: inout Outbox) {
         guard replica.entry(key) != nil else { return }
         replica.remove(key)
         if key.space == Admission.space, let node = try? NodeID(decoding: key.bytes) {

@@ -43,6 +43,9 @@ extension Node {
         guard replica.isHalfFull, entry.key.space.isSigned, replica.entry(entry.key) == nil else {
             return true
         }
+        if let reserved = configuration.reservedSpace {
+            return entry.key.space == reserved || replica.entryCount < Limits.unreservedEntriesMax
+        }
         func host(of writer: NodeID) -> Address {
             let record = table.find(writer).map { table[$0].record }
             guard let record, record.state.isLiving else { return Address(high: 0, low: 0, port: 0) }

@@ -22,6 +22,11 @@ package struct Outbox: Sendable {
         persist.removeAll(keepingCapacity: true)
     }
 
+    /// Adds a change of the domain to the commit of the node's changes.
+    package mutating func store(_ change: PersistRequest.Change) {
+        persist.append(PersistRequest(change: change, token: nil))
+    }
+
     /// Returns the events and removes them. The domain reacts to them before the driver sees the rest.
     package mutating func takeEvents() -> [Event] {
         defer { events.removeAll(keepingCapacity: true) }

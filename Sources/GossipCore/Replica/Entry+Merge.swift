@@ -1,6 +1,6 @@
 extension EntryKey {
     /// The hash that names this key in reconciliation.
-    var keyHash: UInt64 {
+    package var keyHash: UInt64 {
         ReplicaHash.of(.entry, byteCount: 1 + bytes.count) { hash in
             hash.append(space.rawValue)
             hash.append(bytes)

@@ -43,6 +43,9 @@ struct HybridClock: Sendable {
         return true
     }
 
+    /// Moves this clock up, however far that is.
+    mutating func raise(to floor: UInt64) { ticks = max(ticks, floor) }
+
     /// A wall clock beyond 48 bits (the year 10889) gives their maximum.
     private static func ticks(at wall: WallTime) -> UInt64 { min(wall.milliseconds, (1 << 48) - 1) << 16 }
 }

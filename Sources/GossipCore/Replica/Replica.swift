@@ -65,6 +65,8 @@ struct Replica: Sendable {
         restoredStamps = []
     }
 
+    mutating func raiseClock(to ticks: UInt64) { clock.raise(to: ticks) }
+
     /// Takes an entry from a peer.
     /// - Returns: whether the map changed.
     mutating func merge(_ entry: Entry, at wall: WallTime) -> Bool {
