@@ -13,9 +13,6 @@ public final class Mesh: Sendable {
     /// Bytes in a value of the map. An entry travels in one datagram, with its signature.
     public static let valueBytesMax = 700
 
-    /// Keys in the map, with removed ones. Beyond it, peers would limit the share of each host.
-    static let keysMax = Limits.entriesMax / 2
-
     /// This member's id, the hash of its signing key.
     public let id: NodeID
 
@@ -75,7 +72,9 @@ public final class Mesh: Sendable {
         let node = try await RunningNode(
             channel: channel, bound: bound, mailbox: mailbox, disk: state.disk, log: log
         ) {
-            MeshMachine(first, board: board, log: log) { addresses.resolveSeeds() }
+            MeshMachine(first, restored: state.identity.restored, board: board, log: log) {
+                addresses.resolveSeeds()
+            }
         }
         (id, self.board, self.mailbox) = (configuration.id, board, mailbox)
         life = Task { [disk = state.disk, directory = state.directory] in
@@ -145,7 +144,7 @@ public final class Mesh: Sendable {
     private func write(_ shared: SharedValue) async throws(MeshError) {
         try shared.check()
         let result = await withCheckedContinuation { reply in
-            let letter = MeshMachine.Letter.write(shared, reply)
+            let letter = MeshMachine.Letter.write(shared) { reply.resume(returning: $0) }
             if !mailbox.post(letter) { letter.cancel() }
         }
         if case .failure(let error) = result { throw failure ?? error }

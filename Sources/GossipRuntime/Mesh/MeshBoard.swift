@@ -16,18 +16,31 @@ final class MeshBoard: Sendable {
         var events: [Subject: Mesh.Event] = [:]
         /// The next ones to take, last first.
         var taken: [Mesh.Event] = []
+        /// The waiting keys for which this reader knows no value.
+        var unknown: Set<Subject> = []
+        var trimsAbove = MapLimits().keysMax
         let bell: AsyncStream<Void>.Continuation
 
-        mutating func add(_ event: Mesh.Event, about subject: Subject) {
-            waiting.append(subject)
+        mutating func add(_ event: Mesh.Event, about subject: Subject, isNew: Bool = false) {
+            if waiting.append(subject).inserted, isNew { unknown.insert(subject) }
             events[subject] = event
+            if waiting.count > trimsAbove { trim() }
             bell.yield()
+        }
+
+        /// Skips the keys that came and went unread. There is no limit to their number.
+        private mutating func trim() {
+            let gone = unknown.filter { if case .value(_, nil) = events[$0] { true } else { false } }
+            for subject in gone { events[subject] = nil }
+            unknown.subtract(gone)
+            waiting.removeAll(where: gone.contains)
+            trimsAbove = max(trimsAbove, 2 * waiting.count)
         }
 
         mutating func next() -> Mesh.Event? {
             if taken.isEmpty {
                 taken = waiting.reversed().compactMap { events[$0] }
-                (waiting, events) = ([], [:])
+                (waiting, events, unknown) = ([], [:], [])
             }
             return taken.popLast()
         }
@@ -44,8 +57,10 @@ final class MeshBoard: Sendable {
         var readerCount = 0
         var isClosed = false
 
-        mutating func tell(_ event: Mesh.Event, about subject: Subject) {
-            for place in readers.values.indices { readers.values[place].add(event, about: subject) }
+        mutating func tell(_ event: Mesh.Event, about subject: Subject, isNew: Bool = false) {
+            for place in readers.values.indices {
+                readers.values[place].add(event, about: subject, isNew: isNew)
+            }
         }
 
         var sortedMembers: [Mesh.Member] { members.values.sorted { $0.id < $1.id } }
@@ -112,8 +127,9 @@ final class MeshBoard: Sendable {
     func take(_ shared: SharedValue) {
         let key = Array(shared.key.utf8)
         state.withLock { state in
-            guard exchange(&state.values[key], with: shared.value) != shared.value else { return }
-            state.tell(.value(key: shared.key, shared.value), about: .value(key))
+            let former = exchange(&state.values[key], with: shared.value)
+            guard former != shared.value else { return }
+            state.tell(.value(key: shared.key, shared.value), about: .value(key), isNew: former == nil)
         }
     }
 

@@ -75,12 +75,14 @@ struct MeshPlan: Sendable {
             throw MeshError(
                 "This host has no address that others could reach. Set advertise, or bind to 127.0.0.1.")
         }
-        return Configuration(
-            name: name, region: "", gossip: advertised, http: nil, boot: .random(),
+        var configuration = Configuration(
+            name: name, region: Collector.level, gossip: advertised, http: nil, boot: .random(),
             incarnation: identity.incarnation, timing: timing,
             keyring: Keyring(keys: [key], label: Self.label),
             hasSeeds: !seeds.isEmpty, seed: SecureRandom.word(),
             voting: VotingSettings(key: identity.key, bootstrapExpect: 0, mayVote: false))
+        configuration.reservedSpace = Ledger.space
+        return configuration
     }
 
     private static func endpoint(_ text: String, of argument: String) throws -> Endpoint {

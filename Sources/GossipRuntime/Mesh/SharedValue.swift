@@ -25,6 +25,14 @@ struct SharedValue: Sendable {
 
 extension SharedValue {
     /// - Returns: nil for another kind of entry.
+    init?(removed key: EntryKey) {
+        guard key.space == Self.space, let text = String(validating: key.bytes, as: UTF8.self) else {
+            return nil
+        }
+        self.init(key: text, value: nil)
+    }
+
+    /// - Returns: nil for another kind of entry.
     init?(_ entry: Entry) {
         guard entry.key.space == Self.space, let key = String(validating: entry.key.bytes, as: UTF8.self),
             let kind = entry.payload.first, kind <= 1
