@@ -52,6 +52,23 @@ struct TombstoneChaosTests {
     @Test("The same seed gives the same run")
     func determinism() throws { #expect(try run(seed: 0, steps: 50) == run(seed: 0, steps: 50)) }
 
+    @Test("A reader that falls behind skips keys that came and went, but no removal of a key that it knows")
+    func slowReader() throws {
+        let board: MeshBoard = try World().add().board
+        board.take(SharedValue(key: "known", value: []))
+        let reader = board.addReader(
+            AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1)).continuation)
+        while board.nextEvent(of: reader) != nil {}
+        for value: [UInt8]? in [nil, [], nil] { board.take(SharedValue(key: "known", value: value)) }
+        board.take(SharedValue(key: "new", value: []))
+        for number in 0..<66_000 {
+            for value: [UInt8]? in [[], nil] { board.take(SharedValue(key: "\(number)", value: value)) }
+        }
+        let events = Array(AnyIterator { board.nextEvent(of: reader) })
+        #expect(events.count < 1_000)
+        #expect(events.prefix(2) == [.value(key: "known", nil), .value(key: "new", [])])
+    }
+
     @Test("Pages keep their ranges, and damaged pages and messages crash nothing")
     func formats() {
         var random = SeededGenerator(seed: 1)

@@ -214,6 +214,18 @@ struct TombstoneStoryTests {
         #expect(removedIn.count == 1 && removedIn[0] >= 300 && search.isIdle)
     }
 
+    @Test("Pages that were rewritten do not come back")
+    func oldPages() throws {
+        try world.churn(at: away)
+        world.settle(on: away.values)
+        let page = try #require(away.node.entries(in: Ledger.space).first).key
+        away.side = 1
+        try world.churn(30, at: home)
+        world.check = { [home] _ in #expect(home.node.entry(page) == nil) }
+        world.heal()
+        world.settle(on: home.values)
+    }
+
     @Test("Only keys with a value count against the limit")
     func full() throws {
         for number in 0..<98 { try world.set("\(number)", [], at: home) }

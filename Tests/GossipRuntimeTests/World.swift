@@ -72,6 +72,7 @@ final class World {
 
     var now = Instant.zero + .seconds(1)
     var limits = MapLimits(keysMax: 100, tombstonesMax: 8, sparePages: 2)
+    var timing = Timing.lan
     var lossPercent = 0
     var random: SeededGenerator
     /// Called after each datagram and timer of a member.
@@ -101,7 +102,7 @@ final class World {
         let seeds = members.filter(\.isRunning).map(\.address)
         let plan = try MeshPlan(
             name: "\(member.address)", key: member.groupKey, bind: "\(member.address)",
-            seeds: seeds.map(\.description), advertise: nil, stateDirectory: nil, timing: .lan)
+            seeds: seeds.map(\.description), advertise: nil, stateDirectory: nil, timing: timing)
         let restored = Restored(
             entries: Array(member.disk.values),
             members: member.records.values.sorted { $0.id < $1.id })

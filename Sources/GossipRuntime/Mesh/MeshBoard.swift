@@ -58,8 +58,9 @@ final class MeshBoard: Sendable {
         var isClosed = false
 
         mutating func tell(_ event: Mesh.Event, about subject: Subject, isNew: Bool = false) {
-            for place in readers.values.indices {
-                readers.values[place].add(event, about: subject, isNew: isNew)
+            // A loop over the dictionary itself would copy the queue of each reader.
+            for reader in Array(readers.keys) {
+                readers[reader]?.add(event, about: subject, isNew: isNew)
             }
         }
 
