@@ -16,6 +16,9 @@ package struct PrometheusStatus: Hashable, Sendable {
 
     package init() {}
 
+    /// Whether the node gets no values at all.
+    package var isFailing: Bool { !failure.isEmpty && !isAmbiguous }
+
     /// `failure, unmatched: varint length, UTF-8 | flags: 1 mismatch, 2 ambiguous`
     func write(to writer: inout PayloadWriter) {
         for text in [failure, unmatched] { writer.text(text, max: Self.textBytesMax) }

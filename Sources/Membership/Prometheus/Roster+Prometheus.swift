@@ -21,13 +21,25 @@ extension Roster {
 }
 
 extension FleetPicture {
-    /// The node that reads Prometheus for all: of the living ones with `--prometheus-url`, that with the lowest id.
-    package var prometheusReader: (node: MemberRecord, status: PrometheusStatus)? {
+    /// Prometheus may fail because it is overloaded, so a large mesh must not query it from every node.
+    private static let prometheusReadersMax = 3
+
+    /// The nodes that query Prometheus: the living ones with `--prometheus-url` in the order of their ids, up to the first
+    /// that does not fail. A failing node keeps trying, since it could not clear its failure otherwise.
+    package var prometheusReaders: [(node: MemberRecord, status: PrometheusStatus)] {
         let living = members.map(\.record).filter { !$0.state.isGone }
+        var readers: [(node: MemberRecord, status: PrometheusStatus)] = []
         for case (let node, let status?) in zip(living, nodeNotices.values(of: living, \.prometheus)) {
-            return (node, status)
+            readers.append((node, status))
+            if !status.isFailing || readers.count == Self.prometheusReadersMax { break }
         }
-        return nil
+        return readers
+    }
+
+    /// This node if it has to query Prometheus, or else the one that it leaves the job to.
+    package var prometheusReader: (node: MemberRecord, status: PrometheusStatus)? {
+        let readers = prometheusReaders
+        return readers.first { $0.node.id == status.own.id } ?? readers.last
     }
 }
 

@@ -1,13 +1,14 @@
 import GossipCore
 import Membership
 
-/// What the node that reads Prometheus says is wrong with it.
+/// What the nodes that read Prometheus say is wrong with it.
 enum PrometheusProblems {
     static let ambiguousSubject = "ambiguous labels"
     static let unmatchedSubject = "labels"
 
     static func find(_ evidence: Evidence) -> [Problem] {
-        guard let (node, status) = evidence.picture.prometheusReader else { return [] }
+        let readers = evidence.picture.prometheusReaders
+        guard let first = readers.first, let (node, status) = readers.last else { return [] }
         var problems: [Problem] = []
         if status.isAmbiguous {
             problems.append(
@@ -19,11 +20,16 @@ enum PrometheusProblems {
                         If Prometheus also scrapes the bots of another mesh, select your own with --prometheus-selector, \
                         such as \(command: #"namespace="production""#). Otherwise give each bot its own cluster_id.
                         """))
-        } else if !status.failure.isEmpty {
+        }
+        if first.status.isFailing {
+            let effect: Phrase =
+                status.isFailing
+                ? "The view has only pushed values." : "The job passes to node \(node: node.name)."
             problems.append(
                 Problem(
-                    .prometheus, "", .warning, "Node \(node: node.name) cannot get values from Prometheus",
-                    why: "\(status.failure). The view has only pushed values.",
+                    .prometheus, "", .warning,
+                    "Node \(node: first.node.name) cannot get values from Prometheus",
+                    why: "\(first.status.failure). \(effect)",
                     remedy:
                         "Check Prometheus, and that node's --namespace and --prometheus settings. Its log has the whole error."
                 ))

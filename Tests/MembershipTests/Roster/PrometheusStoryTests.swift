@@ -111,7 +111,7 @@ struct PrometheusStoryTests {
         #expect(world.cluster(2, "bot")?.shards.map(\.isUp) == [snapshots != .none])
     }
 
-    @Test("All nodes agree on one reader and show its trouble, until the next one takes over")
+    @Test("All nodes agree on the readers, and show the trouble of one until it dies")
     func reader() throws {
         var world = world()
         let order = world.hosts.sorted { $0.id < $1.id }
@@ -122,11 +122,32 @@ struct PrometheusStoryTests {
             world.run(for: .seconds(10))
             for host in order[turn...] {
                 let picture = try #require(world.picture(host.index))
-                #expect(picture.prometheusReader?.node.id == order[turn].id)
+                #expect(picture.prometheusReaders.map(\.node.id) == order[turn...1].map(\.id))
                 let problems = try #require(world.assessment(host.index)).judgement.problems
                 #expect(problems.contains { $0.kind == .prometheus } == (turn == 0))
             }
             world.crash(order[turn].index)
         }
+    }
+
+    @Test("The next node reads while those before it fail, and three read at most")
+    func failingReaders() {
+        var world = world()
+        let order = world.hosts.sorted { $0.id < $1.id }
+        func readers(after status: PrometheusStatus, at place: Int) -> [Int] {
+            world.input(.prometheus(status), to: order[place].index)
+            world.run(for: .seconds(10))
+            return order.indices.filter {
+                world.picture(order[$0].index)?.prometheusReader?.node.id == order[$0].id
+            }
+        }
+        var status = PrometheusStatus()
+        status.failure = "The request fails or times out"
+        #expect(readers(after: status, at: 0) == [0, 1])
+        #expect(readers(after: status, at: 1) == [0, 1, 2])
+        #expect(readers(after: status, at: 2) == [0, 1, 2])
+        status.isAmbiguous = true
+        #expect(readers(after: status, at: 1) == [0, 1])
+        #expect(readers(after: PrometheusStatus(), at: 0) == [0])
     }
 }
