@@ -25,6 +25,8 @@ class Peers extends EventEmitter {
   #isReady;
   #hasShardZero = false;
   #isLeader = false;
+  #hasJobs = false;
+  #watchesSigterm = false;
   #term = new AbortController();
 
   /**
@@ -74,11 +76,27 @@ class Peers extends EventEmitter {
   }
 
   #notice() {
+    this.#watchSigterm();
     if (this.isLeader === this.#isLeader) return;
     this.#isLeader = this.isLeader;
     if (this.#isLeader) this.#term = new AbortController();
     else this.#term.abort();
     this.emit(this.#isLeader ? "leaderGained" : "leaderLost");
+  }
+
+  /** With a listener, SIGTERM cannot end a blocked event loop. So only a leader that needs the notification gets one. */
+  #watchSigterm() {
+    if (this.#watchesSigterm || !this.isLeader || !(this.#hasJobs || this.listenerCount("leaderLost") > 0)) return;
+    this.#watchesSigterm = true;
+    process.prependOnceListener("SIGTERM", () => this.#onSigterm());
+  }
+
+  /** A bot with its own listener decides whether it ends. `exec` ends its term before it sends the signal. */
+  #onSigterm() {
+    if (process.listenerCount("SIGTERM") > 0) return;
+    setImmediate(() => process.kill(process.pid, "SIGTERM"));
+    this.#hasShardZero = false;
+    this.#notice();
   }
 
   /**
@@ -124,6 +142,8 @@ class Peers extends EventEmitter {
    */
   every(interval, job) {
     if (!(interval > 0) || typeof job !== "function") throw new TypeError("every() takes milliseconds and a function.");
+    this.#hasJobs = true;
+    this.#watchSigterm();
     const next = () => (Math.floor(Date.now() / interval) + 1) * interval;
     let [due, isRunning, timer] = [next(), false];
     const wait = () => (timer = setTimeout(wake, Math.min(due - Date.now(), PAUSE_MS_MAX)).unref());
