@@ -133,13 +133,14 @@ enum ConnectionProblems {
         let isDark = loops.contains { loop in
             !pool.holders.contains { $0.shard == loop.shard && [.connected, .held].contains($0.shardState) }
         }
+        let application = pool.name == ShardApplication.defaultName ? "" : " --application \(pool.name)"
         return Problem(
             .crashLoop, pool.name, isDark ? .down : .warning, shards: loops.map(\.shard),
             "\(Evidence.shards(loops.map(\.shard), of: pool)) \(loops.count == 1 ? "identifies" : "identify") again and again",
             why:
                 "The bot at \(evidence.names(of: loops.map(\.node))) crashes or is disconnected after each start. Its identifies are slowed down, to keep enough for the others.",
             remedy:
-                "Read the bot's log. Once it is repaired, restart node \(node: pool.coordinator ?? "") to end the wait. Restart \(command: "member-agent exec") too, if you use it."
+                "Read the bot's log. Once it is repaired, end the wait with \(command: "member-agent restart --all\(application)")"
         )
     }
 
