@@ -7,6 +7,7 @@ let now = 1_000_000;
 Date.now = () => now;
 const [sender, receiver] = [new Orders(() => "token"), new Orders(() => "token")];
 
+const standby = new Orders(() => "token");
 const signed = sender.sign({ script: "1" });
 assert.throws(() => receiver.open({ ...signed, text: signed.text.replace('"1"', '"2"') }), /not signed/);
 assert.throws(() => receiver.open(new Orders(() => "shard secret").sign({ script: "1" })), /not signed/);
@@ -19,6 +20,7 @@ assert.throws(() => new Orders(() => "token").open(signed), /too old/, "a later 
 now += 61_000;
 receiver.open(sender.sign({}));
 assert.throws(() => receiver.open(signed), /too old/);
+assert.throws(() => standby.open(signed), /too old/, "a standby that was loading, and has never seen it");
 now -= 61_000;
 assert.throws(() => receiver.open(signed), /carried out before/, "after the clock was set back");
 for (const step of [3_600_000, -3_600_000, -3_600_000]) {

@@ -64,6 +64,35 @@ test("without steps, an event switches with the last message, and waits for the 
   assert.deepEqual([old.handled, standby.handled], [[0, 1], [2, 3]]);
 });
 
+test("an error in beforeSwitch is only logged", async (context) => {
+  const [old, error, log] = [newBot(false), new Error("no database"), context.mock.method(console, "error", () => {})];
+  old.handover.hooks.beforeSwitch.push(() => { throw error; }, () => old.handled.push("saved"));
+  await old.order("close", "saved");
+  assert.deepEqual(old.handled, ["saved"]);
+  assert(log.mock.calls[0].arguments.includes(error));
+});
+
+test("an error in afterSwitch ends the standby before it has restored, and the old process handles the events", async (context) => {
+  const [error, log] = [new Error("no database"), context.mock.method(console, "error", () => {})];
+  const exit = context.mock.method(process, "exit");
+  for (const hook of [() => { throw error; }, () => Promise.reject(error)]) {
+    const [old, standby] = [newBot(false), newBot(true)];
+    const closed = await old.order("close", "closed");
+    for (const bot of [old, standby]) bot.receive("held", reaction("1"));
+    standby.handover.hooks.afterSwitch.push(hook);
+    log.mock.resetCalls();
+    const first = await new Promise((resolve) => {
+      exit.mock.mockImplementation((code) => resolve({ code }));
+      standby.program.send = resolve;
+      standby.program.emit("restore", { ...closed, shards: 1 });
+    });
+    assert.deepEqual(first, { code: 1 });
+    assert(log.mock.calls[0].arguments.includes(error));
+    await old.order("reopen");
+    assert.deepEqual([old.handled, standby.handled], [["held"], []]);
+  }
+});
+
 test("a voice command behind a closed gate is sent only if the gate reopens", async () => {
   for (const [step, expected] of [["reopen", 1], ["finish", 0]]) {
     const bot = newBot(false);
