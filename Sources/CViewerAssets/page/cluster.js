@@ -98,8 +98,12 @@ function shards({ shards: list, metrics: values }, isDown) {
 function leases(list, cluster) {
   if (list.length === 0) return null;
   const applications = [...new Set(list.map((it) => it.application))];
-  const one = (it) => h("li", { key: `${it.application} ${it.shard_id}` }, sign(shardStates[it.state].sign),
-    h("b", {}, `${it.shard_id}`), ` ${shardStates[it.state].word}, `, it.state === "held" ? [until(Date.parse(it.ends_at)), " left"] : ["free in ", until(Date.parse(it.ends_at))]);
+  // A process in a crash loop has valid leases too, so a lease alone earns no sign of health.
+  const connected = new Set(cluster.shards.filter((it) => it.status === "up").map((it) => Number(it.shard_id)));
+  const shown = (it) => it.state === "held" && cluster.down_reason === "not connected" && !connected.has(it.shard_id)
+    ? { sign: "down", word: "not connected" } : shardStates[it.state];
+  const one = (it) => h("li", { key: `${it.application} ${it.shard_id}` }, sign(shown(it).sign),
+    h("b", {}, `${it.shard_id}`), ` ${shown(it).word}, `, it.state === "held" ? [until(Date.parse(it.ends_at)), " left"] : ["free in ", until(Date.parse(it.ends_at))]);
   return applications.map((name) => {
     const own = list.filter((it) => it.application === name);
     const several = applications.length > 1;
