@@ -20,8 +20,10 @@ extension PoolCoordinator {
         guard let cluster = choose(for: claim, connect, at: now) else {
             if isReturning { return .noShards }
             // A claim that waits is looked at again and again, and standbys can load for many minutes.
+            // After a joint switch, the resize only waits for the former processes to finish.
             let isNeededSoon =
-                resize.isGrowing && !(resize.isLive && standbys.open.isEmpty && !standbys.table.isEmpty)
+                resize.isGrowing && resize.joint?.stage != .done
+                && !(resize.isLive && standbys.open.isEmpty && !standbys.table.isEmpty)
             return offerStandbys(to: request, claim, connect, at: now) ?? (isNeededSoon ? nil : .noShards)
         }
         let isShort =
