@@ -32,6 +32,8 @@ struct Failover: Sendable {
     private var lastUnnamed: (bot: Spare, at: Instant)?
     /// The last cluster for a host whose room grows with its load. Only its next claim shows whether it has more.
     private var lastElastic: (host: UInt64, at: Instant)?
+    /// When a healthy bot has last given its shard back because the pool shrinks.
+    private var stoppedAt: Instant?
     /// The last bot that each shard was granted to.
     private var grantees: [Int: Spare] = [:]
     /// How often that bot has come back under its name since the shard was last connected.
@@ -144,12 +146,18 @@ struct Failover: Sendable {
         if let bot = grantees.removeValue(forKey: shard) { onSpare(bot, at: now) }
     }
 
+    /// A shrinking pool stops more healthy bots than it needs. They are about to ask again, and go before a spare that has failed.
+    mutating func onStopToShrink(at now: Instant) { stoppedAt = now }
+
     /// Whether a spare with a better record, and with the `needed` abilities, is about to ask for a shard.
     func prefersAnother(to bot: Spare, needing needed: BotAbilities, _ leases: LeaseTable, at now: Instant)
         -> Bool
     {
         guard bot.abilities.contains(.lastResort) || vacated.keys.contains(where: leases.isFree) else {
             return false
+        }
+        if bot.abilities.contains(.lastResort), let stoppedAt, now - stoppedAt < Self.reportLife {
+            return true
         }
         let own = record(of: bot)
         if let (other, at) = lastUnnamed, now - at < Self.reportLife,

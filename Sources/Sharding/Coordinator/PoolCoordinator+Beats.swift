@@ -137,6 +137,9 @@ extension PoolCoordinator {
         pacer.end(session, at: now)
         handovers.leave(handover, on: session.shard, of: resize.counts.count(of: lease.session), at: now)
         onSurrender(of: session.shard)
+        if resize.isUnderWay, !resize.isGrowing, lease.phase == .over, !lease.health.isDark {
+            supervisor.failover.onStopToShrink(at: now)
+        }
         // The other shards of its cluster end now, before their own word comes.
         for other in leases.cluster(of: session) where other != session.shard && lease.phase == .held {
             leases.update(other) { $0.hasBeaten = true }
