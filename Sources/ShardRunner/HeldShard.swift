@@ -51,6 +51,8 @@ struct HeldShard: Sendable {
     /// Whether the program holds its events by itself when the lease ends, and can switch.
     var hasGate = false
     var loadingGuilds: UInt32 = 0
+    /// `ProgramHealth.isPulseOverdue`.
+    var isPulseOverdue = false
     /// Whether the program's other shards wait for this one to be asked to switch.
     var isAwaited = false
     /// Until when Discord's witness lets the program handle events without a lease; zero while the lease suffices.
@@ -113,9 +115,14 @@ struct HeldShard: Sendable {
         }
     }
 
+    /// Holders pause for a standby, so its beats call it hung long before the watchdog does.
+    private var reportedHealth: ProgramHealth.State? {
+        isPulseOverdue && grant.isStandby && progress != nil && !isHung ? .hung(seconds: 1) : health
+    }
+
     private var news: News {
         News(
-            health: health, isStandby: grant.isStandby, isReady: hasGate && loadingGuilds == 0,
+            health: reportedHealth, isStandby: grant.isStandby, isReady: hasGate && loadingGuilds == 0,
             wantsMoreRest: wantsMoreRest)
     }
 
@@ -202,7 +209,7 @@ struct HeldShard: Sendable {
         (gate.hasGate, gate.loadingGuilds, gate.progress) = (hasGate, loadingGuilds, progress)
         gate.standby = grant.isStandby ? .init(shards: grant.shards, place: place) : nil
         let beat = NodeRequest.beat(
-            session: grant.session, health, within: min(Self.beatTimeout, end - now), gate)
+            session: grant.session, reportedHealth, within: min(Self.beatTimeout, end - now), gate)
         phase = .beating(outbox.ask(beat), sent: news, at: now)
     }
 

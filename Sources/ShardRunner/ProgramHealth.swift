@@ -60,6 +60,8 @@ package struct ProgramHealth {
     /// The `uptime` at which the program closed its channel.
     private var closedAt: Instant.Span?
     private var isBanned = false
+    /// nil until the program has loaded, and for one that sends no `alive`.
+    private var pulse: StandbyPulse?
 
     /// - Parameter expectsNotifications: whether the shards count as starting even before the first notification.
     init(shards: [Int], watchdog: Instant.Span, hasCheck: Bool, expectsNotifications: Bool, at now: Instant) {
@@ -82,11 +84,18 @@ package struct ProgramHealth {
     /// Whether nothing tells how the program is.
     var isSilent: Bool { !hasNotified && check.state == nil }
 
+    /// Only of use for a standby that switches in steps. Other programs send `alive` less often.
+    var isPulseOverdue: Bool { pulse?.isOverdue(at: uptime) ?? false }
+
     mutating func onChannelEnd() { closedAt = uptime }
 
     mutating func take(_ message: ChannelMessage) {
         hasNotified = true
-        if case .hello = message { (closedAt, isBanned) = (nil, false) }
+        if case .hello = message { (closedAt, isBanned, pulse) = (nil, false, nil) }
+        if case .loading(guilds: 0) = message, pulse == nil, notified.values.first?.aliveAt != nil {
+            pulse = StandbyPulse(at: uptime)
+        }
+        pulse?.onMessage(at: uptime)
         if case .rest(_, let isBanned) = message { self.isBanned = isBanned }
         for (shard, var source) in notified {
             switch message {

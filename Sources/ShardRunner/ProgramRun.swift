@@ -126,6 +126,7 @@ struct ProgramRun: Sendable {
         guard let health else { return }
         // A lost shard keeps the state in which it was lost, whatever the program says while it shuts down.
         for index in shards where !all.held[index].isLost {
+            all.held[index].isPulseOverdue = health.isPulseOverdue
             let number = all.held[index].grant.shard
             let state = health.state(of: number)
             guard state != all.held[index].health else { continue }

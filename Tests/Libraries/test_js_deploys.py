@@ -105,7 +105,7 @@ def test_a_standby_that_stalls_at_the_switch_doubles_nothing(start: Start) -> No
         deploying = threads.submit(deploy, bots)
         eventually("the old process saves", lambda: bots.noted("saving"), within=40)
         os.kill(standby := int(bots.noted("started")[-1]), signal.SIGSTOP)
-        time.sleep(8)
+        time.sleep(4)  # After 6 s it would count as hung: see test_hung_standbys.py.
         os.kill(standby, signal.SIGCONT)
         deploying.result()
     check_exact(bots)

@@ -6,6 +6,7 @@ const { createInterface } = require("node:readline");
 const { Gate } = require("./gate.js");
 
 const EMITTED = ["leader", "rest", "lease", "close", "restore", "forget", "reopen", "finish", "begin", "switch"];
+const PULSE_MS = 250;
 
 /** Emits the messages in `EMITTED`. The reporter has it emit `state` after each change. */
 class Program extends EventEmitter {
@@ -54,6 +55,14 @@ class Program extends EventEmitter {
     this.send({ type: "hello", gate: true, steps: true });
     this.send({ type: "alive" });
     setInterval(() => this.send({ type: "alive" }), Number(this.#env.WATCHDOG_USEC ?? 10e6) / 5000).unref();
+    this.#sendPulse();
+  }
+
+  /** The old process pauses only for a standby whose event loop runs. */
+  #sendPulse() {
+    if (!this.shardIds.some((shard) => this.gate.phaseOf(shard) === "standby")) return;
+    setTimeout(() => this.#sendPulse(), PULSE_MS).unref();
+    this.send({ type: "alive" });
   }
 
   /** @param {unknown} token Its first part is the bot's id in Base64. */

@@ -54,6 +54,15 @@ extension PoolCoordinator {
             resize.joint?.decide(joint.attempt, at: now)
             for holder in joint.holders { endPledged(holder, at: now) }
             writeDecision(at: now)
+        } else if joint.stage == .closing, standbys.table.values.contains(where: \.isHung) {
+            // No standby has restored yet, so all can stay for the next attempt.
+            resize.joint?.abort(at: now)
+        } else if joint.stage == .restoring,
+            let stalled = joint.awaited.lazy.filter({ [standbys] in standbys[$0]?.hasStalled(at: now) == true
+            }).min()
+        {
+            standbys.drop(stalled.shard, hasFailed: true, &leases, at: now)
+            resize.joint?.abort(at: now)
         } else if !isWhole || now >= joint.deadline {
             if isWhole, joint.stage == .restoring, let late = joint.awaited.min() {
                 standbys.drop(late.shard, hasFailed: true, &leases, at: now)

@@ -44,6 +44,7 @@ extension PoolCoordinator {
         let attempt = successors.isEmpty ? 0 : Shards.hash(successors.map(\.session.description).joined())
         switch progress {
         case .saved(attempt, let events):
+            if successors.contains(where: { $0.hasStalled(at: now) }) { return nil }
             for part in events where places.contains(part.shard) {
                 standbys.pass(
                     .restore(
@@ -67,7 +68,8 @@ extension PoolCoordinator {
                 }
                 standbys.drop(
                     standby.session.shard,
-                    hasFailed: standby.report?.progress == .restoring(attempt: spent, through: holder.shard),
+                    hasFailed: standby.hasStalled(at: now)
+                        || standby.report?.progress == .restoring(attempt: spent, through: holder.shard),
                     &leases, at: now)
             }
             if successors.contains(where: { $0.report?.progress ?? .idle != .idle }) { return nil }

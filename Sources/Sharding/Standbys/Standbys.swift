@@ -14,6 +14,8 @@ struct Standbys: Sendable {
         /// nil before its first beat.
         var report: SessionReport?
         var progressAt: Instant
+        /// The last beat that did not call it hung; nil until it has loaded.
+        var answeredAt: Instant?
         var identifies = 0
         /// The request that got its last permit.
         var permitted: UInt64?
@@ -25,6 +27,11 @@ struct Standbys: Sendable {
         var isLoaded: Bool {
             report.map { $0.hasGate && $0.gateway == .connected && $0.loadingGuilds == 0 } ?? false
         }
+
+        var isHung: Bool { if case .hung = report?.gateway { true } else { false } }
+
+        /// Whether it or its host has been silent for so long that a holder must not wait for it any more.
+        func hasStalled(at now: Instant) -> Bool { now - (answeredAt ?? now) > Standbys.hookSpan }
 
         /// Whether its holder may have stopped handling events for good.
         func mayBeSwitching(at now: Instant) -> Bool {
@@ -67,6 +74,8 @@ struct Standbys: Sendable {
     /// A standby holds an event for a minute, and may read it 15 s late. For so long, it can have events that a dead process has
     /// handled, and that the next holder cannot name.
     static let holdSpan = Instant.Span.seconds(75)
+    /// The time that the bot's hooks have. A hook that blocks the event loop cannot be told from a hang.
+    private static let hookSpan = Instant.Span.seconds(5)
     /// An action repeats its order every 2 s.
     private static let orderLife = Instant.Span.seconds(5)
     /// An action pauses while the coordinator changes.
@@ -187,6 +196,8 @@ struct Standbys: Sendable {
         table[shard]?.report = report
         table[shard]?.node = node
         table[shard]?.heardAt = now
+        let hasLoaded = table[shard]?.answeredAt != nil || report.hasGate && report.loadingGuilds == 0
+        if hasLoaded, table[shard]?.isHung == false { table[shard]?.answeredAt = now }
     }
 
     /// The other shards of a process wait, too.
@@ -203,6 +214,7 @@ struct Standbys: Sendable {
         for shard in table.keys {
             table[shard]?.heardAt = now + .seconds(-2)
             table[shard]?.wantedAt = now
+            if table[shard]?.answeredAt != nil { table[shard]?.answeredAt = now }
         }
     }
 
@@ -279,6 +291,7 @@ struct Standbys: Sendable {
             if !isWanted || isMoot || !Self.fits(standby.session, standby.terms, resize) {
                 drop(shard, hasFailed: false, &leases, at: now)
             } else if now - standby.heardAt > (standby.report == nil ? Self.orderLife : Self.silence)
+                || now - (standby.answeredAt ?? now) > Self.silence
                 || standby.identifies > Self.identifiesMax
                 || resize.isUnderWay && now - max(standby.progressAt, waitedAt) > Self.patience
             {

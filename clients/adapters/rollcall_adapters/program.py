@@ -19,6 +19,7 @@ from typing import Any
 from .answers import watch_answers
 from .delivery import Delivery
 from .figures import Figures
+from .gate import Phase
 from .loading import Loading
 from .stopping import Stopping
 from .switching import STEPS, Switching
@@ -26,6 +27,7 @@ from .together import Peers, RestShare
 
 FIGURES_SECONDS = 5
 LOADING_SECONDS = 0.25
+PULSE_SECONDS = 0.25
 CALM_SECONDS = 1.0
 """A bot that loads its guilds one by one pauses between two of them."""
 AUTHENTICATION_FAILED = 4004
@@ -109,6 +111,7 @@ class Program:
             self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
             self._repeat(FIGURES_SECONDS, self.send_figures)
             self._repeat(LOADING_SECONDS, self._send_loading)
+            self._send_pulse()
             self._rest.watch()
             self._repeat(1, self._rest.end_second)
             self._peers._attach(self)
@@ -169,6 +172,12 @@ class Program:
             if await turns.get() >= time.time():
                 return
             log.warning("Shard %d missed its turn to identify, because the event loop was blocked", shard_id)
+
+    def _send_pulse(self) -> None:
+        """The old process pauses only for a standby whose event loop runs."""
+        if any(gate.phase is Phase.STANDBY for gate in self.delivery.gates.values()):
+            asyncio.get_running_loop().call_later(PULSE_SECONDS, self._send_pulse)
+            self.send("alive")
 
     def _send_loading(self) -> None:
         left = sum(each.guilds_left() for each in self.loading.values())
