@@ -189,6 +189,10 @@ struct HostTests {
     @Test("A pool grows by any step without a gap", arguments: GrowthScene.allCases.indices)
     func growth(seed: Int) { #expect(ProductStory.growth.perform(seed: UInt64(seed)).violation == nil) }
 
+    @Test(
+        "Holders do not wait long for a hung standby, and a busy one takes over", arguments: HangScene.seeds)
+    func hangs(seed: Int) { #expect(ProductStory.hangs.perform(seed: UInt64(seed)).violation == nil) }
+
     @Test("Each event has one handler, however late and mixed up the gates get it")
     func gates() {
         for seed in UInt64(1)...100 {

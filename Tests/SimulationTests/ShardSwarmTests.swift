@@ -37,6 +37,9 @@ struct ShardStoryTests {
         #expect(ProductStory.lateSpare.perform(seed: seed).violation == nil)
     }
 
+    @Test("The bots that a shrinking pool has stopped go before a broken spare")
+    func brokenSpare() { #expect(ProductStory.brokenSpare.perform(seed: 1).violation == nil) }
+
     @Test("No story violates an invariant", arguments: ShardStory.allCases)
     func sound(story: ShardStory) {
         for seed in Self.seeds {

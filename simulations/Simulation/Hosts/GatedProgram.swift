@@ -31,6 +31,10 @@ struct GatedProgram {
         var hasSteps = true
         /// How long each of its hooks takes, to save and to restore.
         var hookSpan: UInt64 = 0
+        /// How long its hook to restore blocks the event loop.
+        var restoreBlock: UInt64 = 0
+        /// How long its event loop is blocked after each second, while it is a standby that has loaded.
+        var standbyBlock: UInt64 = 0
         /// How long each handler runs.
         var workSpan: UInt64 = 0
     }
@@ -48,7 +52,7 @@ struct GatedProgram {
     /// Of its guard, by the host's clock.
     var until: Instant
     let patience: Instant.Span
-    let code: Code
+    var code: Code
     let identity: String
     /// Its Argus client, in `World.bots`.
     var argus: Int?
@@ -60,6 +64,7 @@ struct GatedProgram {
     private var cutAt: UInt64?
     private(set) var terminatedAt: UInt64?
     private var aliveAt: UInt64 = 0
+    private var blockedUntil: UInt64 = 0
     private(set) var isLeader = false
     private(set) var switchedAt: UInt64?
     private(set) var readyAt: UInt64?
@@ -156,7 +161,8 @@ struct GatedProgram {
             case .begin(number, let time): shards[index].gate.begin(from: time, at: now)
             case .restore(number, let former, let parts):
                 shards[index].gate.restore(parts, count: former)
-                promised.append((.restored(shard: number), now + code.hookSpan))
+                if code.restoreBlock > 0 { blockedUntil = now + code.restoreBlock }
+                promised.append((.restored(shard: number), now + code.hookSpan + code.restoreBlock))
             case .close(let new, let limit):
                 let successors = ShardCounts(current: new, former: count).successors(of: number)
                 said.append(
@@ -189,13 +195,15 @@ struct GatedProgram {
 
     /// - Returns: what it says on its channel, and the events that it handles.
     mutating func step(at now: UInt64, clock: Instant) -> (messages: [ChannelMessage], handled: [Event]) {
-        guard !isHung, now - startedAt >= code.startSpan ?? .max else { return ([], []) }
+        guard !isHung, now >= blockedUntil, now - startedAt >= code.startSpan ?? .max else { return ([], []) }
+        if isStandby, loading == 0, now - blockedUntil >= 1_000 { blockedUntil = now + code.standbyBlock }
         if !exchange(&hasSaidHello, with: true) {
             said +=
                 [.hello(hasGate: true, hasSteps: code.hasSteps), .bot(code.bot)]
                 + shards.map { .identify(shard: $0.number) }
         }
-        if now - aliveAt >= 2_000 { (aliveAt, said) = (now, said + [.alive]) }
+        let hasPulse = code.hasSteps && loading == 0 && shards.contains(where: \.gate.isStandby)
+        if now - aliveAt >= (hasPulse ? 250 : 2_000) { (aliveAt, said) = (now, said + [.alive]) }
         if readyAt == nil, shards.allSatisfy({ $0.connectedAt != nil }) {
             let end = (shards.compactMap(\.connectedAt).max() ?? 0) + code.loadSpan
             if readyAt == nil, now >= end { readyAt = now }

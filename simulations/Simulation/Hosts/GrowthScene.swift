@@ -22,6 +22,8 @@ enum GrowthScene: CaseIterable {
     case newHolder
     /// A deploy has just failed, and its code was taken back.
     case afterFailedDeploy
+    /// The former processes take over a minute to end. No host may take that for trouble with its node.
+    case slowFinish
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -29,7 +31,7 @@ enum GrowthScene: CaseIterable {
             switch scene {
             case .largeSteps: (32, 16)
             case .smallStep: (63, 16)
-            case .slowHolder, .turnBack, .crowded, .newHolder, .afterFailedDeploy: (3, 1)
+            case .slowHolder, .turnBack, .crowded, .newHolder, .afterFailedDeploy, .slowFinish: (3, 1)
             case .straddling, .straddlingBesideHang: (6, 4)
             }
         var world = ProductWorld(seed: seed, hosts: 3, shards: shards, buckets: 16)
@@ -39,6 +41,9 @@ enum GrowthScene: CaseIterable {
         (world.sink, world.hosted.discord.hasReactions, world.hosted.hasShortLeases) = (
             sink, true, scene == .crowded
         )
+        if scene == .slowFinish {
+            (world.hosted.code.workSpan, world.hosted.code.stopSpan) = (50_000, 25_000)
+        }
         world.note("\(scene)")
         world.run(seconds: 20)
         for host in 0..<3 { world.startExec(host) }
@@ -76,6 +81,12 @@ enum GrowthScene: CaseIterable {
             world.resize(to: 4, .live)
             world.run(seconds: 25) { $0.runs(4) }
             guard world.runs(4) else { return "the resize waits because of the deploy" }
+        case .slowFinish:
+            world.hosted.warnings = []
+            world.resize(to: 4, .live)
+            world.run(seconds: 200) { $0.runs(4) }
+            guard world.runs(4) else { return "the resize does not end" }
+            if let warning = world.hosted.warnings.first { return "a host warns: \(warning)" }
         case .turnBack:
             world.hosted.code.hookSpan = 3_000
             world.hosted.ambush = (.restoring, { world, _ in world.resize(to: 3, .stepwise) })
@@ -131,7 +142,7 @@ enum GrowthScene: CaseIterable {
 }
 
 extension ProductWorld {
-    fileprivate func runs(_ shards: Int) -> Bool {
+    func runs(_ shards: Int) -> Bool {
         hosted.isCalm && record?.formerShards == nil
             && hosted.programs.flatMap(\.program.served).count == shards
     }

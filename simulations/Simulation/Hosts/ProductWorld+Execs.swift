@@ -82,6 +82,7 @@ extension ProductWorld {
         for event in handled where !hosted.discord.onHandled(event, at: time) {
             checker.fail("INV-19: an event of guild \(event.guild) from \(event.at) ms has two handlers", now)
         }
+        if messages.contains(.loading(guilds: 0)) { reach(.loaded, address) }
         if !messages.isEmpty { hand(.program(address.id, .messages(messages)), to: address.host) }
         for case .state(let shard?, .connected) in messages where !program.isStandby {
             for guild in SimulatedDiscord.guilds(of: [shard], count: program.count) {
@@ -134,7 +135,9 @@ extension ProductWorld {
                     hosted.execs[host].lifelines[id, default: [:]][session] = mesh.hosts[host].boots
                 }
             case .cutLifelines(let id): cutLifelines((host, id))
-            case .log(_, let text): sink?("\(Double(time) / 1_000) exec \(host): \(text)")
+            case .log(let severity, let text):
+                if severity == .warning { hosted.warnings.append(text) }
+                sink?("\(Double(time) / 1_000) exec \(host): \(text)")
             case .exit:
                 killExec(host)
                 if exchange(&hosted.execs[host].isRestarting, with: false) { startExec(host) }

@@ -57,7 +57,7 @@ struct HostedBot {
     typealias Address = (host: Int, id: Int)
 
     /// The moments of a switch at which a story can make something die.
-    enum Step { case asked, restoring, switched, begun }
+    enum Step { case loaded, asked, restoring, switched, begun }
 
     /// By host; empty in the stories of other bots.
     var execs: [SimulatedExec] = []
@@ -73,6 +73,8 @@ struct HostedBot {
     var starts: [Int: Int] = [:]
     /// When a holder has last connected for each guild, if only for a moment. In seconds.
     var connectedAt = [Double](repeating: 0, count: SimulatedDiscord.guilds)
+    /// From the logs of all hosts.
+    var warnings: [String] = []
     /// What is on the disks now.
     var code = GatedProgram.Code()
     /// Replaces it for so many further starts of the program with this shard.

@@ -33,10 +33,14 @@ enum ProductStory: String, CaseIterable {
     case large
     /// Rare moments of a live resize under `exec`.
     case growth
+    /// Standbys that hang in a switch, or are only busy.
+    case hangs
     /// The gates of adapters, without nodes.
     case gates
     /// The grant to a healthy spare comes too late, while a broken one waits.
     case lateSpare
+    /// A pool shrinks while its only spare is broken.
+    case brokenSpare
     /// Brief moments in which a judge could err.
     case scenes
 
@@ -58,11 +62,33 @@ enum ProductStory: String, CaseIterable {
             case .care: CareScene.run(seed: seed, sink: sink)
             case .large: LargeRun.run(seed: seed, sink: sink)
             case .growth: GrowthScene.run(seed: seed, sink: sink)
+            case .hangs: HangScene.run(seed: seed, sink: sink)
             case .gates: GatesRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
+            case .brokenSpare: Self.brokenSpare(seed: seed, sink: sink)
             case .lateSpare: Self.lateSpare(seed: seed, sink: sink)
             }
         }
+    }
+
+    private static func brokenSpare(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
+        var world = ProductWorld(seed: seed, hosts: 3, shards: 2)
+        world.sink = sink
+        world.run(seconds: 15)
+        for host in 0..<2 { world.addProcess(at: host, isNamed: true) }
+        world.settle(within: 30)
+        world.addProcess(at: 2, isNamed: true)
+        world.breakProcess(of: 2, .neverStarts)
+        world.bots[2].hasFailed = true
+        world.checker.bound = 20
+        world.resize(to: 1, .stepwise)
+        // The broken spare asks first when the healthy bots have given their shards back.
+        for _ in 0..<30 where world.bots[..<2].contains(where: { $0.run?.shard.count == 2 }) {
+            world.run(seconds: ProductWorld.step)
+            for bot in 0..<3 { world.bots[bot].due[.connect] = world.now + (bot == 2 ? 0 : 2) }
+        }
+        world.settle(within: 20)
+        return world.outcome(seed: seed)
     }
 
     private static func lateSpare(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
