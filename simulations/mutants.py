@@ -901,7 +901,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         RUNNER + "HeldShard.swift",
         "isPulseOverdue && grant.isStandby",
         "isPulseOverdue && isLost && grant.isStandby",
-        "--shards --story hangs --seed 12",
+        "--shards --story hangs --seed 14",
         "INV-19",
     ),
     Mutant(
@@ -909,7 +909,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         RUNNER + "StandbyPulse.swift",
         "> longestSilence + Self.slack",
         "> Self.period + Self.slack",
-        "--shards --story hangs --seed 17",
+        "--shards --story hangs --seed 19",
         "INV-19",
     ),
     Mutant(
@@ -925,7 +925,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Standbys/Standbys.swift",
         "> Standbys.hookSpan",
         "> Standbys.patience",
-        "--shards --story hangs --seed 14",
+        "--shards --story hangs --seed 16",
         "INV-19",
     ),
     Mutant(
@@ -933,7 +933,15 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Standbys/PoolCoordinator+Joint.swift",
         "joint.stage == .closing, standbys",
         "joint.stage == .done, standbys",
-        "--shards --story hangs --seed 13",
+        "--shards --story hangs --seed 15",
+        "INV-19",
+    ),
+    Mutant(
+        "restoresASilentStandby",
+        SHARDS + "Standbys/Standbys.swift",
+        "table[shard]?.silences += 1",
+        "",
+        "--shards --story hangs --seed 6",
         "INV-19",
     ),
     Mutant(

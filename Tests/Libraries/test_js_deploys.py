@@ -7,7 +7,6 @@ import signal
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -99,18 +98,15 @@ def test_an_old_process_that_lags_costs_no_message(start: Start) -> None:
     eventually("each is handled once", lambda: sorted(map(int, bots.noted("message"))) == seen(bots, "message"))
 
 
-# After 6 s the standby counts as hung, and the old process goes on (docs/switching.md).
-@pytest.mark.parametrize(("seconds", "is_hung"), [(4, False), (8, True)])
-def test_a_standby_that_stalls_at_the_switch_doubles_nothing(start: Start, seconds: int, is_hung: bool) -> None:
+def test_a_standby_that_stalls_at_the_switch_doubles_nothing(start: Start) -> None:
     bots = start("savesSlowly")
     bots.talk(10)
     with ThreadPoolExecutor() as threads:
-        deploying = threads.submit(bots.command, "restart", "--all", code=1) if is_hung else threads.submit(deploy, bots)
+        deploying = threads.submit(deploy, bots)
         eventually("the old process saves", lambda: bots.noted("saving"), within=40)
         os.kill(standby := int(bots.noted("started")[-1]), signal.SIGSTOP)
-        time.sleep(seconds)
-        with suppress(ProcessLookupError):
-            os.kill(standby, signal.SIGCONT)
+        time.sleep(8)
+        os.kill(standby, signal.SIGCONT)
         deploying.result()
     check_exact(bots)
 

@@ -41,7 +41,7 @@ extension PoolCoordinator {
         let places =
             resize.counts.isFormer(holder) ? Array(resize.counts.places(of: holder.shard)) : [holder.shard]
         let successors = places.compactMap { standbys.table[$0] }
-        let attempt = successors.isEmpty ? 0 : Shards.hash(successors.map(\.session.description).joined())
+        let attempt = successors.isEmpty ? 0 : Shards.hash(successors.map(\.attemptName).joined())
         switch progress {
         case .saved(attempt, let events):
             if successors.contains(where: { $0.hasStalled(at: now) }) { return nil }

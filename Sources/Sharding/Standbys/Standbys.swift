@@ -16,6 +16,8 @@ struct Standbys: Sendable {
         var progressAt: Instant
         /// The last beat that did not call it hung; nil until it has loaded.
         var answeredAt: Instant?
+        /// How often it has fallen silent before it was told to restore.
+        var silences = 0
         var identifies = 0
         /// The request that got its last permit.
         var permitted: UInt64?
@@ -29,6 +31,9 @@ struct Standbys: Sendable {
         }
 
         var isHung: Bool { if case .hung = report?.gateway { true } else { false } }
+
+        /// Its part in the name of an attempt to switch. A silence changes it, which calls off the attempt but keeps the standby.
+        var attemptName: String { session.description + (silences > 0 ? "/\(silences)" : "") }
 
         /// Whether it or its host has been silent for so long that a holder must not wait for it any more.
         func hasStalled(at now: Instant) -> Bool { now - (answeredAt ?? now) > Standbys.hookSpan }
@@ -192,6 +197,11 @@ struct Standbys: Sendable {
             || table[shard]?.isReady(at: now) == true
         {
             table[shard]?.progressAt = now
+        }
+        if case .hung = report.gateway, let standby = table[shard], !standby.isHung, report.progress == .idle,
+            cluster(of: standby.session).allSatisfy({ $0.step == nil })
+        {
+            table[shard]?.silences += 1
         }
         table[shard]?.report = report
         table[shard]?.node = node

@@ -64,7 +64,7 @@ struct GatedProgram {
     private var cutAt: UInt64?
     private(set) var terminatedAt: UInt64?
     private var aliveAt: UInt64 = 0
-    private var blockedUntil: UInt64 = 0
+    var blockedUntil: UInt64 = 0
     private(set) var isLeader = false
     private(set) var switchedAt: UInt64?
     private(set) var readyAt: UInt64?

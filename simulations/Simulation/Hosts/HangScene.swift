@@ -14,6 +14,8 @@ enum HangScene: CaseIterable {
     case blockingHooks
     /// Its event loop is blocked for three seconds in four.
     case busy
+    /// It stands still for 8 s while its holders save.
+    case stall
 
     private static let shards = 3
     /// The pool's size after a deploy, a doubling and a joint switch.
@@ -35,7 +37,7 @@ enum HangScene: CaseIterable {
         return world.outcome(seed: seed)
     }
 
-    private var isHealthy: Bool { self == .blockingHooks || self == .busy }
+    private var isHealthy: Bool { [.blockingHooks, .busy, .stall].contains(self) }
 
     private func play(_ world: inout ProductWorld, goal: Int) -> String? {
         let (first, began) = (world.hosted.discord.events.count, world.now)
@@ -53,9 +55,10 @@ enum HangScene: CaseIterable {
         }
         world.run(seconds: 10)
         world.checkEvents(from: first, arePrompt: false)
-        if isHealthy {
-            return world.facts.counts["starts"] == Self.shards + goal ? nil : "a busy standby was replaced"
+        if isHealthy, world.facts.counts["starts"] != Self.shards + goal {
+            return "a busy standby was replaced"
         }
+        if isHealthy, self != .stall { return nil }
         // A holder beside the paused `exec` is told nothing.
         let stranded = world.hosted.execs.firstIndex { $0.pausedUntil > 0 }
         let waits = world.hosted.discord.events[first...].compactMap { event, handledAt in
@@ -63,7 +66,7 @@ enum HangScene: CaseIterable {
         }
         let longest = waits.max() ?? 0
         world.note("waits", "up to \(longest) ms")
-        let isPrompt = self == .beforeSwitch || self == .whileHoldersSave && !goal.isMultiple(of: Self.shards)
+        let isPrompt = [.beforeSwitch, .whileHoldersSave, .stall].contains(self)
         return longest > (isPrompt ? SimulatedDiscord.deadline : 7_500)
             ? "an event has waited for \(longest) ms" : nil
     }
@@ -82,14 +85,16 @@ enum HangScene: CaseIterable {
                     }
                 }
             )
-        case .whileHoldersSave:
+        case .whileHoldersSave, .stall:
             world.hosted.ambush = (
                 .asked,
                 { world, holder in
                     world.hosted[holder]?.saveDelay = 1_700
                     for (address, program) in world.hosted.programs
                     where program.isStandby && program.numbers == world.hosted[holder]?.numbers {
-                        world.hosted[address]?.isHung = true
+                        let end = self == .stall ? world.milliseconds + 8_000 : 0
+                        world.hosted[address]?.blockedUntil = end
+                        world.hosted[address]?.isHung = self != .stall
                     }
                 }
             )
