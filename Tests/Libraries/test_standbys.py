@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import signal
 import time
 from concurrent.futures import ThreadPoolExecutor, wait
@@ -55,7 +56,9 @@ def test_a_restart_and_a_doubling_cost_no_message(new_bots, library):
     bots = new_bots(library, 1, 2, 2)
     bots.talk(10)
     assert "Standbys will take over" in bots.command("restart", "--all")
-    assert "will stop" not in bots.command("resize", "4", "--live", "--wait")
+    assert "will stop" not in (output := bots.command("resize", "4", "--live", "--wait"))
+    progress = re.findall(r"\[(\d)/4\]", output)
+    assert progress and progress == sorted(progress)
     bots.wait_calm(4)
     assert len(bots.noted("members")) == 3
     bots.check_members()

@@ -89,6 +89,8 @@ struct ResizeCommand: AsyncParsableCommand {
     {
         var (answer, printed, progressAt) = (begun, "", Clocks.monotonic())
         var display = options.display
+        // In the middle of its switch, a shard counts neither as ready nor as moved. The bar must not run backwards for that.
+        var furthest = 0
         defer { display.clear() }
         func ended(_ state: String, _ message: String) -> ActionAnswer {
             (answer.state, answer.message) = (state, message)
@@ -132,8 +134,9 @@ struct ResizeCommand: AsyncParsableCommand {
             }
             let ready = pool.resize.flatMap { _ in pool.progress?.done } ?? answer.done ?? 0
             let line = "[\(ready)/\(shards)] \(waiting)"
+            furthest = max(furthest, ready)
             let bar = ProgressBar(
-                done: ready, total: shards, secondsLeft: pool.progress?.secondsLeft)
+                done: furthest, total: shards, secondsLeft: pool.progress?.secondsLeft)
             display.show(bar, waiting, at: Clocks.monotonic())
             if line != printed {
                 (printed, progressAt) = (line, Clocks.monotonic())
