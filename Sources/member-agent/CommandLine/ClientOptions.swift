@@ -55,7 +55,9 @@ struct ClientOptions: ParsableArguments {
         let reader = try reader(environment: environment)
         let endpoint = try reader.node(.http)?.endpoint.onThisHost
         guard let local = NodeSearch.localAccess(at: endpoint, reader, environment) else {
-            throw .failed("Run this on the host of the node, with sudo.")
+            throw .failed(
+                "Run this on the host of the node, with sudo. If the node has a --state-dir, give the same one here."
+            )
         }
         return NodeClient(local, at: endpoint)
     }
