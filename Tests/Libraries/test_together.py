@@ -167,6 +167,7 @@ def test_client_shard_gives_what_it_gives_under_sharding_manager(new_crew):
     crew = new_crew("discord.js", 3, 3)
     for host in range(3):
         crew.start(host, program="shard_bot.js")
+        eventually("the first process has called before the others run", lambda: crew.said("early"), within=60)
     expected, found = outcomes(managed), outcomes(crew)
     assert found.pop("cluster") == [0, 3, [0, 1, 2], [2]]
     assert found == expected and found["guilds"] == [4, 4, 4]
