@@ -20,7 +20,7 @@ enum HistoryMessage: Hashable, Sendable {
     /// The records whose positions are above `after`, up to `until`.
     case page(after: UInt64, until: UInt64, Rest, [[UInt8]], isPacked: Bool = false)
 
-    /// Bytes of a page's records. Such a page also passes a path that drops large datagrams.
+    /// Bytes of a small page's records. Such a page also passes a path that drops large datagrams.
     static let pageBytes = HistoryRecord.bytesMax
 
     var encoded: [UInt8] {

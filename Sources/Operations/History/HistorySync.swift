@@ -20,6 +20,8 @@ package struct HistorySync: Sendable {
     package private(set) var cursors: [NodeID: UInt64]
     private var sources: [NodeID: Source] = [:]
     private var sent = (second: UInt64(0), pages: 0)
+    /// The last question of each reader that was answered with records.
+    private var served: [NodeID: UInt64] = [:]
 
     static let period = Instant.Span.seconds(2)
     private static let timeout = Instant.Span.milliseconds(400)
@@ -57,7 +59,13 @@ package struct HistorySync: Sendable {
     ) -> [Message] {
         switch HistoryMessage(encoded: bytes) {
         case .ask(let after, let readsPacks):
-            return answer(after, book, isPacked: readsPacks, at: now).map { (sender, $0.encoded) }
+            // A question that comes again may have a path that drops large datagrams.
+            let weight = readsPacks && served[sender] != after ? 2 : 1
+            if served[sender] == nil, served.count >= Self.cursorsMax { served = [:] }
+            if after < book.newest { served[sender] = after }
+            return answer(after, book, isPacked: readsPacks, weight: weight, at: now).map {
+                (sender, $0.encoded)
+            }
         case .page(let after, let until, let rest, let records, _):
             // After a lost page, the next request starts at the gap.
             guard let waiting = sources[sender]?.early.count else { return [] }
@@ -87,7 +95,10 @@ package struct HistorySync: Sendable {
         (node, HistoryMessage.ask(after: cursors[node] ?? 0, readsPacks: true).encoded)
     }
 
-    private mutating func answer(_ cursor: UInt64, _ book: Logbook, isPacked: Bool, at now: Instant)
+    /// - Parameter weight: how many small pages each page replaces.
+    private mutating func answer(
+        _ cursor: UInt64, _ book: Logbook, isPacked: Bool, weight: Int, at now: Instant
+    )
         -> [HistoryMessage]
     {
         let second = now.nanoseconds / 1_000_000_000
@@ -95,21 +106,21 @@ package struct HistorySync: Sendable {
         // The reader knew a former logbook of this node.
         guard cursor <= book.newest else { return [.page(after: cursor, until: 0, .onRequest, [])] }
         // A first page always leaves, so that one large copy does not starve the others.
-        let pagesMax = max(1, min(Self.pagesPerAnswer, Self.pagesPerSecond - sent.pages))
+        let pagesMax = max(1, min(Self.pagesPerAnswer, Self.pagesPerSecond - sent.pages) / weight)
         var pages: [HistoryMessage] = []
         var (after, until, records, size) = (cursor, cursor, [[UInt8]](), 0)
         var pack = Pack()
-        defer { sent.pages += pages.count }
+        defer { sent.pages += pages.count * weight }
         for entry in book.entries(after: cursor) {
             let bytes = entry.record.encoded
             let fits =
                 isPacked
-                ? pack.add(bytes, bytesMax: HistoryMessage.pageBytes)
+                ? pack.add(bytes, bytesMax: HistoryMessage.pageBytes * weight)
                 : size + bytes.count + 2 <= HistoryMessage.pageBytes
             if !fits {
                 let isLast = pages.count + 1 == pagesMax
                 // Over the quota, the reader is left to its retry.
-                let isInvited = isLast && pagesMax == Self.pagesPerAnswer
+                let isInvited = isLast && pagesMax == Self.pagesPerAnswer / weight
                 pages.append(
                     .page(
                         after: after, until: until, isInvited ? .onRequest : .furtherPages, records,

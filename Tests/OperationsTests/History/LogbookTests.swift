@@ -83,9 +83,9 @@ struct LogbookTests {
     }
 
     @Test(
-        "A copy is complete despite loss and reordering, and after its source has lost its file",
-        arguments: 1...5 as ClosedRange<UInt64>)
-    func copy(seed: UInt64) {
+        "A copy is complete despite loss, reordering and a narrow path, and after its source has lost its file",
+        arguments: 1...5 as ClosedRange<UInt64>, [false, true])
+    func copy(seed: UInt64, isNarrow: Bool) {
         var random = SeededGenerator(seed: seed)
         let (one, other) = (NodeID(high: 0, low: 1), NodeID(high: 0, low: 2))
         var (source, reader, copy) = (HistorySync(cursors: [:]), HistorySync(cursors: [:]), Logbook())
@@ -98,7 +98,8 @@ struct LogbookTests {
                 var asks = reader.follow([one], at: now)
                 while let ask = asks.popLast() {
                     var pages = source.receive(ask.bytes, from: other, &book, time: time, at: now)
-                    #expect(pages.allSatisfy { $0.bytes.count < 430 })
+                    #expect(pages.allSatisfy { $0.bytes.count <= Limits.messageBytesMax })
+                    if isNarrow { pages.removeAll { $0.bytes.count >= 430 } }
                     if random.below(3) == 0 { pages.shuffle(using: &random) }
                     for page in pages where random.below(10) > 0 {
                         asks += reader.receive(page.bytes, from: one, &copy, time: time, at: now)
@@ -107,6 +108,20 @@ struct LogbookTests {
             }
             #expect(copy.count == (round + 1) * 1_000 && reader.isComplete(isKeeper: false, at: now))
         }
+    }
+
+    @Test("Pages are large, unless the question is repeated or comes from an earlier release")
+    func pageSizes() {
+        var (source, book) = (HistorySync(cursors: [:]), Logbook())
+        for number in 0..<200 { book.merge(event(number, at: start), at: start) }
+        func sizes(for reader: UInt64, readsPacks: Bool) -> [Int] {
+            let ask = HistoryMessage.ask(after: 0, readsPacks: readsPacks).encoded
+            return source.receive(ask, from: NodeID(high: 0, low: reader), &book, time: start, at: .zero).map(
+                \.bytes.count)
+        }
+        let (first, repeated) = (sizes(for: 1, readsPacks: true), sizes(for: 1, readsPacks: true))
+        #expect(!first.isEmpty && first.count <= (repeated.count + 1) / 2)
+        #expect((repeated + sizes(for: 2, readsPacks: false)).allSatisfy { $0 < 430 })
     }
 
     @Test("The longest record fits a page, and no part of one is read as a record")
