@@ -35,6 +35,10 @@ extension NumberAuthority {
         guard view.voting.isVoter, view.obstacle == nil else { return }
         for fleet in fleets where ledgers[fleet] == nil {
             guard ProposerOrder.of(view.candidates, for: fleet).first == own else { continue }
+            if let tendsFrom, now < tendsFrom {
+                deadlines.add(.tend(fleet), at: tendsFrom)
+                continue
+            }
             open(fleet, view)
             ledgers[fleet]?.refresh()
             ready.append(fleet)

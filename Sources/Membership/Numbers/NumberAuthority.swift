@@ -17,6 +17,8 @@ struct NumberAuthority: Sendable {
     /// After this, a proposer itself puts a number into the map, because the home that asked for it may have
     /// died.
     static let spreadAfter = Instant.Span.seconds(3)
+    /// After a cut, the voters come back into view one by one. For this long, one may wrongly take itself for the proposer.
+    static let reunionSpan = Instant.Span.seconds(3)
     /// Numbers that are put into the map in one step.
     static let writesPerStep = 256
     /// Registers that are decided at once, of all fleets; half of what the core takes.
@@ -41,6 +43,8 @@ struct NumberAuthority: Sendable {
     var inFlight: [RegisterKey: FleetName] = [:]
     /// Decided, and not in the map when last looked.
     var unspread: [NumberKey: ClusterIdentity] = [:]
+    /// Before this, a roll is read only for a home that asks. nil until the first majority.
+    private(set) var tendsFrom: Instant?
 
     var deadlines = DeadlineQueue<Due>()
     private var lineage: Lineage?
@@ -50,6 +54,7 @@ struct NumberAuthority: Sendable {
         case want(NumberRequest)
         case ledger(FleetName)
         case spread(NumberKey)
+        case tend(FleetName)
     }
 
     private struct Want: Sendable {
@@ -124,6 +129,9 @@ struct NumberAuthority: Sendable {
         }
         if !view.voting.isVoter, !ledgers.isEmpty { forgetLedgers() }
         guard seen != (view.candidates, view.voting.hasMajority) else { return false }
+        if view.voting.hasMajority, !seen.hasMajority {
+            tendsFrom = tendsFrom == nil ? now : now + Self.reunionSpan
+        }
         seen = (view.candidates, view.voting.hasMajority)
         patience.reset()
         for (request, _) in wants.sorted(by: { $0.value.order < $1.value.order }) {
@@ -154,6 +162,8 @@ struct NumberAuthority: Sendable {
                 ready.append(fleet)
             case .spread(let key):
                 spread(key, at: now, view, into: &outbox)
+            case .tend(let fleet):
+                tend([fleet], at: now, view, into: &outbox)
             }
         }
         proposeAll(at: now, view, into: &outbox)

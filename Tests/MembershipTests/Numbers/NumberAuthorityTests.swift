@@ -13,6 +13,27 @@ struct NumberAuthorityTests {
         try #require(ClusterIdentity("bot-\(number)"))
     }
 
+    @Test(
+        "After a cut, the second voter reads a roll only if the proposer stays away",
+        arguments: [false, true])
+    func reunion(proposerReturns: Bool) {
+        let order = ProposerOrder.of(
+            (1...3 as ClosedRange<UInt64>).map { NodeID(high: 0, low: $0) }, for: asia)
+        var (authority, outbox) = (NumberAuthority(own: order[1]), NumberOutbox())
+        var view = NumberView(
+            voting: VotingStatus(), candidates: [], book: NumberBook(), isSynchronised: true)
+        (view.voting.lineage, view.voting.isVoter) = (Lineage(high: 1, low: 2), true)
+        var now = Instant.zero
+        for seen in [order, [order[1]], [order[1], order[2]]] + (proposerReturns ? [order] : []) {
+            now = now + .seconds(1)
+            (view.candidates, view.voting.hasMajority) = (seen.sorted(), seen.count > 1)
+            authority.changed(at: now, view, into: &outbox)
+            authority.tend([asia], at: now, view, into: &outbox)
+        }
+        authority.wake(at: now + NumberAuthority.reunionSpan, view, into: &outbox)
+        #expect(outbox.proposals.isEmpty == proposerReturns)
+    }
+
     private func numbers(_ world: NumberWorld) -> [UInt32] {
         world.peers.flatMap { $0.told.values.map(\.value) }.sorted()
     }
