@@ -7,6 +7,8 @@ private struct Arrival {
     var ping: Ping?
     /// An ack that answers an open question of this node.
     var freshAck: Ack?
+    /// The answers to all its questions about the map. They share datagrams.
+    var answers: [Record] = []
 }
 
 /// How datagrams are read and answered.
@@ -27,6 +29,10 @@ extension Node {
         var arrival = Arrival(
             sender: reader.sender, source: source, isReconciliation: reader.flags.contains(.reconciliation))
         while let record = reader.next() { take(record, &arrival, into: &outbox) }
+        // Its later records may have given this node another lineage than the sender's.
+        if !arrival.answers.isEmpty, electorate.trust(in: arrival.lineage) != .membershipOnly {
+            deliver(arrival.answers, to: source, into: &outbox)
+        }
         // Only the ack of an open ping proves that a member from the disk is there. Anything else may be a replay from before
         // this start, which the replay window cannot know (INV-9).
         if arrival.freshAck != nil { verify(arrival.sender, into: &outbox) }
@@ -80,11 +86,11 @@ extension Node {
         case .entry(let entry):
             mergeEntry(entry, isReconciliation: arrival.isReconciliation, into: &outbox)
         case .ranges(let ranges):
-            answer(ranges, to: arrival.source, into: &outbox)
+            arrival.answers += answer(ranges, from: arrival.source)
         case .items(let items):
-            answer(items, to: arrival.source, into: &outbox)
+            arrival.answers += answer(items, from: arrival.source)
         case .want(let want):
-            answer(want, to: arrival.source, into: &outbox)
+            arrival.answers += answer(want, from: arrival.source)
         case .message(let bytes):
             outbox.events.append(.message(from: sender, bytes, isProven: configuration.voting == nil))
         case .sealedMessage(let message):

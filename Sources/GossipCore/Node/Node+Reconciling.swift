@@ -84,7 +84,7 @@ extension Node {
                 return compare(ack, with: peer, at: address, into: &outbox)
             }
             askForProofs(at: address, into: &outbox)
-            deliver(Reconciler.opening(replica.index), to: address, into: &outbox)
+            deliver(records(of: Reconciler.opening(replica.index), for: address), to: address, into: &outbox)
             catchUp.foundDifference(hasNews: isNewsUnderWay)
             startCatchingUp()
         }
@@ -96,34 +96,34 @@ extension Node {
         guard !missing.isEmpty else { return }
         var request = ReconciliationAnswer()
         request.want = Want(keys: missing)
-        deliver(request, to: address, into: &outbox)
+        deliver(records(of: request, for: address), to: address, into: &outbox)
     }
 
-    mutating func answer(_ ranges: Ranges, to address: Address, into outbox: inout Outbox) {
-        let answer = Reconciler.answer(ranges, index: replica.index, rotation: rotation())
-        deliver(answer, to: address, into: &outbox)
+    mutating func answer(_ ranges: Ranges, from address: Address) -> [Record] {
+        records(of: Reconciler.answer(ranges, index: replica.index, rotation: rotation()), for: address)
     }
 
-    mutating func answer(_ items: Items, to address: Address, into outbox: inout Outbox) {
-        let answer = Reconciler.answer(items, index: replica.index, rotation: rotation())
-        deliver(answer, to: address, into: &outbox)
+    mutating func answer(_ items: Items, from address: Address) -> [Record] {
+        records(of: Reconciler.answer(items, index: replica.index, rotation: rotation()), for: address)
     }
 
-    mutating func answer(_ want: Want, to address: Address, into outbox: inout Outbox) {
-        deliver(Reconciler.answer(want, index: replica.index), to: address, into: &outbox)
+    mutating func answer(_ want: Want, from address: Address) -> [Record] {
+        records(of: Reconciler.answer(want, index: replica.index), for: address)
     }
 
     private mutating func rotation() -> Int { Int(truncatingIfNeeded: random.next() >> 1) }
 
-    /// Packs an answer into datagrams, as far as the quota allows. The next comparison finds the rest.
-    private mutating func deliver(
-        _ answer: ReconciliationAnswer, to address: Address, into outbox: inout Outbox
-    ) {
-        if answer.isEmpty { return }
+    private mutating func records(of answer: ReconciliationAnswer, for address: Address) -> [Record] {
+        if answer.isEmpty { return [] }
         var records: [Record] = answer.ranges.map { .ranges($0) } + answer.items.map { .items($0) }
         if let want = answer.want { records.append(.want(want)) }
         if paths.needsSmallDatagrams(to: address) { records = records.flatMap(\.smallParts) }
         records += answer.send.lazy.compactMap { contents(of: $0) }
+        return records
+    }
+
+    /// Packs records into datagrams, as far as the quota allows. The next comparison finds the rest.
+    mutating func deliver(_ records: [Record], to address: Address, into outbox: inout Outbox) {
         var next = 0
         while next < records.count {
             // The lower half of the quota is for news, which nobody knows yet.

@@ -17,6 +17,8 @@ struct BotRequests: Sendable {
         var turn: UInt64 = 0
         /// Whether the last repetition was only a check that answers arrive.
         var isHeldBack = false
+        /// Whether the question itself has left, and not only checks.
+        var wasSent = false
         /// The nodes to which the question was sent. Only they can answer it.
         var asked: Set<NodeID> = []
         /// Whether the coordinator said that slow voters are deciding a shard for this connect.
@@ -109,7 +111,7 @@ struct BotRequests: Sendable {
         let key = lastKey
         requests[key] = Request(
             id: id, application: application, question: parked ?? question, since: now, askedAt: [now],
-            turn: self[route: application].turn, isBeingGranted: parked != nil)
+            turn: self[route: application].turn, wasSent: parked != nil, isBeingGranted: parked != nil)
         return message(key, at: now)
     }
 
@@ -133,6 +135,7 @@ struct BotRequests: Sendable {
         self[route: request.application].onQuestion(at: now)
         requests[key]?.asked.insert(target)
         requests[key]?.isHeldBack = isHeldBack
+        if !isHeldBack { requests[key]?.wasSent = true }
         if isHeldBack, !self[route: request.application].takeCheck(of: target, at: now) { return nil }
         let key = isHeldBack ? key | Self.checkBit : key
         var question = isHeldBack ? .beat(SessionID(high: 0, low: 0), SessionReport()) : request.question
@@ -252,7 +255,7 @@ struct BotRequests: Sendable {
     /// Gives back what a request to connect may have got, because its bot is told to ask again: the answer may be
     /// lost, or too late for its turn to identify.
     private mutating func giveBack(_ request: Request, at now: Instant) -> Message? {
-        guard let session = request.question.wish?.request else { return nil }
+        guard request.wasSent, let session = request.question.wish?.request else { return nil }
         return ask(nil, request.application, .giveBack(session), at: now)
     }
 

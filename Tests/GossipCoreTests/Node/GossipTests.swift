@@ -235,6 +235,14 @@ struct GossipTests {
         #expect(solo.node.fingerprint != fingerprint)
     }
 
+    @Test("The answers to one datagram's questions about the map share a datagram")
+    func sharedAnswers() {
+        var solo = Solo(peers: 4)
+        let wanted = (2...4).map { RawPeer.id($0) }
+        solo.hear(wanted.map { .want(Want(keys: [$0.keyHash])) }, from: 1, flags: .reconciliation)
+        #expect(solo.sent.map { $0.members.map(\.id) } == [wanted])
+    }
+
     @Test("Damaged datagrams change nothing and get no answer (INV-9)")
     func dropped() {
         var solo = Solo(peers: 2)

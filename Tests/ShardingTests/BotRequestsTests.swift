@@ -1,0 +1,31 @@
+import GossipCore
+import Testing
+
+@testable import Sharding
+
+@Suite("Requests of a node's bots")
+struct BotRequestsTests {
+    @Test("A cut-off node gives back only the requests that it has sent")
+    func givesBackWhatItSent() {
+        var requests = BotRequests(own: NodeID(high: 0, low: 1), boot: 1, terms: ShardTerms())
+        requests.know(voters: [NodeID(high: 0, low: 2)])
+        var messages: [BotRequests.Message?] = []
+        for second in 0..<30 {
+            let now = Instant.zero + .seconds(second)
+            if second % 5 == 0 {
+                let request = SessionID(high: 1, low: UInt64(second))
+                messages.append(
+                    requests.ask(
+                        nil, ApplicationID(name: "bot"), .connect(request, instance: 0, cluster: 0), at: now))
+            }
+            for message in requests.wake(at: now).messages { messages.append(message) }
+        }
+        var (sent, givenBack) = (Set<SessionID>(), Set<SessionID>())
+        for case .question(_, _, let question)? in messages.map({ $0?.message }) {
+            if let wish = question.wish { sent.insert(wish.request) }
+            if case .giveBack(let request) = question { givenBack.insert(request) }
+        }
+        #expect(sent == [SessionID(high: 1, low: 0)])
+        #expect(givenBack == sent)
+    }
+}
