@@ -2508,7 +2508,7 @@ components:
           properties:
             held: {type: integer, description: A bot runs them.}
             grace: {type: integer, description: "Their sessions ended, and they are free soon."}
-            lost: {type: integer, description: "Their node is gone, and their bots beat at no other yet."}
+            lost: {type: integer, description: "Their node has died or left, and their bots have not beaten since."}
             free: {type: integer}
           additionalProperties: false
     Shards:

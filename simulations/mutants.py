@@ -506,7 +506,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         MEMBERSHIP + "Pools/PoolBoard.swift",
         "at: wall, lag: lag, node: node",
         "at: wall, lag: lag * 0, node: node",
-        "--shards --story scenes --seed 28",
+        "--shards --story scenes --seeds 100",
         "INV-17",
     ),
     Mutant(
@@ -562,7 +562,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         ELECTORATE + "Electorate.swift",
         "status.isVoter && $0.last",
         "$0.last",
-        "--shards --story scenes --seed 17",
+        "--shards --story scenes --seeds 100",
         "INV-17",
     ),
     Mutant(
@@ -571,6 +571,22 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "guard !open.isEmpty else",
         "guard open.isEmpty else",
         "--shards --story scenes --seed 9",
+        "INV-17",
+    ),
+    Mutant(
+        "revivesOrphans",
+        "Sources/Membership/Pools/NodeDeaths.swift",
+        "if !isSameRun {",
+        "if isSameRun {",
+        "--shards --story scenes --seed 10",
+        "INV-17",
+    ),
+    Mutant(
+        "keepsOrphansToItself",
+        "Sources/Membership/Pools/NodeDeaths.swift",
+        "holding.isOrphan = isOrphan(holding)",
+        "holding.isOrphan = false",
+        "--shards --story scenes --seed 10",
         "INV-17",
     ),
     # docs/actions.md, Checks

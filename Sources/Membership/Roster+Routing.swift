@@ -369,7 +369,7 @@ extension Roster {
         case .member(let member, let previous):
             effects.append(.tell(.member(member, previous: previous)))
             painter.touch()
-            if previous?.isGone != member.state.isGone { poolBoard.touch() }
+            poolBoard.take(member, previous: previous, at: moment.wall)
             areVotersStale = true
             clusters.take(member, at: moment, into: &effects)
             tellShards(member, at: moment.now)

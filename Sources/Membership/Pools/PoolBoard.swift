@@ -13,6 +13,7 @@ struct PoolBoard: Sendable {
     /// Of the pools that this node coordinates.
     private var feeds: [ApplicationID: ChangeFeed<Int>] = [:]
     private var followers: [ApplicationID: Follower] = [:]
+    private var deaths = NodeDeaths()
     /// Until when somebody is interested in the pools.
     private var wantedUntil = Instant.zero
     var extras: LargeExtras
@@ -44,11 +45,15 @@ struct PoolBoard: Sendable {
 
     var nextDeadline: Instant? { followers.values.compactMap(\.nextDeadline).min() }
 
-    /// A node went or came back, which changes how its shards are shown.
-    mutating func touch() { hasNews = true }
+    /// A node that goes or comes back changes how its shards are shown.
+    mutating func take(_ member: MemberRecord, previous: MemberState?, at wall: WallTime) {
+        deaths.take(member, at: wall)
+        if previous?.isGone != member.state.isGone { hasNews = true }
+    }
 
     mutating func onClockStep(milliseconds step: Int64) {
         tables = tables.mapValues { $0.shifted(by: step) }
+        deaths.onClockStep(milliseconds: step)
         hasNews = true
     }
 }
@@ -112,7 +117,7 @@ extension PoolBoard {
             node, run: run, after: after, places: places, isPacked: isPacked, at: moment.now
         ) { key in
             shards.row(key, of: application, at: moment).map {
-                table.completing($0, at: moment.wall).encoded(at: moment.wall)
+                deaths.marking(table.completing($0, at: moment.wall)).encoded(at: moment.wall)
             }
         }
         feeds[application] = feed
@@ -264,7 +269,7 @@ extension PoolBoard {
             let isKept = isOwn || followers[application.id]?.isLapsed == false
             let lag = isOwn ? .zero : followers[application.id]?.lag(at: readAt) ?? .zero
             let table = isKept ? tables[application.id] ?? PoolTable() : PoolTable()
-            let next = table.painted(application, at: wall, lag: lag, node: node) { hash in
+            let next = table.painted(application, at: wall, lag: lag, deaths: deaths, node: node) { hash in
                 guard hash != 0, let index = self.clusters.byHash[hash] else { return nil }
                 let record = clusters[index]
                 return ShardPool.Cluster(

@@ -44,6 +44,7 @@ struct PoolTable: Sendable {
         else { return row }
         (holding.node, holding.turnAt, holding.report) = (former.node, former.turnAt, former.report)
         (holding.isFromSnapshot, holding.darkSince) = (former.isFromSnapshot, former.darkSince)
+        holding.isOrphan = former.isOrphan
         if wall.age(of: former.heardAt) < Self.memoryMilliseconds { holding.heardAt = former.heardAt }
         return .held(holding)
     }
@@ -105,7 +106,7 @@ struct PoolTable: Sendable {
     /// - Parameter cluster: finds one by its hash (`Shards.hash`).
     /// - Returns: the pool, and until when it stays as it is if nothing is heard.
     func painted(
-        _ application: ShardApplication, at wall: WallTime, lag: Instant.Span = .zero,
+        _ application: ShardApplication, at wall: WallTime, lag: Instant.Span = .zero, deaths: NodeDeaths,
         node: (NodeID) -> NodeName,
         cluster: (UInt64) -> ShardPool.Cluster?
     ) -> (pool: ShardPool, until: WallTime?) {
@@ -133,6 +134,10 @@ struct PoolTable: Sendable {
             (holder.shardState, holder.count, holder.connectedAt) = (
                 state, holding.count, holding.connectedAt
             )
+            // Once its beat is overdue, the bot is silent by its own fault.
+            if holder.state == .held, state != .silent, deaths.isOrphan(holding) {
+                (holder.state, holder.shardState) = (.lost, .silent)
+            }
             (holder.isRetry, holder.isFormer) = (holding.isRetry, holding.isFormer)
             if holding.darkSince.milliseconds > 0 { holder.darkSince = holding.darkSince }
             until = min(until ?? next, end ?? next, next)

@@ -59,6 +59,8 @@ package struct ShardHolding: Hashable, Sendable {
     package var isRetry = false
     /// Whether it has the number of shards that a resize is about to replace.
     package var isFormer = false
+    /// Whether `node` has died since `heardAt`. It may be running again.
+    package var isOrphan = false
     /// As in `ShardPool.Holder`. They are not sent.
     package var count = 0
     package var connectedAt: WallTime?
@@ -92,7 +94,8 @@ package struct ShardHolding: Hashable, Sendable {
 /// 1 pool   size and Discord's answer, each: 1 if there, then it | term varint
 ///          resize likewise: former, moved, missing, unable varint
 ///          idle since likewise: varint ms | clock varint ms | health
-/// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry, 8 former, 16 of a host's cluster) | node 16 | cluster 8 | heard, end, free: varint ms | report
+/// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry, 8 former, 16 of a host's cluster, 32 orphan)
+///          node 16 | cluster 8 | heard, end, free: varint ms | report
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
 ///          if known: process 4 | readiness
 /// 3 free   shard varint
@@ -121,9 +124,11 @@ extension ShardRow {
         case .held(let holding):
             writer.byte(2)
             writer.session(holding.session)
+            let orphan: UInt8 = holding.isOrphan ? 32 : 0
             writer.byte(
                 (holding.isOver ? 1 : 0) | (holding.node == nil ? 0 : 2) | (holding.isRetry ? 4 : 0)
-                    | (holding.isFormer ? 8 : 0) | (holding.report.cluster == 0 ? 0 : 16))
+                    | (holding.isFormer ? 8 : 0) | (holding.report.cluster == 0 ? 0 : 16)
+                    | orphan)
             if let node = holding.node { writer.node(node) }
             writer.word64(holding.cluster)
             for time in [holding.heardAt, holding.endsAt, holding.freeAt] { writer.varint(time.milliseconds) }
@@ -233,6 +238,7 @@ extension ShardHolding {
         self.session = session
         isOver = flags & 1 != 0
         (isRetry, isFormer) = (flags & 4 != 0, flags & 8 != 0)
+        isOrphan = flags & 32 != 0
         self.cluster = cluster
         (self.heardAt, self.endsAt) = (WallTime(milliseconds: heardAt), WallTime(milliseconds: endsAt))
         self.freeAt = WallTime(milliseconds: freeAt)

@@ -7,7 +7,7 @@ import Sharding
 /// what it reads (INV-17). The seeds take the scenes in turn.
 enum JudgeScene: CaseIterable {
     case oldCopy, newVoter, handedOverPool, failingGrant, newTerm, spareInGap, briefSuspicion, formerVoter
-    case deafKeeper
+    case deafKeeper, quickReboot
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int((seed &- 1) % UInt64(allCases.count))]
@@ -35,6 +35,7 @@ enum JudgeScene: CaseIterable {
         case .handedOverPool: Self.handedOverPool(world, at: coordinator)
         case .formerVoter: Self.formerVoter(&world, at: coordinator)
         case .deafKeeper: Self.deafKeeper(&world, at: coordinator)
+        case .quickReboot: Self.quickReboot(&world, at: (coordinator + 1) % 3)
         case .newVoter: Self.newVoter(Film(picture))
         case .failingGrant: Self.failingGrant(Film(picture))
         case .newTerm: Self.newTerm(Film(picture))
@@ -102,6 +103,25 @@ enum JudgeScene: CaseIterable {
             if last?.what == "dead" { return "the history leaves \(name) dead" }
         }
         return nil
+    }
+
+    /// A host dies, and its node is back before the bot's beat is overdue. The bot starts later.
+    private static func quickReboot(_ world: inout ProductWorld, at host: Int) -> String? {
+        func believers() -> Int {
+            world.hosts.indices.count {
+                world.mesh.picture($0)?.pools.first?.holders.first?.isRunning == true
+            }
+        }
+        world.crashHost(host)
+        for _ in 0..<60 where believers() > 0 { world.run(seconds: ProductWorld.step) }
+        world.startNode(host)
+        for _ in 0..<60 {
+            world.run(seconds: ProductWorld.step)
+            if believers() > 0 { return "the return of its node revives a dead bot" }
+        }
+        for bot in world.bots.indices { world.repairProcess(of: bot) }
+        for _ in 0..<240 where believers() < 3 { world.run(seconds: ProductWorld.step) }
+        return believers() == 3 ? nil : "the shard stays lost although its bot is back"
     }
 
     /// Others conclude from a complete testimony that what it lacks has just begun.
