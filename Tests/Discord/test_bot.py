@@ -43,6 +43,9 @@ def test_a_bot_without_its_sidecar_runs_until_its_promise_ends(world, fault):
 def test_a_bot_closes_and_connects_again_after_404(world):
     world.add_bot(ROLLCALL_INSTANCE="asia-0")
     world.wait_lives(1)
+    # The bot beats at once after READY. If that beat met the grant below, it would win the shard back before the answer.
+    eventually("it has reported its connection",
+               lambda: world.mesh.nodes[0].native("/v1/shards")["applications"][0]["states"]["connected"] == 1)
     # Another process with the same instance name takes the shard. It never identifies.
     assert shards.connect(world.mesh.nodes[0], "asia-0").status_code == 200
     taken = time.monotonic()
