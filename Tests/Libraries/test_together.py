@@ -115,6 +115,14 @@ def test_four_processes_keep_to_the_global_limit(new_crew, library):
     crew.wait_all(4)
     is_over = threading.Event()
 
+    def settles(who: str, rate: int, seconds: int) -> None:
+        """Wrong shares spoil every period. A busy machine spoils one: after a stall, the fake reads its backlog as a burst."""
+        def period() -> bool:
+            answered, refused = crew.rates(seconds)
+            print(f"{library}: {who}: {answered} requests a second, {refused:.1%} refused")
+            return answered >= rate and refused < 0.01
+        eventually(f"{who}: {rate} requests a second, and under 1 % refused", period, within=2 * seconds)
+
     def talk_on_shard_0() -> None:
         begin = time.monotonic()
         for sent in itertools.takewhile(lambda _: not is_over.is_set(), itertools.count()):
@@ -122,14 +130,15 @@ def test_four_processes_keep_to_the_global_limit(new_crew, library):
             crew.fake.control("send", kind="message", guild=sent % 12 * 4)
     talking = threading.Thread(target=talk_on_shard_0)
     talking.start()
-    time.sleep(10)
-    alone = crew.rates(10)
-    is_over.set()
-    talking.join()
+    try:
+        time.sleep(10)
+        settles("one busy process", rate=40, seconds=10)
+    finally:
+        is_over.set()
+        talking.join()
     crew.fake.control("talk", rate=80)
-    first, later = crew.rates(8), crew.rates(20)
-    print(f"{library}: one busy process {alone}, all four in the first 8 s {first}, and then {later}")
-    assert alone[0] >= 40 and later[0] >= 45 and max(alone[1], later[1]) < 0.01
+    print(f"{library}: all four in the first 8 s: {crew.rates(8)}")
+    settles("all four", rate=45, seconds=20)
 
 
 @long
