@@ -504,8 +504,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "judgesSilenceFromAnOldCopy",
         MEMBERSHIP + "Pools/PoolBoard.swift",
-        "at: wall, lag: lag, node: node",
-        "at: wall, lag: lag * 0, node: node",
+        "at: wall, lag: lag, deaths: deaths",
+        "at: wall, lag: lag * 0, deaths: deaths",
         "--shards --story scenes --seeds 100",
         "INV-17",
     ),
