@@ -116,7 +116,7 @@ def test_four_processes_keep_to_the_global_limit(new_crew, library):
     is_over = threading.Event()
 
     def settles(who: str, rate: int, seconds: int) -> None:
-        """Wrong shares spoil every period. A busy machine spoils one: after a stall, the fake reads its backlog as a burst."""
+        """Wrong shares spoil every period. A stall of the machine spoils one: the fake reads its backlog as a burst."""
         def period() -> bool:
             answered, refused = crew.rates(seconds)
             print(f"{library}: {who}: {answered} requests a second, {refused:.1%} refused")
