@@ -13,8 +13,9 @@ let common: [SwiftSetting] = [
 /// choice differs between debug and release builds.
 let strict = common + [.enableUpcomingFeature("MemberImportVisibility")]
 
-/// Optimizing the tests themselves takes longer than running them.
-let testing = strict + [.unsafeFlags(["-Onone"])]
+/// Optimizing the tests themselves takes longer than running them. A separate job for the module would expand
+/// their macros twice.
+let testing = strict + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"])]
 
 let package = Package(
     name: "rollcall",
