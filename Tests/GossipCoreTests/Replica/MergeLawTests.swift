@@ -113,9 +113,12 @@ struct MergeLawTests {
     }
 
     /// A record with its texts as bytes, because Swift's `==` treats NFC and NFD as equal.
-    private func print(_ record: MemberRecord) -> [[UInt8]] {
-        var stripped = record
-        (stripped.name, stripped.region) = ("", "")
-        return [Array("\(stripped)".utf8), Array(record.name.utf8), Array(record.region.utf8)]
+    private func print(_ record: MemberRecord) -> RecordPrint {
+        RecordPrint(record: record, texts: [Array(record.name.utf8), Array(record.region.utf8)])
+    }
+
+    private struct RecordPrint: Equatable {
+        let record: MemberRecord
+        let texts: [[UInt8]]
     }
 }
