@@ -284,8 +284,11 @@ struct HostTests {
         #expect(ShardBlock.identity(of: shards, size: size, count: 10, application: "default") == identity)
     }
 
-    @Test("A large bot starts near Discord's limit, and its traffic stays small", arguments: [2, 3])
-    func large(seed: UInt64) { #expect(ProductStory.large.perform(seed: seed).violation == nil) }
+    @Test("A large bot starts near Discord's limit, and its traffic stays small")
+    func large() { #expect(ProductStory.large.perform(seed: 3).violation == nil) }
+
+    @Test("A large bot with long leases starts near Discord's limit, and its traffic stays small")
+    func largeWithLongLeases() { #expect(ProductStory.large.perform(seed: 2).violation == nil) }
 
     @Test("Of 20 hosts, only the voters keep a pool's table, and a look at any shows the room of all")
     func manyHosts() {
