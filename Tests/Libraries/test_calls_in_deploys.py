@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import shlex
+import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -10,6 +12,7 @@ import pytest
 from crew import Crew
 from library_pool import ADAPTER_VARIABLES, bot_command
 from moving import Moving
+from ordering import Ordering
 from stage import under_exec
 from waiting import eventually
 
@@ -48,6 +51,27 @@ def test_each_guild_is_counted_once_in_a_deploy_a_move_and_a_resize(new_bots, li
             values = answer["results"][0]["value"]
             assert isinstance(values[0], dict) and sum(each["guilds"] for each in values) == 32, (command, values)
         print(library, *command, len(calls), "calls")
+
+
+def test_each_order_runs_once_in_a_deploy_a_move_and_a_resize_and_never_again(own, tmp_path):
+    bots = own(Ordering(tmp_path / "bots", hosts=3))
+    busiest = max(range(3), key=bots.shards_by_host().__getitem__)
+    for command in (["restart", "--all", "--soak", "1s"], ["drain", "--evacuate"], ["drain", "--undo"],
+                    ["resize", "8", "--live", "--wait"]):
+        bots.order_during(*command, host=busiest)
+        bots.send_orders_again()
+        bots.check_each_ran_once()
+
+
+def test_the_first_order_after_a_crash_succeeds(own, tmp_path):
+    bots = own(Ordering(tmp_path / "bots", hosts=1))
+    assert bots.value("order", "before") == bots.guilds
+    os.kill(bots.wait_all(2)[1]["pid"], signal.SIGKILL)
+    eventually("it is missing", lambda: not bots.ask("who")["complete"])
+    bots.wait_all(2)
+    assert bots.value("order", "after") == bots.guilds
+    bots.send_orders_again()
+    bots.check_each_ran_once()
 
 
 def test_respawn_all_deploys_with_standbys(new_bots):

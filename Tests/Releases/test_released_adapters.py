@@ -10,6 +10,7 @@ import pytest
 
 from library_pool import bot_command
 from moving import Moving
+from ordering import Ordering
 from planes import ROOT
 
 COMMITS = {"0.5.0": "af3f4e1b"}
@@ -63,3 +64,12 @@ def test_a_deploy_leads_to_todays_adapter_and_back(own, tmp_path, checkout, libr
     assert bots.noted("started") == ["active", "standby", "standby"] and len(bots.noted("leaving")) == 2
     tally = bots.tally()
     assert tally.events > 20 and tally.lost == tally.doubled == tally.reactions_lost == tally.reactions_doubled == 0, tally
+
+
+@pytest.mark.long
+def test_both_adapters_carry_out_each_others_orders_in_a_deploy_and_back(own, tmp_path, checkout):
+    bots = own(Ordering(tmp_path / "bots", hosts=1, checkout=checkout))
+    for version in ROOT, checkout:
+        bots.version.write_text(Ordering.version_of(version))
+        bots.order_during("restart", "--all", "--soak", "3s")
+        bots.check_each_ran_once()

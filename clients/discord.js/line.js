@@ -45,6 +45,8 @@ class Line {
   handlers = new Map();
   /** Whether the node knows the line `restart`. */
   canRestart = false;
+  /** @type {(isServing: boolean) => void} Runs after the node is told that the process takes calls, or no longer does. */
+  onServe = () => {};
   /** The call whose handler runs. Its own calls have separate limits, or the calls that wait for them could use up all. */
   #within = new AsyncLocalStorage();
   #runningHandlers = 0;
@@ -79,6 +81,12 @@ class Line {
     if (this.#served === JSON.stringify(shards)) return;
     this.#served = JSON.stringify(shards);
     this.#socket.write(`${JSON.stringify({ type: "serve", process: name, shards })}\n`);
+    this.onServe(shards.length > 0);
+  }
+
+  /** Like `ask`, but ignores the answer, and so does not keep the process alive. Without a connection, it sends nothing. */
+  post(fields, args) {
+    this.#socket?.write(`${JSON.stringify({ ...fields, id: ++this.#lastId, args })}\n`);
   }
 
   /**
@@ -139,7 +147,7 @@ class Line {
     else if (message.type === "welcome") {
       this.#socket = socket;
       this.canRestart = message.restart === true;
-      this.#send(this.#questions.values());
+      this.#send([...this.#questions.values()]); // A copy, since `onServe` may ask, too.
     }
   }
 

@@ -166,4 +166,4 @@ class Peers extends EventEmitter {
   }
 }
 
-module.exports = { Peers };
+module.exports = { Peers, requireComplete };

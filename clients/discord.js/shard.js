@@ -5,9 +5,6 @@ const { setTimeout: sleep } = require("node:timers/promises");
 const { CallError } = require("./line.js");
 const { Orders } = require("./orders.js");
 
-const HANDLER = "rollcall:shard";
-/** The longest that a call may take. ShardingManager has no limit. */
-const TIMEOUT_MS = 100_000;
 const EVAL_IS_OFF = "broadcastEval runs code from other hosts, so it is off. Turn it on with attach(client, { eval: true }).";
 
 /** Undefined if the adapter is a link to a folder from where discord.js cannot be found. */
@@ -42,7 +39,6 @@ function translated(error, shard) {
  */
 function install(client, program, peers, line, options) {
   const { shardIds, shardCount } = program;
-  const orders = new Orders(() => options.key ?? client.token);
   const { ROLLCALL_EXEC } = process.env;
   const life = randomUUID();
 
@@ -57,21 +53,18 @@ function install(client, program, peers, line, options) {
       setImmediate(() => program.send({ type: "restart" }));
     },
   };
-  peers.handle(HANDLER, (signed) => {
-    const order = orders.open(signed);
-    if (order.shard !== undefined && !shardIds.includes(order.shard)) throw new Error("The order is for another shard.");
+  const orders = new Orders(() => options.key ?? client.token, program, peers, line, (order) => {
     const value = carryOut[order.kind](order);
     // In an object, `undefined` stays what it is.
     return order.kind === "eval" && typeof value?.then === "function" ? Promise.resolve(value).then((value) => ({ value })) : { value };
   });
 
-  async function tell(order, target, timeout = TIMEOUT_MS) {
+  async function tell(order, target, timeout) {
     const shard = typeof target === "number" ? target : undefined;
     try {
       if (shard !== undefined && !(Number.isInteger(shard) && shard >= 0)) throw new CallError("no_such_shard");
-      const where = shard === undefined ? {} : { shard };
-      const answer = await peers.call(HANDLER, orders.sign({ ...order, shard }), { ...where, timeout: Math.min(timeout, TIMEOUT_MS) });
-      return shard === undefined ? answer.map(({ value }) => value ?? null) : answer.value;
+      const answers = await orders.send(order, shard, timeout);
+      return shard === undefined ? answers.map(({ value }) => value ?? null) : answers[0].value;
     } catch (error) {
       throw translated(error, shard);
     }
