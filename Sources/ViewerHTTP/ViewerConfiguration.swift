@@ -48,6 +48,8 @@ package struct ViewerConfiguration: Sendable {
     package var trustedProxies = TrustedProxies()
     /// For HTTPS; nil for plain HTTP.
     package var certificate: ServerCertificate?
+    /// Without it, `exec` cannot use this node from another host unless the user has named it.
+    package var peers: PeerSecurity?
     /// The prefix of metric names in snapshots.
     package var namespace = "discord"
     /// The version of Rollcall, for `/api/config` and `/v1/status`.

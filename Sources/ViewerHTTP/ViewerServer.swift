@@ -22,6 +22,7 @@ package struct ViewerServer: Service {
         onListening: @escaping @Sendable (SocketAddress) async -> Void = { _ in }
     ) {
         OpenFiles.raise()
+        configuration.certificate?.admit(configuration.peers)
         self.configuration = configuration
         self.responder = Responder(configuration: configuration, service: service)
         self.eventLoopGroup = eventLoopGroup

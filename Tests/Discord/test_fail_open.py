@@ -32,17 +32,15 @@ def new_stage(own, tmp_path):
     return make
 
 
-def use_https(stage, untrusted=()):
-    """Gives each node a certificate. `exec` does not know the authority of the `untrusted` hosts."""
-    trusted, root = trustme.CA(), stage.directory / "root.pem"
-    trusted.cert_pem.write_to_path(root)
+def use_https(stage):
+    """Gives each node a certificate. `exec` trusts only that of its own node."""
     for host in stage.hosts:
-        authority, node = trustme.CA() if host in untrusted else trusted, host.node
+        authority, node = trustme.CA(), host.node
         made = authority.issue_cert("127.0.0.1", node.gossip_host, node.host)
         node.settings |= {"tls_certificate_file": stage.secret(f"{host.name}.pem", made.cert_chain_pems[0].bytes().decode()),
                           "tls_key_file": stage.secret(f"{host.name}.key", made.private_key_pem.bytes().decode())}
         node.session.verify = str(stage.secret(f"{host.name}-root.pem", authority.cert_pem.bytes().decode()))
-        host.bot.environment["SSL_CERT_FILE"] = str(root)
+        host.bot.environment["SSL_CERT_FILE"] = node.session.verify
 
 
 def record(stage, host, address, node):
@@ -111,17 +109,17 @@ def test_exec_uses_another_node_while_its_own_is_stopped(new_stage, scheme):
     assert "Using the node at" in host.bot.log.read_text()
 
 
-@long
-def test_a_node_with_an_untrusted_certificate_never_gets_the_secret(new_stage):
+@pytest.mark.parametrize("scheme", ["http", pytest.param("https", marks=long)])
+def test_a_server_without_the_group_key_never_gets_the_secret(new_stage, scheme):
     stage = new_stage(3)
-    use_https(stage, untrusted=stage.hosts[2:])
-    # Its own `exec` must trust it, so that the host gets a shard.
-    stage.hosts[2].bot.environment["SSL_CERT_FILE"] = stage.hosts[2].node.session.verify
+    if scheme == "https":
+        use_https(stage)
     leave_only_the_first_bot(stage.start())
-    trusted, untrusted = (record(stage, host, host.node.gossip_host, host.node) for host in stage.hosts[1:])
-    eventually("exec has tried both", lambda: SECRET in trusted() and "Client" in untrusted(), within=30)
-    assert SECRET not in untrusted()
-    assert "HTTP_REQUEST" not in untrusted(), "exec has fallen back to plain HTTP"
+    records = [record(stage, host, host.node.gossip_host, host.node) for host in stage.hosts[1:]]
+    eventually("exec has tried both twice", lambda: all(read().count("Client") >= 2 for read in records), within=30)
+    for read in records:
+        assert SECRET not in read()
+        assert "HTTP" not in read(), "exec has fallen back to plain HTTP"
 
 
 @long
@@ -132,7 +130,7 @@ def test_a_node_that_binds_only_loopback_is_not_offered(new_stage):
     at_loopback = record(stage, first, "127.0.0.1", hidden.node)
     leave_only_the_first_bot(stage.start())
     at_public = record(stage, public, public.node.gossip_host, public.node)
-    eventually("exec has gone through its addresses repeatedly", lambda: at_public().count(SECRET) >= 4, within=40)
+    eventually("exec has gone through its addresses repeatedly", lambda: at_public().count("Client") >= 4, within=40)
     assert "Client" not in at_loopback()
 
 

@@ -22,6 +22,8 @@ package struct NodeClient: Sendable {
     package let endpoint: Endpoint
     package let token: String?
     package var security = Security.none
+    /// Replaces the check of a certificate, if `security` is `checked`.
+    package var sharedKey: TransportSecurity?
     /// How long `get`, `post` and `change` wait for the answer.
     package var patience = TimeAmount.seconds(10)
     /// What to send if a token is refused: nodes before 0.4 take quotes for a part of it.
@@ -127,7 +129,8 @@ package struct NodeClient: Sendable {
     }
 
     package func protection() -> TransportSecurity? {
-        security == .none ? nil : TransportSecurity(more: authorityFile, checksServer: security == .checked)
+        guard security != .none else { return nil }
+        return sharedKey ?? TransportSecurity(more: authorityFile, checksServer: security == .checked)
     }
 
     private static func isOfConnecting(_ error: any Error) -> Bool {

@@ -1,3 +1,4 @@
+package import Membership
 package import NIOCore
 import NIOPosix
 package import NIOSSL
@@ -17,6 +18,22 @@ package struct TransportSecurity: Sendable {
         configuration.minimumTLSVersion = .tlsv12
         configuration.applicationProtocols = ["http/1.1"]
         if !checksServer { configuration.certificateVerification = .none }
+        self.configuration = configuration
+    }
+
+    /// Offers only a cipher suite in which the server has to know the key too.
+    /// - Parameter key: is asked at each handshake, which fails if it gives none.
+    package init(key: @escaping @Sendable () -> PeerKey?) {
+        struct NoKey: Error {}
+        var configuration = TLSConfiguration.makePreSharedKeyConfiguration()
+        (configuration.minimumTLSVersion, configuration.maximumTLSVersion) = (.tlsv12, .tlsv12)
+        (configuration.cipherSuites, configuration.trustRoots) = (
+            "ECDHE-PSK-CHACHA20-POLY1305", .certificates([])
+        )
+        configuration.pskClientProvider = { _ in
+            guard let key = key() else { throw NoKey() }
+            return PSKClientIdentityResponse(key: NIOSSLSecureBytes(key.bytes), identity: key.identity)
+        }
         self.configuration = configuration
     }
 

@@ -26,6 +26,7 @@ extension ShardClient: NodeLink {
             let (reply, isLocal) = (
                 try await send(exchange.message, to: nodes[place]), nodes[place].endpoint.isLoopback
             )
+            if exchange.peer == nil { choice.peerKey.withLock { $0 = reply.peerKey } }
             let isDrained = isClaim && isLocal && reply.facts.isDrained
             if !reply.items.isEmpty, reply.items.allSatisfy(\.answer.isUnavailable), !isDrained {
                 leave(place)

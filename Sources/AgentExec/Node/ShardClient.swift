@@ -1,6 +1,6 @@
 package import AgentClient
 package import AgentSettings
-package import AsyncHTTPClient
+import AsyncHTTPClient
 import FoundationEssentials
 package import GossipCore
 import GossipRuntime
@@ -20,6 +20,8 @@ package struct ShardClient: Sendable {
         let triedAt = Mutex(Instant.zero)
         /// The node that the beats go to instead, by the choice of the `Host`.
         let peer = Mutex<String?>(nil)
+        /// For that node, from the last answer of one that the user has named.
+        let peerKey = Mutex<PeerKey?>(nil)
     }
 
     /// The first is preferred. The next one is asked when one fails.
@@ -29,12 +31,11 @@ package struct ShardClient: Sendable {
     package var sender = NodeCall.Sender()
     let choice = Choice()
     /// For the nodes that the user has not named.
-    var peerConnections: HTTPClient?
+    private var peerConnections: HTTPClient?
 
-    package init(nodes: [NodeClient], secret: Secret, peerConnections: HTTPClient? = nil) {
+    package init(nodes: [NodeClient], secret: Secret) {
         self.nodes = nodes
         self.secret = secret
-        self.peerConnections = peerConnections
     }
 
     /// The first node may answer its probe, and still give out no shard.
@@ -45,21 +46,23 @@ package struct ShardClient: Sendable {
     package func keepingConnections() -> ShardClient {
         var nodes = nodes
         for index in nodes.indices { nodes[index].connections = .lasting(tls: nodes[index].protection()) }
-        let tls = NodeClient(endpoint: nodes[0].endpoint, token: nil, security: peerSecurity).protection()
-        return ShardClient(nodes: nodes, secret: secret, peerConnections: .lasting(tls: tls))
+        var client = ShardClient(nodes: nodes, secret: secret)
+        client.peerConnections = .lasting(tls: client.peerSecurity)
+        return client
     }
 
-    /// If the own node has HTTPS, the secret goes to no other without a valid certificate.
-    private var peerSecurity: NodeClient.Security { nodes[0].security == .none ? .none : .checked }
+    /// The secret goes only to a node that proves that it has the group key.
+    private var peerSecurity: TransportSecurity {
+        TransportSecurity { [choice] in choice.peerKey.withLock { $0 } }
+    }
 
     /// - Parameter peer: `NodeCall.peer`.
     func towards(_ peer: String?) -> ShardClient {
         guard let endpoint = peer.flatMap({ Endpoint($0) }) else { return self }
-        return ShardClient(
-            nodes: [
-                NodeClient(
-                    endpoint: endpoint, token: nil, security: peerSecurity, connections: peerConnections)
-            ], secret: secret)
+        var node = NodeClient(
+            endpoint: endpoint, token: nil, security: .checked, connections: peerConnections)
+        node.sharedKey = peerSecurity
+        return ShardClient(nodes: [node], secret: secret)
     }
 
     package func ask(_ call: NodeCall) async -> NodeReply {

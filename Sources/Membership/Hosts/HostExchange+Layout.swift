@@ -100,7 +100,7 @@ extension HostedCluster {
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
 /// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter, 64 connected,
 /// 128 restarting) | witness 1, 255 for none | peers | machine, listener 8 |
-/// buckets, identifies varint | bot 8`
+/// buckets, identifies varint | bot 8 | peer key, unless it is nil`
 extension HostReply {
     package var encoded: [UInt8] {
         var writer = PayloadWriter()
@@ -123,6 +123,7 @@ extension HostReply {
         for hash in [facts.machine, facts.listener] { writer.word64(hash) }
         for number in [facts.buckets, facts.identifiesLeft] { writer.varint(UInt64(number)) }
         writer.word64(facts.bot)
+        peerKey?.write(to: &writer)
         return writer.bytes
     }
 
@@ -144,6 +145,7 @@ extension HostReply {
             shards: shards == 0 ? nil : Int(shards))
         (facts.hasProof, facts.hasAdapter) = (flags & 4 != 0, flags & 32 != 0)
         (facts.isConnected, facts.bot) = (flags & 64 != 0, reader.word64() ?? 0)
+        peerKey = PeerKey(from: &reader)
         (facts.hasMajority, facts.isOnlyVoter) = (flags & 8 != 0, flags & 16 != 0)
         facts.isRestarting = flags & 128 != 0
         (facts.witness, facts.peers) = (WitnessProof(rawValue: witness), peers)

@@ -98,6 +98,7 @@ package struct HostReply: Sendable {
     package var facts: HostFacts
     /// One for each request.
     package var items: [Item]
+    package var peerKey: PeerKey?
 
     /// Gives back the grants of a host that has hung up before their answer, and so has started nothing on them.
     package static func undoing(_ answers: [ShardAnswer?], of application: ApplicationID) -> [ShardRequest] {

@@ -27,7 +27,7 @@ package struct HostFacts: Hashable, Sendable {
     package var isOnlyVoter = false
     /// nil without `--without-majority witness`.
     package var witness: WitnessProof?
-    /// The HTTP addresses of some other voters. A host sends them its secret, which a mere member must not get.
+    /// The HTTP addresses of some other voters that accept a `PeerKey`. A host sends them its secret, which a mere member must not get.
     package var peers: [String] = []
     package static let peersMax = 4
     /// A hash of the node's id and address. It outlasts a reboot, and differs in a copy of the host.
@@ -85,6 +85,7 @@ package struct HostFacts: Hashable, Sendable {
         }
         let others = zip(living, drained).filter {
             $0.id != own.id && $1 != true && voting.voters.contains($0.id)
+                && picture.nodeNotices.level(of: $0.id) ?? .current >= Feature.clusters.level
         }.map(\.0)
         for member in others.filter({ $0.region == own.region }) + others.filter({ $0.region != own.region })
         where peers.count < Self.peersMax {

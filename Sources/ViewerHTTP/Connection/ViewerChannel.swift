@@ -14,6 +14,8 @@ struct ViewerChannel: Sendable {
             let pipeline = channel.pipeline.syncOperations
             if let certificate = responder.configuration.certificate {
                 try pipeline.addHandler(certificate.handler())
+            } else if let peers = responder.configuration.peers {
+                try pipeline.addHandler(HandshakeDetector(peers))
             }
             try pipeline.addHandler(ShutdownHandler())
             try pipeline.configureHTTPServerPipeline(

@@ -17,6 +17,7 @@ extension Responder {
         let requests = message.shardRequests(
             of: call.bots, HostFacts(service.picture, call.bots),
             offersShortLeases: configuration.offersShortLeases)
+        let peerKey = configuration.peers.map { PeerKey(for: call.bots, $0.keyring()) }
         return later(loop) {
             [service, lifelines = configuration.lifelines, listener = configuration.listener] in
             var given = await service.shards(requests.compactMap(\.self))[...]
@@ -24,7 +25,7 @@ extension Responder {
             var reply = HostReply(to: message, HostFacts(service.picture, call.bots), answers) {
                 lifelines?.offer(for: $0, of: call.bots)
             }
-            reply.facts.listener = listener
+            (reply.facts.listener, reply.peerKey) = (listener, peerKey)
             return Reply(
                 status: .ok, headers: [("Content-Type", HostMessage.contentType)],
                 body: ByteBuffer(bytes: reply.encoded),

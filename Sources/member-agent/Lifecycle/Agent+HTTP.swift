@@ -10,6 +10,7 @@ import NIOPosix
 import ServiceLifecycle
 import ShardRunner
 import Sharding
+import Synchronization
 import ViewerHTTP
 
 extension Agent {
@@ -25,6 +26,7 @@ extension Agent {
         var configuration = viewerConfiguration(settings)
         (configuration.lifelines, configuration.operations) = (lifelines, operations)
         configuration.calls = calls
+        configuration.peers = PeerSecurity { [keys = gossip.keys] in keys.keyring.withLock { $0 } }
         return ViewerServer(
             configuration: configuration, service: service, eventLoopGroup: loops.http
         ) { address in
