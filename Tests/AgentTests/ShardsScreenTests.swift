@@ -83,6 +83,22 @@ struct ShardsScreenTests {
         #expect(shown.last == "Last lines: member-agent shards --why 'asia #1'")
     }
 
+    @Test(
+        "A cluster is shown as starting only while none of its shards has a fault",
+        arguments: [("starting", "starting"), ("disconnected", "down"), ("silent", "down")])
+    func starting(second: String, expected: String) throws {
+        let shown = try lines(
+            #"""
+            {"generated_at": "2026-11-21T08:58:12Z", "applications": [{
+              "name": "default", "total_shards": 2, "columns": ["shard_id", "state", "identity"],
+              "rows": [[0, "held", "s"], [1, "held", "s"]],
+              "shard_states": [{"shard_id": 0, "state": "starting"}, {"shard_id": 1, "state": "\#(second)"}],
+              "clusters": [
+                {"name": "asia #1", "identity": "s", "status": "down", "node": "a", "shards": [0, 1], "failures": []}]}]}
+            """#)
+        #expect(shown.last?.hasPrefix("asia #1  \(expected) ") == true)
+    }
+
     @Test("With --watch the worst states come first")
     func watched() throws {
         let shards = try lines(worstFirst: true).dropFirst(6).map { $0.prefix(8).filter(\.isNumber) }

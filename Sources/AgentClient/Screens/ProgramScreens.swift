@@ -14,9 +14,15 @@ package enum ProgramScreens {
         var table = TextTable([
             "CLUSTER", "STATE", "SHARDS", "NODE", "VERSION", .figures("FOR"), "LAST FAILURE",
         ])
+        let states = Dictionary(
+            pool.shards.compactMap { it in
+                it.state == .held ? it.connection.map { (it.shard, $0.state) } : nil
+            }
+        ) { first, _ in first }
         for cluster in clusters {
+            let state = state(of: cluster, shards: cluster.shards.map { states[$0] })
             table.add([
-                TerminalText(cluster.name, .strong), TerminalText(cluster.status, tone(cluster.status)),
+                TerminalText(cluster.name, .strong), TerminalText(state, tone(state)),
                 TerminalText(ShardsScreen.ranges(of: cluster.shards)), TerminalText(cluster.node),
                 TerminalText(cluster.version ?? "-"), TerminalText(moment.age(of: cluster.versionSince)),
                 TerminalText(cluster.failures.first.map { summary($0, moment) } ?? "-"),
@@ -24,6 +30,13 @@ package enum ProgramScreens {
         }
         let latest = clusters.filter { !$0.failures.isEmpty }.max { $0.failures[0].at < $1.failures[0].at }
         return table.lines(rowsMax: rowsMax) + (latest.map { [advice($0)] } ?? [])
+    }
+
+    /// A cluster counts as down until all its shards are connected, but an ordinary start is no fault.
+    private static func state(of cluster: ProgramAnswer, shards: [String?]) -> String {
+        let isStarting =
+            shards.contains("starting") && shards.allSatisfy { $0 == "starting" || $0 == "connected" }
+        return cluster.status == "down" && isStarting ? "starting" : cluster.status
     }
 
     /// - Parameter columns: the width of the window, at which a screen would cut long lines.
