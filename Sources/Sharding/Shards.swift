@@ -166,7 +166,9 @@ extension Shards {
     ) {
         switch request {
         case _ where requests.isFull: outbox.answers.append((id, .unavailable(retryAfter: 1)))
-        case .connect where isDraining || isYielding, .claim where isDraining || isYielding,
+        // A node that has just started yields for only 3 s.
+        case .claim where isYielding && !isDraining: outbox.answers.append((id, .unavailable(retryAfter: 1)))
+        case .connect where isDraining || isYielding, .claim where isDraining,
             .beat where isYielding, .identify where isYielding,
             .resize where isYielding, .release where isYielding, .succeed where isYielding:
             outbox.answers.append((id, .unavailable(retryAfter: 5)))

@@ -99,6 +99,7 @@ extension PoolCoordinator {
         lease.promise(terms, at: now)
         lease.node = connect.asker.node
         leases.grant(lease)
+        expectTurn(at: now)
         released.remove(shard)
         surrendered.remove(shard)
         supervisor.onGrant(of: shard, to: connect.spare)

@@ -7,6 +7,7 @@ extension PoolCoordinator {
     ) -> CoordinatorAnswer? {
         var asker = asker
         asker.ticket = turn.ticket
+        expectTurn(at: now)
         if standbys[session] != nil { return identifyStandby(session, turn, age: age, for: asker, at: now) }
         let sessions = [session] + turn.others
         guard Set(sessions).count == sessions.count else { return .notFound }
@@ -57,6 +58,26 @@ extension PoolCoordinator {
             return wait(span, sessions, isSlowed: false, at: now)
         case .superseded: return .later(1_000)
         }
+    }
+
+    /// A pool that rests has to promise turns again.
+    mutating func expectTurn(at now: Instant) {
+        guard conditions.onlyVoter != nil else { return }
+        pacer.expectTurn(at: now)
+        if !pacer.isCovered(now) { needsRenewal = true }
+    }
+
+    /// After the only voter's reboot, the first turn waits only for the hosts that have run on. One that keeps its leases may
+    /// have given turns itself, and one that is not heard yet would take an identify for a takeover (docs/fail-open.md).
+    mutating func openTurnsEarly(at now: Instant) {
+        guard let end = mayOpenUntil, leases.isRead else { return }
+        let hasSurvivor = (0..<leases.reach).contains { shard in
+            guard let lease = leases[shard], !leases.isFree(shard) else { return false }
+            return !lease.session.wasGranted(in: term) && (!lease.hasBeaten || lease.keptUntil != nil)
+        }
+        guard !hasSurvivor || now >= end else { return }
+        pacer.open(at: now)
+        mayOpenUntil = nil
     }
 
     private static func time(_ milliseconds: UInt64, before now: Instant) -> Instant {

@@ -60,6 +60,8 @@ struct PoolCoordinator: Sendable {
     let grantsFrom: Instant
     /// Until then a promise of a former coordinator may run that is longer than those of this node.
     private let formerHoldEnd: Instant
+    /// Until then, it looks for proof that the first turn need not wait; nil if there can be none.
+    var mayOpenUntil: Instant?
     /// Whether it knows all that former coordinators left.
     private(set) var hasReadAll = false
     /// Whether the register must say something new before a bot can be answered.
@@ -108,6 +110,7 @@ struct PoolCoordinator: Sendable {
         grantsFrom = record.mayHaveLostGrants ? inheritedDeadline : now
         formerHoldEnd = inheritedDeadline
         pacer = IdentifyPacer(opensAt: former.map { $0.turnsEnd + IdentifyPacer.window } ?? now)
+        if former?.wasResting == true { mayOpenUntil = pacer.opening(of: 0, at: now) }
         discord = DiscordSchedule(dueAt: now)
         idle = record.idle.map { ($0, now) }
         restShares = RestShares(startsAt: former == nil ? now : now + Self.beatPause + .seconds(1))
@@ -188,6 +191,7 @@ struct PoolCoordinator: Sendable {
                 replies.append((connect.asker, answer))
             }
         }
+        openTurnsEarly(at: now)
         for waiting in pacer.due(at: now) {
             replies.append((waiting.asker, .permit))
             onTurn(of: waiting, at: now)
@@ -253,8 +257,7 @@ struct PoolCoordinator: Sendable {
         kept.update(&record, leases, conditions)
         if conditions.mayExtendRegisters { record.guilds = knownGuilds }
         budget.draw(
-            from: &record, for: &pacer, wanted: connects.count, mayExtend: conditions.mayExtendRegisters,
-            at: now)
+            from: &record, for: &pacer, wanted: connects.count, conditions, at: now)
     }
 
     private func identifyLimit(_ wish: PoolWish) -> UInt64 {

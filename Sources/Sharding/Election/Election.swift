@@ -11,6 +11,8 @@ struct Election: Sendable {
         var hold: UInt64
         /// When the last turn to identify that they promised is over.
         var turnsEnd: Instant
+        /// Whether the last one was this node's former run, and had given no turn that still holds up the next.
+        var wasResting = false
         /// The leases that end sooner than that, by the last one's farewell.
         var deadlines: [SessionID: Instant] = [:]
     }
@@ -55,6 +57,7 @@ struct Election: Sendable {
     /// By how many seconds the right to act must be extended to last from one decision to the next.
     private var neededSeconds: UInt8 = 0
     private var mayExtend = true
+    private var isOnlyVoter = false
 
     /// A coordinator acts for this long after it asked for the last renewal that was decided, plus that record's `extra`.
     private static let right = Instant.Span.seconds(4)
@@ -78,7 +81,7 @@ struct Election: Sendable {
     mutating func adapt(to conditions: PoolConditions, _ terms: ShardTerms) {
         let needed = min(conditions.decisionTime * 4, terms.promise / 3) - Self.right
         neededSeconds = UInt8(clamping: Int(needed.seconds.rounded(.up)))
-        mayExtend = conditions.mayExtendRegisters
+        (mayExtend, isOnlyVoter) = (conditions.mayExtendRegisters, conditions.onlyVoter != nil)
     }
 
     /// A voter that is slow itself also waits longer, since the record that says so may still be on its way.
@@ -196,7 +199,8 @@ struct Election: Sendable {
         let farewell = farewell.flatMap { $0.ends(seen.record, at: now) ? $0 : nil }
         // A coordinator that has lost its vote, or exits at once, cannot write its resignation.
         let abandonedAt =
-            seen.record.state == .resigned ? seen.since : farewell.map { $0.at + Self.resignationSpan }
+            seen.record.state == .resigned || isOfFormerRun(seen.record)
+            ? seen.since : farewell.map { $0.at + Self.resignationSpan }
         let isAbandoned = abandonedAt != nil
         // The voter before this one needs a phase until its request shows in the copies.
         let stagger =
@@ -216,6 +220,12 @@ struct Election: Sendable {
         return Self.replace(seen.record, by: next)
     }
 
+    /// The lock of the state directory proves that such a coordinator has ended. With several voters, it could be a copy of
+    /// this node that still reaches them.
+    private func isOfFormerRun(_ record: PoolRecord) -> Bool {
+        isOnlyVoter && record.coordinator == own && record.boot != boot && record.state != .recovered
+    }
+
     /// Writes `next` if the register still has exactly the value `former`.
     private static func replace(_ former: PoolRecord, by next: PoolRecord) -> RegisterChange {
         // Compares the meaning, because an older release may have set a flag that has none.
@@ -229,7 +239,8 @@ struct Election: Sendable {
         let last = record.state == .resigned ? since : since + (Self.right + record.extra).withClockMargin
         return Predecessors(
             answeredUntil: min(last, now), hold: record.hold,
-            turnsEnd: since + Instant.Span.milliseconds(Int(clamping: record.turns)).withClockMargin)
+            turnsEnd: since + Instant.Span.milliseconds(Int(clamping: record.turns)).withClockMargin,
+            wasResting: isOfFormerRun(record) && record.turns == 0)
     }
 
     /// Takes the outcome of the last request.

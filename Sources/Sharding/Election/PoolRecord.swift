@@ -23,7 +23,8 @@ package struct PoolRecord: Hashable, Sendable {
     package var mayHaveLostGrants = false
     /// The longest promise and grace that may still run, in milliseconds.
     package var hold: UInt64
-    /// How far ahead turns to identify are promised, in milliseconds from when this record was asked for.
+    /// How far ahead turns to identify are promised, in milliseconds from when this record was asked for. Zero says
+    /// that no former turn holds up the next one either.
     package var turns = UInt64(IdentifyPacer.spareCover.nanoseconds / 1_000_000)
     /// By how many seconds this record extends its coordinator's right to act, because decisions are slow.
     var extraSeconds: UInt8 = 0

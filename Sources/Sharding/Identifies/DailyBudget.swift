@@ -35,13 +35,13 @@ struct DailyBudget: Sendable {
 
     /// - Parameter wanted: how many identifies bots wait for.
     mutating func draw(
-        from record: inout PoolRecord, for pacer: inout IdentifyPacer, wanted: Int, mayExtend: Bool,
-        at now: Instant
+        from record: inout PoolRecord, for pacer: inout IdentifyPacer, wanted: Int,
+        _ conditions: PoolConditions, at now: Instant
     ) {
         let left = record.identifiesLeft ?? 0
-        pacer.update(&record, wanted: wanted, at: now)
+        pacer.update(&record, wanted: wanted, mayRest: conditions.onlyVoter != nil, at: now)
         asked = (record.assumed, left - (record.identifiesLeft ?? 0))
-        if !mayExtend { record.assumed = nil }
+        if !conditions.mayExtendRegisters { record.assumed = nil }
     }
 
     mutating func adopt(_ record: PoolRecord, for pacer: inout IdentifyPacer, askedAt: Instant) {

@@ -76,7 +76,9 @@ package struct IdentifyPacer: Sendable {
     }
 
     /// No turn begins before this, because of the turns that former coordinators promised.
-    private let opensAt: Instant
+    private var opensAt: Instant
+    /// Until then, a process that has just got its shard is expected to ask for a turn.
+    private var expectsUntil = Instant.zero
     private var turns: [Int: [Turn]] = [:]
     /// By bucket, ordered by rank, and then by when the bots asked.
     private var queues: [Int: [Waiting]] = [:]
@@ -104,6 +106,11 @@ package struct IdentifyPacer: Sendable {
     func uncounted(at instant: Instant) -> Int { identifiedBy.count { $0 >= instant } }
 
     // MARK: Turns
+
+    /// No turn that was given before this coordinator began can hold up the next one.
+    mutating func open(at now: Instant) { opensAt = min(opensAt, now) }
+
+    mutating func expectTurn(at now: Instant) { expectsUntil = now + Self.window }
 
     /// When the next turn of a bucket can begin.
     func opening(of bucket: Int, at now: Instant) -> Instant {
@@ -337,8 +344,10 @@ package struct IdentifyPacer: Sendable {
     // MARK: The register
 
     /// Writes into the record how far ahead turns are promised, and takes more identifies from the day.
-    /// - Parameter wanted: how many identifies bots wait for.
-    mutating func update(_ record: inout PoolRecord, wanted: Int, at now: Instant) {
+    /// - Parameters:
+    ///   - wanted: how many identifies bots wait for.
+    ///   - mayRest: whether an idle pool promises no turns. Its next permit then has to wait for a decision.
+    mutating func update(_ record: inout PoolRecord, wanted: Int, mayRest: Bool = false, at now: Instant) {
         // The register is renewed once a second, unless decisions are slow.
         let lag = record.extra > .zero ? record.extra + Self.spareCover : .zero
         let next = queues.values.compactMap(\.first).filter {
@@ -347,7 +356,8 @@ package struct IdentifyPacer: Sendable {
         let last = turns.values.compactMap { $0.last?.end }.reduce(opensAt, max)
         let cover =
             max(last - now, .zero) + next.map(\.span).reduce(IdentifyTurn().span, max) + Self.spareCover + lag
-        record.turns = UInt64(cover.nanoseconds / 1_000_000)
+        let isIdle = now >= max(last + Self.window, expectsUntil) && queues.values.allSatisfy(\.isEmpty)
+        record.turns = mayRest && isIdle ? 0 : UInt64(cover.nanoseconds / 1_000_000)
         // The register may cover less as soon as this is decided.
         coveredUntil = min(coveredUntil, now + .milliseconds(Int(clamping: record.turns)))
         guard let left = record.identifiesLeft, left > Self.reserve else { return }

@@ -45,6 +45,8 @@ package struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertibl
         return SessionID(high: high, low: request.low | (term & 0xFFFF) << 16 | place)
     }
 
+    func wasGranted(in term: UInt64) -> Bool { low >> 16 & 0xFFFF == term & 0xFFFF }
+
     /// The id for the view, without the random bits. These are a password: they allow to renew or end the session.
     var shown: SessionID { SessionID(high: high & ~0xFFFF, low: low & 0xFFFF_FFFF) }
 

@@ -22,15 +22,29 @@ enum GapScene: CaseIterable {
     case neighbour
     /// A new coordinator hears a host with room before it hears a standby.
     case unheardStandby
+    /// The only host reboots, and is back as soon as it would be with fixed shards.
+    case reboot
+    /// The same for the voting one of two hosts, while the other relies on the witness.
+    case rebootOfTwo
+    /// The only host reboots in an instant, just after an identify.
+    case rebootInTurn
+
+    private var hosts: Int {
+        switch self {
+        case .reboot, .rebootInTurn: 1
+        case .voteMoves, .diskReturns, .rebootOfTwo: 2
+        default: 3
+        }
+    }
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
-        let hosts = scene == .voteMoves || scene == .diskReturns ? 2 : 3
+        let hosts = scene.hosts
         var world = ProductWorld(
-            seed: seed, hosts: hosts, shards: scene == .resume || scene == .neighbour ? 3 : 1,
-            asksWitness: scene == .standby || scene == .secondSign)
+            seed: seed, hosts: hosts, shards: [.resume: 3, .neighbour: 3, .rebootOfTwo: 2][scene] ?? 1,
+            asksWitness: [.standby, .secondSign, .rebootOfTwo].contains(scene))
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 1) }
-        (world.sink, world.hosted.hasShortLeases) = (sink, scene == .unheardStandby)
+        (world.sink, world.hosted.hasShortLeases) = (sink, scene == .unheardStandby || scene == .rebootOfTwo)
         world.note("\(scene)")
         world.run(seconds: 20)
         let home = world.voters.first ?? 0
@@ -41,7 +55,7 @@ enum GapScene: CaseIterable {
             )
         }
         world.startExec(home)
-        world.run(seconds: scene == .resume ? 4 : 10)
+        world.run(seconds: scene == .resume || scene == .rebootOfTwo ? 4 : 10)
         guard let first = world.hosted.programs.first?.at else {
             world.checker.fail("INV-16: no program has started", world.now)
             return world.outcome(seed: seed)
@@ -72,6 +86,15 @@ enum GapScene: CaseIterable {
             world.freeDisk(home)
             world.run(seconds: 60)
         case .clone: break
+        case .reboot, .rebootOfTwo: return reboot(&world, home) ?? reboot(&world, home)
+        case .rebootInTurn:
+            let identifies = world.checker.identifies.count
+            world.endProgram(first)
+            world.run(seconds: 10) { $0.checker.identifies.count > identifies }
+            world.cutPower(of: home)
+            world.powerOn(home)
+            world.run(seconds: 20)
+            return world.hosted.isCalm ? nil : "the bot is not back"
         case .neighbour:
             world.hosted.flaw = (0, GatedProgram.Code(life: 200), .max)
             world.run(seconds: 60)
@@ -111,6 +134,20 @@ enum GapScene: CaseIterable {
             return world.hosted[first] == nil ? nil : "a shard that never resumes is not moved"
         }
         return world.hosted[first] == nil ? "a healthy program was stopped" : nil
+    }
+
+    private func reboot(_ world: inout ProductWorld, _ host: Int) -> String? {
+        let (first, programs) = (world.hosted.discord.events.count, world.hosted.programs)
+        guard Set(programs.map(\.at.host)).count == hosts else { return "a host has no cluster" }
+        world.cutPower(of: host)
+        world.run(seconds: 20)
+        world.powerOn(host)
+        world.run(seconds: 30)
+        let dark = world.hosted.discord.darkSeconds(from: first, at: world.milliseconds)
+        // Its program needs 1.5 s to start. With a seed, its node first listens for another mesh for 3 s.
+        let bound = self == .reboot ? 23 : 26
+        let late = programs.first { dark[$1.numbers[0]] > ($0.host == host ? bound : 0) }
+        return late.map { "\($1.identity) was dark for \(dark[$1.numbers[0]]) s after a reboot of 20 s" }
     }
 
     private func cutOff(_ world: inout ProductWorld, _ first: HostedBot.Address) -> String? {
