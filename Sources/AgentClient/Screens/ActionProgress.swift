@@ -1,5 +1,7 @@
 package import Console
+import GossipCore
 package import GossipRuntime
+import Operations
 
 /// `GET /v1/action` and `GET /v1/action/check`. With `--json`, a command prints it as its result.
 package struct ActionAnswer: Codable {
@@ -25,11 +27,16 @@ package struct ActionAnswer: Codable {
 extension NodeClient {
     private struct Refusal: Decodable { var detail: String }
 
+    /// At the default `--timeout`, a node that is back within this time resumes its action.
+    private static let restartPatience = Instant.Span.seconds(Rollout.timeoutSeconds)
+
     /// Starts an action, and follows it until it ends.
-    /// - Parameter path: with a query.
-    package func perform(_ kind: String, _ path: String, on display: ProgressDisplay) async throws
-        -> ActionAnswer
-    {
+    /// - Parameters:
+    ///   - path: with a query.
+    ///   - renewed: finds the node again, which has another token after each start.
+    package func perform(
+        _ kind: String, _ path: String, on display: ProgressDisplay, renewed: () -> NodeClient? = { nil }
+    ) async throws -> ActionAnswer {
         let response = try await post(path, allowing: [400, 404, 409, 503])
         guard response.status < 400 else {
             let detail = try Self.decode(Refusal.self, from: response).detail
@@ -44,7 +51,7 @@ extension NodeClient {
             )
         }
         let startedAt = action.startedAt
-        var (display, printed) = (display, 0)
+        var (display, printed, heardAt) = (display, 0, Clocks.monotonic())
         defer { display.clear() }
         while true {
             for step in action.steps.dropFirst(printed) { display.say(step) }
@@ -54,10 +61,20 @@ extension NodeClient {
                 done: action.done ?? 0, total: action.total ?? 0, secondsLeft: action.secondsLeft)
             display.show(bar, action.message, at: Clocks.monotonic())
             try await Task.sleep(for: .seconds(1))
-            let response = try await get("/v1/action", allowing: [404, 429])
+            guard let response = try? await (renewed() ?? self).get("/v1/action", allowing: [404, 429]) else {
+                guard Clocks.monotonic() - heardAt < Self.restartPatience else {
+                    throw Failure.failed(
+                        "The node at \(endpoint) does not answer. Repeat the command when it is back.")
+                }
+                action.message = "Waiting for the node at \(endpoint), which does not answer"
+                continue
+            }
+            heardAt = Clocks.monotonic()
             if response.status == 429 { continue }
             guard response.status != 404 else {
-                throw Failure.failed("The node has restarted, which ended the action.")
+                throw Failure.failed(
+                    "The node has restarted, and does not know the action any more. `member-agent events` tells how far it came."
+                )
             }
             action = try Self.decode(ActionAnswer.self, from: response)
             guard action.startedAt == startedAt else {

@@ -64,6 +64,8 @@ enum Ending: Sendable {
 enum Fault: Error {
     case timeout(Instant.Span)
     case resizeBegan
+    case nodeWasAway
+    case failedAgain(cluster: String)
     case standbyEnded(String)
     case lostAgain(String)
     case notRestarted(String)
@@ -75,6 +77,10 @@ enum Fault: Error {
         case .timeout(let span): "Gave up waiting for " + wait.words(after: span)
         case .resizeBegan:
             "A resize has begun, and moves shards without a \(goal.kind). Repeat the command when it is over"
+        case .nodeWasAway:
+            "The node has restarted, and could not resume the \(goal.kind) in time. Repeat the command"
+        case .failedAgain(let cluster):
+            "The new process of \(cluster) has failed: `member-agent shards --why \(cluster)`"
         case .standbyEnded(let name):
             "The standby for \(name) has ended before it was ready, and the former bot runs on"
         case .lostAgain(let name): "The new bot of \(name) has lost it again"

@@ -7,11 +7,10 @@ struct RestartScope: Sendable {
     /// nil in a rolling restart.
     let shard: Int?
     let needsSpare: Bool
-    /// By the identity of the cluster.
-    let formerVersions: [String: String]
+    let targets: ActionCheckpoint.Scope
     private let application: ApplicationID
-    private let sessions: [Int: WallTime]
-    private let processes: Set<UInt32>
+    /// When the node stopped that has resumed this restart.
+    private let interruptedAt: WallTime?
     /// When a rolling restart that began with a dark shard has last seen one; nil once all have stayed up.
     private var darkAt: Instant?
     /// How long the shards that were dark then may have to wait for their turns.
@@ -19,15 +18,23 @@ struct RestartScope: Sendable {
 
     var isRepairing: Bool { darkAt != nil }
 
-    init(shard: Int?, of pool: ShardPool, _ input: ActionInput, _ log: inout ActionLog) {
+    init(
+        shard: Int?, of pool: ShardPool, resuming former: ActionCheckpoint?, _ input: ActionInput,
+        _ log: inout ActionLog
+    ) {
         let chosen = pool.sessions.first { $0.shard == shard }.map(pool.shards(ofProcessOf:)) ?? pool.sessions
         (self.shard, application, needsSpare) = (shard, pool.application, shard == nil && pool.spares > 0)
-        sessions = Dictionary(chosen.map { ($0.shard, $0.since) }) { first, _ in first }
-        processes = Set(chosen.map(\.report.process)).subtracting([0])
-        formerVersions = input.check.versions(in: pool).filter {
-            shard == nil || $0.key == chosen.first?.cluster?.identity
-        }
-        log.total = chosen.count
+        targets =
+            former?.scope
+            ?? ActionCheckpoint.Scope(
+                sessions: Dictionary(chosen.map { ($0.shard, $0.since.milliseconds) }) { first, _ in first },
+                processes: Set(chosen.map(\.report.process)).subtracting([0]),
+                formerVersions: input.check.versions(in: pool).filter {
+                    shard == nil || $0.key == chosen.first?.cluster?.identity
+                })
+        interruptedAt = former?.seenAt
+        // Nobody has watched the last moves, so they have to prove the version as repaired shards do.
+        if former == nil { log.total = chosen.count } else { darkAt = input.now }
         announce(.running, &log)
         guard shard == nil, pool.firstDarkShard != nil else { return }
         darkAt = input.now
@@ -40,7 +47,21 @@ struct RestartScope: Sendable {
     func contains(_ holder: ShardPool.Holder, isForced: Bool) -> Bool {
         // Nobody at a dead host would hear the request.
         if isForced, isRepairing, holder.shardState == .silent, !holder.isHung { return false }
-        return sessions[holder.shard] == holder.since || processes.contains(holder.report.process)
+        return targets.sessions[holder.shard] == holder.since.milliseconds
+            || targets.processes.contains(holder.report.process)
+    }
+
+    /// A resumed restart no longer knows its new processes by their sessions. Their hosts report each failure, though.
+    func checkFailures(_ input: ActionInput) throws(Fault) {
+        guard let interruptedAt, !input.options.isForced, let pool = input.pools.first else { return }
+        let picture = input.check.picture
+        for cluster in picture.clusters(of: pool)
+        where shard.map({ cluster.block?.shards.contains($0) == true }) ?? true {
+            let failures = picture.failures[cluster.identity].filter {
+                !$0.wasStandby && $0.at >= interruptedAt
+            }
+            if !failures.isEmpty { throw .failedAgain(cluster: cluster.identity) }
+        }
     }
 
     /// Whether this shard goes before those that run. A process that is only not heard may be running well.

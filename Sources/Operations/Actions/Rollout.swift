@@ -12,6 +12,8 @@ package import Sharding
 /// evacuation           inLine → moving (until a shard can go) → voting → moving → voting → ended
 /// resize               inLine → resizing → ended
 /// ```
+///
+/// After a restart of its node, one that moves shards begins again with `resuming`.
 package struct Rollout: Sendable {
     package enum State: String, Sendable { case running, done, failed, cancelled }
 
@@ -27,6 +29,8 @@ package struct Rollout: Sendable {
     }
 
     private enum Phase {
+        /// Its node has to hear the tickets of the others before it takes a new one.
+        case resuming
         case inLine(ActionLine)
         case voting(VoteHandover, next: ShardRound?)
         case moving(ShardRound)
@@ -39,6 +43,8 @@ package struct Rollout: Sendable {
     private var phase: Phase
     private var log: ActionLog
     private var drain = NodeDrain()
+    /// What the node's former run has left of it.
+    private var former: ActionCheckpoint?
     /// Until then, the `exec` of this host may still beat at another node.
     private var hostIsBackAt = Instant.zero
 
@@ -60,6 +66,26 @@ package struct Rollout: Sendable {
             log.total = shard == nil ? pools.first?.sessions.count ?? 0 : 1
         }
         log.orders = [.ticket(line.ticket)]
+    }
+
+    /// Continues the action of this node's former run.
+    package init?(resuming checkpoint: ActionCheckpoint, wall: WallTime, at now: Instant) {
+        guard let goal = checkpoint.goal else { return nil }
+        (self.goal, options, former) = (goal, checkpoint.options, checkpoint)
+        (phase, log) = (.resuming, checkpoint.log(at: now))
+        log.wait = .coordinator
+        if checkpoint.isExpired(at: wall) {
+            end(.stopped(.nodeWasAway))
+        } else {
+            log.steps.append("The node has restarted, and resumes the \(goal.kind)")
+        }
+    }
+
+    /// nil if there is nothing to resume.
+    package func checkpoint(startedAt: WallTime, at wall: WallTime) -> ActionCheckpoint? {
+        guard state == .running, goal.movesShards else { return nil }
+        let scope = if case .moving(let round) = phase { round.restart?.targets } else { former?.scope }
+        return ActionCheckpoint(goal, options, log, scope: scope, startedAt: startedAt, at: wall)
     }
 
     private var ending: Ending? { if case .ended(let ending) = phase { ending } else { nil } }
@@ -133,6 +159,12 @@ package struct Rollout: Sendable {
 
     private mutating func step(_ input: ActionInput) {
         switch phase {
+        case .resuming:
+            let line = ActionLine(
+                goal.kind, of: goal.application.map { ApplicationID(name: $0) }, input.check.picture)
+            log.orders.append(.ticket(line.ticket))
+            hostIsBackAt = input.now + .seconds(6)
+            enter(.inLine(line), at: input.now)
         case .inLine(var line):
             let picture = input.check.picture
             if options.isForced || isMoot(picture) || line.isTurn(in: picture, at: input.now) {
@@ -165,6 +197,11 @@ package struct Rollout: Sendable {
 
     /// Its turn has come, and the mesh may have changed since it was asked for.
     private mutating func begin(_ input: ActionInput) {
+        // The checks of each step suffice for the rest of an action that has begun.
+        if let former, hasChanged {
+            guard goal == .evacuate || !input.pools.isEmpty else { return end(.stopped(.nodeWasAway)) }
+            return enter(.moving(ShardRound(input, resuming: former, &log)), at: input.now)
+        }
         let pools: [ShardPool]
         do { pools = try Self.pools(for: goal, input.check.picture) } catch {
             return end(.refused(error.reason))
@@ -182,7 +219,9 @@ package struct Rollout: Sendable {
     }
 
     private mutating func onVote(_ result: VoteHandover.Result, next: ShardRound?, _ input: ActionInput) {
-        if result == .kept, !options.isForced, !drain.isOrdered { return end(.refused(Self.voteIsNeeded)) }
+        if result == .kept, !options.isForced, !drain.isOrdered, !hasChanged {
+            return end(.refused(Self.voteIsNeeded))
+        }
         if goal == .leave { return end(.leaving) }
         if !exchange(&drain.isOrdered, with: true) { log.orders.append(.drain) }
         if var round = next {

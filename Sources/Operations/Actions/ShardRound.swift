@@ -34,7 +34,7 @@ struct ShardRound: Sendable {
     /// Longer than the coordinator remembers a spare.
     private static let settlingSpan = Instant.Span.seconds(7)
 
-    init(_ input: ActionInput, _ log: inout ActionLog) {
+    init(_ input: ActionInput, resuming former: ActionCheckpoint? = nil, _ log: inout ActionLog) {
         precondition(input.goal.movesShards)
         moves = ShardMoves(at: input.check.picture.generatedAt)
         formerSize = input.pools.first?.size?.shards
@@ -43,14 +43,14 @@ struct ShardRound: Sendable {
             return
         }
         let pool = input.pools[0]
-        job = .restart(RestartScope(shard: shard, of: pool, input, &log))
+        job = .restart(RestartScope(shard: shard, of: pool, resuming: former, input, &log))
         // A large deploy has no time to lose, and room under `exec` runs no code that would have to restart first.
         let startsAtOnce =
             pool.usualParallel > 1 && pool.spares == pool.health.standbys.room && pool.firstDarkShard == nil
         if shard == nil, !startsAtOnce { stage = .settling }
     }
 
-    private var restart: RestartScope? { if case .restart(let scope) = job { scope } else { nil } }
+    var restart: RestartScope? { if case .restart(let scope) = job { scope } else { nil } }
 
     mutating func onDrained() {
         guard case .evacuation(isDrained: false) = job else {
@@ -75,6 +75,7 @@ struct ShardRound: Sendable {
         }
         let isRepairing = restart?.isRepairing == true && !input.options.isForced
         do throws(Fault) {
+            try restart?.checkFailures(input)
             if try moves.awaitsSuccessor(input, mayForce: isRepairing, &log) { return nil }
             switch stage {
             case .settling:
@@ -183,7 +184,7 @@ struct ShardRound: Sendable {
         case .rebalance: return .ended(moves.hasMoved ? .moved : .balanced)
         case .restart(let scope):
             log.steps += input.pools.compactMap {
-                Rollout.change(from: scope.formerVersions, to: input.check.versions(in: $0))
+                Rollout.change(from: scope.targets.formerVersions, to: input.check.versions(in: $0))
             }
             return .ended(.restarted)
         }

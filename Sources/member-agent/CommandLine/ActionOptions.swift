@@ -19,16 +19,20 @@ struct ActionOptions: ParsableArguments {
     var json = false
 
     /// Performs an action, or checks it.
-    /// - Parameter query: the parameters, each as `name=value`.
-    func result(of kind: String, _ path: String, _ query: [String] = [], at client: NodeClient) async throws
-        -> ActionAnswer
-    {
+    /// - Parameters:
+    ///   - query: the parameters, each as `name=value`.
+    ///   - node: is evaluated again for each request, so that the command outlasts a restart of the node.
+    func result(
+        of kind: String, _ path: String, _ query: [String] = [], at node: @autoclosure () throws -> NodeClient
+    ) async throws -> ActionAnswer {
         let query = query + [force ? "force=true" : "checked=true"]
+        var client = try node()
         guard dryRun else {
-            var client = client
             // A drain waits for another action, and then for slow voters.
             client.patience = .seconds(180)
-            return try await client.perform(kind, path + "?" + query.joined(separator: "&"), on: display)
+            return try await client.perform(kind, path + "?" + query.joined(separator: "&"), on: display) {
+                (try? node()).flatMap { $0.endpoint == client.endpoint ? $0 : nil }
+            }
         }
         guard let answer = try await client.check(kind, query) else {
             throw Failure.failed(

@@ -62,14 +62,14 @@ struct RestartCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let client = try client.hostClient()
-        if cancel { return try await cancelAction(at: client) }
+        if cancel { return try await cancelAction(at: client.hostClient()) }
         let query =
             [shard.map { "shard=\($0)" } ?? "all=true"] + ActionOptions.parameter("application", application)
             + ActionOptions.parameter("timeout", timeout) + ActionOptions.parameter("soak", soak)
             + (noStandby ? ["standby=false"] : [])
         let path = "/v1/shards/\(PercentEncoding.segment(application))/restart"
-        try options.report(await options.result(of: "restart", path, query + pace.query, at: client))
+        try options.report(
+            await options.result(of: "restart", path, query + pace.query, at: client.hostClient()))
     }
 
     private func cancelAction(at client: NodeClient) async throws {

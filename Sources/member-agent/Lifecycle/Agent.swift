@@ -95,7 +95,9 @@ struct Agent: Sendable {
                     "name": "\(settings.name)", "node": "\(identity.id)", "address": "\(plan.bound)",
                     "advertised": "\(advertised)", "incarnation": "\(identity.incarnation.number)",
                 ])
-            let operations = AgentOperations(gossip: gossip, directory: directory.path, log: log)
+            let operations = AgentOperations(
+                gossip: gossip, directory: directory.path, disk: loops.disk, log: log)
+            await operations.resume()
             return Agent(
                 settings: settings, id: identity.id, gossipAddress: plan.bound, httpAddress: httpAddress,
                 gossip: gossip,

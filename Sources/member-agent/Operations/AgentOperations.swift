@@ -2,6 +2,7 @@ import GossipCore
 import GossipRuntime
 import Logging
 import Membership
+import NIOPosix
 import Operations
 import Sharding
 import ViewerHTTP
@@ -12,14 +13,25 @@ actor AgentOperations: OperationsService {
     private nonisolated let node: AgentNodeService
     nonisolated let historyService: HistoryService
     private let log: Logger
+    private var file: ActionFile
     /// Counts the actions, so that an answer for a former one is dropped.
     private var serial = 0
     private var waiters: [CheckedContinuation<Action, Never>] = []
 
-    init(gossip: GossipLoop, directory: String, log: Logger) {
+    init(gossip: GossipLoop, directory: String, disk: NIOThreadPool, log: Logger) {
         node = AgentNodeService(gossip: gossip, beginLeave: {})
         historyService = HistoryService(gossip: gossip, directory: directory, log: log)
-        self.log = log
+        (self.log, file) = (log, ActionFile(directory: directory, disk: disk, log: log))
+    }
+
+    /// Continues the action of the node's former run. Call it before HTTP starts.
+    func resume() {
+        guard let checkpoint = file.checkpoint,
+            let rollout = Rollout(resuming: checkpoint, wall: Clocks.wall(), at: Clocks.monotonic())
+        else { return file.keep(nil) }
+        log.notice("an action was interrupted", metadata: ["goal": "\(rollout.goal)"])
+        publish(Action(rollout, startedAt: checkpoint.startedAt))
+        Task { [serial] in await drive(serial) }
     }
 
     nonisolated func history() async -> (book: Logbook, isComplete: Bool) { await historyService.read() }
@@ -80,6 +92,12 @@ actor AgentOperations: OperationsService {
     private func update(_ serial: Int, _ change: @Sendable (inout Rollout) -> Void) {
         guard serial == self.serial, var action, action.rollout.state == .running else { return }
         change(&action.rollout)
+        publish(action)
+    }
+
+    private func publish(_ changed: Action) {
+        var action = changed
+        file.keep(action.rollout.checkpoint(startedAt: action.startedAt, at: Clocks.wall()))
         for order in action.rollout.takeOrders() { carryOut(order, serial) }
         self.action = action
         guard action.rollout.state != .running else { return }

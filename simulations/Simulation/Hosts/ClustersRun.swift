@@ -244,7 +244,7 @@ extension ClustersRun {
         if case .resize(_, _, .stepwise) = goal { stopsPrograms = true }
         if begin(goal, at: host) {
             pass(seconds: 3_000) {
-                strikeIfDue(&$0); return $0.world.operations[host].rollout?.state != .running
+                strikeIfDue(&$0); return !$0.world.operations[host].hasAction
             }
             if let rollout = world.operations[host].rollout { check(rollout, at: host, began: began) }
         }

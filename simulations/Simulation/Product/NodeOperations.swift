@@ -10,16 +10,24 @@ struct NodeOperations {
     private var changes: ChangeStream?
     var historian = Historian()
     private(set) var rollout: Rollout?
+    private var checkpoint: ActionCheckpoint?
     /// The requests of the action that wait for an answer.
     private(set) var questions: [RequestID] = []
     /// The history in the host's backup.
     private var backup = Historian()
     private var steps = 0
 
+    /// Whether an action runs, or will when the node is back.
+    var hasAction: Bool { rollout.map { $0.state == .running } ?? (checkpoint != nil) }
+
     /// Call it twice a second.
     mutating func step(at host: Int, in mesh: inout World) {
         guard mesh.hosts[host].isUp else { return assessment = nil }
         steps += 1
+        if rollout == nil, let former = checkpoint.take() {
+            rollout = Rollout(resuming: former, wall: mesh.wall(at: host), at: mesh.monotonic(at: host))
+            questions = []
+        }
         let isLeading = rollout?.state == .running
         if assessment == nil || steps.isMultiple(of: 2) || isLeading { assessment = mesh.assessment(host) }
         guard let assessment else { return }
@@ -43,7 +51,7 @@ struct NodeOperations {
         if let assessment { historian.onStop(of: assessment.picture.status.own, at: wall) }
     }
 
-    /// The process has ended. Only the logbook and the cursors are on the disk.
+    /// The process has ended. Only the logbook, the cursors and the checkpoint are on the disk.
     mutating func onExit() { (assessment, changes, rollout, historian) = (nil, nil, nil, stored) }
 
     mutating func takeBackup() { backup = stored }
@@ -83,5 +91,6 @@ struct NodeOperations {
             }
         }
         self.rollout = rollout
+        checkpoint = rollout.checkpoint(startedAt: WallTime(milliseconds: 0), at: mesh.wall(at: host))
     }
 }

@@ -1,0 +1,88 @@
+import GossipCore
+import Membership
+import Operations
+import ShardRunner
+
+/// The node that leads an action restarts halfway, twice (docs/actions.md).
+enum ResumeScene: CaseIterable {
+    case restart
+    case onlyHost
+    /// The leader's whole host reboots.
+    case reboot
+    case evacuation
+    /// The first cluster switches while the node is away, and its version crashes after the soak would have ended.
+    case brokenVersion
+    /// The node is away for longer than the timeout.
+    case longAbsence
+
+    private static let clusters = 6
+
+    static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
+        let scene = allCases[Int(seed) % allCases.count]
+        let hosts = scene == .onlyHost ? 1 : 3
+        var world = ProductWorld(seed: seed, hosts: hosts, shards: 2 * clusters, buckets: 4)
+        world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 2) }
+        (world.sink, world.hosted.hasShortLeases, world.hosted.discord.hasReactions) = (sink, true, true)
+        world.note("\(scene)")
+        world.run(seconds: 20)
+        for host in 0..<hosts { world.startExec(host) }
+        world.run(seconds: 200, until: \.hosted.isCalm)
+        world.run(seconds: 10)
+        world.hosted.code.version = "new"
+        let first = world.hosted.discord.events.count
+        if let fault = scene.play(&world) { world.checker.fail("INV-18: \(fault)", world.now) }
+        let dark = world.hosted.discord.darkSeconds(from: first, at: world.milliseconds).max() ?? 0
+        if dark > 0, scene != .reboot, scene != .brokenVersion {
+            world.checker.fail("INV-19: a guild was dark for \(dark) s", world.now)
+        }
+        return world.outcome(seed: seed)
+    }
+
+    private func play(_ world: inout ProductWorld) -> String? {
+        if self == .brokenVersion { world.hosted.code.life = 22_000 }
+        let starts = world.facts.counts["starts"] ?? 0
+        guard begin(&world) else { return "the action is refused" }
+        for _ in 0..<([.brokenVersion, .longAbsence].contains(self) ? 1 : 2) {
+            world.run(seconds: 100) { $0.hosted.programs.contains { $1.isStandby } }
+            world.run(seconds: self == .brokenVersion ? 2.5 : Double(world.random.below(12)) / 2)
+            guard world.operations[0].hasAction else { break }
+            if self == .reboot { world.cutPower(of: 0) } else { world.killNode(0) }
+            world.run(seconds: self == .longAbsence ? 200 : Double(1 + world.random.below(20)))
+            world.powerOn(0)
+            world.note("interruptions")
+        }
+        world.run(seconds: 600) { !$0.operations[0].hasAction }
+        guard let rollout = world.operations[0].rollout else { return "the action is lost" }
+        world.note("\(rollout.state)", "\(rollout.steps) \(rollout.message)")
+        let serving = world.hosted.programs.filter { !$1.served.isEmpty }
+        let old = serving.count { $1.code.version != "new" }
+        switch self {
+        case .restart, .onlyHost, .reboot:
+            guard rollout.state == .done, old == 0 else {
+                return "\(old) clusters are left: \(rollout.message)"
+            }
+            let switches = world.facts.counts["switches in steps"] ?? 0
+            return switches <= Self.clusters && (world.facts.counts["starts"] ?? 0) > starts
+                ? nil : "\(Self.clusters) clusters have switched \(switches) times"
+        case .evacuation:
+            return rollout.state == .done && !serving.contains { $0.at.host == 0 }
+                && world.mesh.picture(0)?.status.isDrained == true
+                ? nil : "the host is not empty: \(rollout.message)"
+        case .brokenVersion, .longAbsence:
+            return rollout.state == .failed && old >= Self.clusters - 1
+                ? nil : "the restart has gone on: \(rollout.message)"
+        }
+    }
+
+    private func begin(_ world: inout ProductWorld) -> Bool {
+        world.mesh.request(at: 0) { .look($0, nil) }
+        world.run(seconds: 2)
+        let goal: Rollout.Goal =
+            self == .evacuation ? .evacuate : .restart(application: ProductWorld.applicationName, shard: nil)
+        guard let assessment = world.mesh.assessment(0),
+            let rollout = try? Rollout(goal, Rollout.Options(), assessment, at: world.mesh.monotonic(at: 0))
+        else { return false }
+        world.operations[0].begin(rollout)
+        return true
+    }
+}
