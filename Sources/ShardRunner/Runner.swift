@@ -210,8 +210,8 @@ package struct Runner: Sendable {
                 shards: held.map(\.grant.shard), watchdog: settings.watchdog,
                 hasCheck: settings.hasHealthCheck,
                 expectsNotifications: canNotify && didNotify, at: now)
-            outbox.log(
-                .info, "Started the program \(shards.standsBy ? "as a standby for" : "on") \(held.names)")
+            let role = held.contains(where: \.grant.isTrial) ? "as a trial on" : "as a standby for"
+            outbox.log(.info, "Started the program \(shards.standsBy ? role : "on") \(held.names)")
             outbox.actions.append(.status("Runs \(held.names)"))
         case .notification(let text): run.health?.onNotification(text)
         case .messages(let messages):
@@ -296,7 +296,11 @@ package struct Runner: Sendable {
         // No shard was harmed. Whoever has asked for the standby reports its failure.
         if run.hasSwitched || held.allSatisfy(\.grant.isStandby) {
             if !run.isStopped, !run.hasSwitched, !mustEnd {
-                outbox.log(.error, "The standby ended with \(code) before it took over.")
+                outbox.log(
+                    .error,
+                    held.contains(where: \.grant.isTrial)
+                        ? "The trial has failed: the program ended with \(code)."
+                        : "The standby ended with \(code) before it took over.")
             }
             return giveBack(.lost)
         }

@@ -16,6 +16,8 @@ package struct ShardGrant: Hashable, Sendable {
     package var hold = Instant.Span.zero
     /// Whether another program still has the shard, so that this one may only load it.
     package var isStandby = false
+    /// Whether it is a standby that never takes over (`ProgramProof`).
+    var isTrial = false
 
     package init(session: String, shard: Int, shards: Int, end: Instant, span: Instant.Span) {
         self.session = session

@@ -186,6 +186,14 @@ struct HostTests {
         arguments: DeployScene.allCases.indices)
     func deploys(seed: Int) { #expect(ProductStory.deploys.perform(seed: UInt64(seed)).violation == nil) }
 
+    @Test(
+        "A rollout passes a working image, and stops at a broken one",
+        arguments: RolloutScene.allCases.indices)
+    func rollouts(seed: Int) { #expect(ProductStory.rollouts.perform(seed: UInt64(seed)).violation == nil) }
+
+    @Test("An action outlasts a restart of its node", arguments: ResumeScene.allCases.indices)
+    func resumes(seed: Int) { #expect(ProductStory.resumes.perform(seed: UInt64(seed)).violation == nil) }
+
     @Test("A pool grows by any step without a gap", arguments: GrowthScene.allCases.indices)
     func growth(seed: Int) { #expect(ProductStory.growth.perform(seed: UInt64(seed)).violation == nil) }
 

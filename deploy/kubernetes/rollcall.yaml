@@ -136,7 +136,7 @@ spec:
           args: [python, bot.py] # your program
           ports:
             - {name: ready, containerPort: 9188}
-          # The next pod stops only when this one can take its clusters.
+          # The next pod stops only when this one's bot works, and can take its clusters.
           readinessProbe:
             httpGet: {path: /readyz, port: ready}
             periodSeconds: 2

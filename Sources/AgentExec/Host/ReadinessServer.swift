@@ -66,8 +66,9 @@ private final class ProbeHandler: ChannelInboundHandler {
         switch readiness {
         case .ready: (.ok, "ready")
         case .unheard: (.serviceUnavailable, "no coordinator has answered yet")
-        case .failing: (.serviceUnavailable, "the program has failed, and has never connected")
+        case .failing: (.serviceUnavailable, "the program has failed, and has never stayed connected")
         case .connecting: (.serviceUnavailable, "a cluster is not connected")
+        case .untried: (.serviceUnavailable, "the program has not passed its trial yet")
         case .stopping: (.serviceUnavailable, "stopping")
         }
     }

@@ -73,7 +73,7 @@ package struct ProgramPlan: ExecPlan {
         (settings.learnsNodes, settings.hasToken) = (client.nodes.count == 1, counter != nil)
         (settings.boot, settings.hardware) = (ThisHost.boot, ThisHost.hardware)
         settings.bot = counter?.bot ?? 0
-        settings.filesAllow = filesAllow
+        (settings.filesAllow, settings.isProbed) = (filesAllow, onReadiness != nil)
         return settings
     }
 

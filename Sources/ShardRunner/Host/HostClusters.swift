@@ -28,6 +28,7 @@ struct HostClusters: Sendable {
     private var intake = ClusterIntake()
     private var line = TurnLine()
     private var restarts: ClusterRestarts
+    private var proof: ProgramProof
     private var silentStarts = SilentStarts()
     private var failures: FailureReports
     private var facts: HostFacts?
@@ -47,7 +48,7 @@ struct HostClusters: Sendable {
     init(_ settings: Host.Settings, _ limit: HostShare.Limit, run: UInt64) {
         (self.settings, fleet, fallbacks) = (settings, settings.fleet, Fallbacks(settings))
         host = ClusterClaim.host(instance: settings.instance, run: run)
-        failures = FailureReports(run: run)
+        (failures, proof) = (FailureReports(run: run), ProgramProof(isNeeded: settings.isProbed))
         share = HostShare(limit, shardsEach: settings.runner.shardsMax, filesAllow: settings.filesAllow)
         restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
     }
@@ -58,7 +59,14 @@ struct HostClusters: Sendable {
         guard phase == .running else { return .stopping }
         guard share.isHeard else { return .unheard }
         if restarts.hasOnlyFailed { return .failing }
-        return processes.contains(where: \.isDown) ? .connecting : .ready
+        if processes.contains(where: \.isDown) { return .connecting }
+        guard needsTrial, !processes.contains(where: \.holdsCluster) else { return .ready }
+        return proof.hasFailed ? .failing : .untried
+    }
+
+    /// Only a program with an adapter can run beside the holder of its shard.
+    private var needsTrial: Bool {
+        !proof.isProven && facts.map { $0.hasAdapter && $0.grantsClusters && !$0.isDrained } == true
     }
 
     mutating func handle(_ event: Host.Event, at now: Instant, _ outbox: inout HostOutbox) {
@@ -241,6 +249,7 @@ struct HostClusters: Sendable {
         var claim = ClusterClaim(host: host, size: settings.runner.shardsMax, room: room)
         (claim.load, claim.avoided) = (load, restarts.avoided(at: now) + failing)
         claim.laterRoom = max(share.capacityMax - running - finished.count - room, 0) + ending.count
+        claim.wantsTrial = needsTrial && processes.isEmpty && proof.wantsTrial(at: now)
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],
@@ -253,8 +262,10 @@ struct HostClusters: Sendable {
 
     private mutating func begin(_ grants: [ShardGrant], at now: Instant, _ outbox: inout HostOutbox) {
         let (shards, first) = (grants.map(\.shard), grants[0])
+        let size = settings.runner.shardsMax
+        let block = first.shard / size * size..<min((first.shard / size + 1) * size, first.shards)
         let identity = ShardBlock.identity(
-            of: shards, size: settings.runner.shardsMax, count: first.shards,
+            of: first.isTrial ? Array(block) : shards, size: size, count: first.shards,
             application: facts?.application ?? ShardApplication.defaultName)
         let (record, isWanted) = (restarts[identity], phase == .running && room > 0)
         let expectsReports = (hasReports || hasAdapter || facts?.hasProof == true) && record?.isMute != true
@@ -298,6 +309,7 @@ struct HostClusters: Sendable {
         processes[place].program.common.isRoomComing = !ending.isEmpty
         fallbacks.prepare(&processes[place].program, at: now)
         processes[place].program.handle(input, at: now, &outbox)
+        proof.observe(&processes[place].program, at: now, &outbox)
         if processes[place].program.runner.hasRun {
             restarts.policy.hasRun = true
         } else if tookRoom {
@@ -368,6 +380,7 @@ struct HostClusters: Sendable {
             )
         }
         processes[place].program.carryOut(log.actions, at: now, &outbox)
+        proof.onEnd(of: processes[place].program, at: now)
         fallbacks.onExit(of: processes[place].program.id)
         line.forget(processes[place].program.id)
         if verdict != .goOn { processes[place].program.runner.decide(restartAt: nil) }

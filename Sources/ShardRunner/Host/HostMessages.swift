@@ -24,6 +24,8 @@ extension Host {
         /// What a copy of this host would not share, such as the addresses of its network cards.
         package var hardware = ""
         package var hasToken = false
+        /// Whether a scheduler reads `Host.readiness`, so that the program has to show that it works.
+        package var isProbed = false
         /// The id in the bot's token at the start of `exec`; zero without one.
         package var bot: UInt64 = 0
 

@@ -2,10 +2,12 @@
 package enum HostReadiness: Sendable {
     /// No coordinator has answered yet, so none knows of the room here.
     case unheard
-    /// The program has failed, and has never been connected here.
+    /// The program has failed, and has never stayed connected here.
     case failing
     /// One of its clusters is down.
     case connecting
+    /// It has no cluster, and its trial has not ended.
+    case untried
     case ready
     case stopping
 }

@@ -37,7 +37,9 @@ struct HostedProgram: Sendable {
             cluster ?? settings.name, cluster == nil ? settings.instance : nil
         )
         sender.wantsShortLease = settings.runner.wantsShortLease || cluster != nil
-        common.cluster = Shards.hash(cluster)
+        (common.cluster, common.isTrial) = (
+            Shards.hash(cluster), runner.held.contains(where: \.grant.isTrial)
+        )
         beginRound()
     }
 

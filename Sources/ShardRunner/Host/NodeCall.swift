@@ -157,9 +157,10 @@ extension NodeAnswer {
             self = .granted(grant(session, of: shards, promise, isShort: false, isStandby: isStandby))
         case .claimed(let cluster):
             let promise = Instant.Span.milliseconds(Int(cluster.promiseMilliseconds))
-            let grants = cluster.sessions.map {
+            var grants = cluster.sessions.map {
                 grant($0, of: cluster.shards, promise, isShort: cluster.isShort, isStandby: cluster.isStandby)
             }
+            for index in grants.indices { grants[index].isTrial = cluster.isTrial }
             self = .claimed(grants)
         case .renewed(let promise, let order, let share):
             let mustLeave = if case .leave = order { true } else { false }

@@ -18,6 +18,8 @@ package struct ClusterClaim: Hashable, Sendable {
     /// The shards that are in back-off at this host. A host with another `size` may split their clusters.
     package var avoided: [Int] = []
     package var abilities: BotAbilities = []
+    /// Whether it wants a standby that never takes over, if it gets nothing else (docs/containers.md, Rollouts).
+    package var wantsTrial = false
 
     private static let runMask: UInt64 = 0xF_FFFF
 
@@ -60,15 +62,17 @@ package struct ClusterGrant: Hashable, Sendable {
     package var promiseMilliseconds: UInt64
     package var isShort = false
     package var isStandby = false
+    package var isTrial = false
 }
 
-/// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint`
+/// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | trial 1`
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
         writer.word64(host)
         for number in [size, room, load, min(laterRoom, PoolSize.shardsMax)] { writer.varint(UInt64(number)) }
         writer.byte(abilities.rawValue)
         writer.shards(Array(avoided.prefix(Self.avoidedMax)))
+        writer.byte(wantsTrial ? 1 : 0)
     }
 
     init?(from reader: inout PayloadReader) {
@@ -80,19 +84,18 @@ extension ClusterClaim {
             let avoided = reader.shards(max: Self.avoidedMax)
         else { return nil }
         self.init(host: host, size: Int(size), room: Int(room))
-        laterRoom = Int(later)
+        (laterRoom, wantsTrial) = (Int(later), reader.flag() == true)
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }
 }
 
-/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby)`
+/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby, 4 trial)`
 extension ClusterGrant {
     func write(to writer: inout PayloadWriter) {
         writer.list(sessions) { $0.session($1) }
         writer.varint(UInt64(shards))
         writer.varint(promiseMilliseconds)
-        writer.byte(
-            (isShort ? 1 : 0) | (isStandby ? 2 : 0))
+        writer.byte((isShort ? 1 : 0) | (isStandby ? 2 : 0) | (isTrial ? 4 : 0))
     }
 
     init?(from reader: inout PayloadReader) {
@@ -103,6 +106,6 @@ extension ClusterGrant {
         else { return nil }
         self.init(
             sessions: sessions, shards: Int(shards), promiseMilliseconds: promise, isShort: flags & 1 != 0,
-            isStandby: flags & 2 != 0)
+            isStandby: flags & 2 != 0, isTrial: flags & 4 != 0)
     }
 }

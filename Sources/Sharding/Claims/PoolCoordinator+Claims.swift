@@ -24,7 +24,8 @@ extension PoolCoordinator {
             let isNeededSoon =
                 resize.isGrowing && resize.joint?.stage != .done
                 && !(resize.isLive && standbys.open.isEmpty && !standbys.table.isEmpty)
-            return offerStandbys(to: request, claim, connect, at: now) ?? (isNeededSoon ? nil : .noShards)
+            return offerStandbys(to: request, claim, connect, at: now)
+                ?? offerTrial(to: request, claim, connect, at: now) ?? (isNeededSoon ? nil : .noShards)
         }
         let isShort =
             claim.abilities.contains(.shortLease) && conditions.mayExtendRegisters
@@ -117,18 +118,32 @@ extension PoolCoordinator {
         {
             return nil
         }
-        var terms = StandbyReport(shards: resize.counts.current)
-        (terms.instance, terms.wantsShortLease) = (claim.host, claim.abilities.contains(.shortLease))
-        for (index, shard) in shards.enumerated() {
-            standbys.add(
-                request.member(index).granted(shard, resize.counts.generation, in: term), terms, at: node, now
-            )
-        }
+        addStandbys(on: shards, for: request, claim, connect, at: now)
         for shard in shards where isRepair && leases.isFree(shard % resize.counts.groups) {
             standbys.onVacancy(of: shard)
         }
-        supervisor.failover.onClaimServed(connect.spare, at: now)
         return standbyGrant(of: request)
+    }
+
+    private mutating func offerTrial(
+        to request: SessionID, _ claim: ClusterClaim, _ connect: Connect, at now: Instant
+    ) -> CoordinatorAnswer? {
+        guard claim.wantsTrial, let shard = standbys.trialShard(leases, resize, at: now) else { return nil }
+        addStandbys(on: [shard], isTrial: true, for: request, claim, connect, at: now)
+        return standbyGrant(of: request)
+    }
+
+    private mutating func addStandbys(
+        on shards: [Int], isTrial: Bool = false, for request: SessionID, _ claim: ClusterClaim,
+        _ connect: Connect, at now: Instant
+    ) {
+        var terms = StandbyReport(shards: resize.counts.current)
+        (terms.instance, terms.wantsShortLease) = (claim.host, claim.abilities.contains(.shortLease))
+        for (index, shard) in shards.enumerated() {
+            let session = request.member(index).granted(shard, resize.counts.generation, in: term)
+            standbys.add(session, terms, isTrial: isTrial, at: connect.asker.node, now)
+        }
+        supervisor.failover.onClaimServed(connect.spare, at: now)
     }
 
     private func standbyGrant(of request: SessionID) -> CoordinatorAnswer? {
@@ -138,6 +153,6 @@ extension PoolCoordinator {
             ClusterGrant(
                 sessions: cluster.map(\.session), shards: terms.shards,
                 promiseMilliseconds: promiseMilliseconds(isShort: terms.wantsShortLease),
-                isShort: terms.wantsShortLease, isStandby: true))
+                isShort: terms.wantsShortLease, isStandby: true, isTrial: cluster[0].isTrial))
     }
 }

@@ -34,6 +34,8 @@ package struct SessionReport: Hashable, Sendable {
     package var isLeaving = false
     /// Whether a process at its host is ending, and then frees room.
     package var isRoomComing = false
+    /// Whether it is a standby that only shows that its host's program works.
+    package var isTrial = false
     /// nil unless its adapter switches in steps. It follows the flags.
     package var progress: SwitchProgress?
 

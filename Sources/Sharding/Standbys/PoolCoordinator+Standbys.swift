@@ -64,7 +64,7 @@ extension PoolCoordinator {
             guard standbys.table[session.shard] == nil, !leases.hasEnded(session),
                 Standbys.fits(session, terms, resize)
             else { return .notFound }
-            standbys.add(session, terms, at: node, now)
+            standbys.add(session, terms, isTrial: report.isTrial, at: node, now)
         }
         standbys.onBeat(of: session.shard, report, at: node, now)
         if report.isStopping {
@@ -116,7 +116,7 @@ extension PoolCoordinator {
         }
         // The first shard of a group comes last.
         for shard in candidates.sorted(by: >) {
-            guard let standby = standbys.table[shard], standby.report != nil,
+            guard let standby = standbys.table[shard], standby.report != nil, !standby.isTrial,
                 now - standby.heardAt < Self.switchSpan,
                 Standbys.fits(standby.session, standby.terms, resize), let begin = begin(on: shard, at: now)
             else { continue }
@@ -198,8 +198,9 @@ extension PoolCoordinator {
 
     func standbySummary(at now: Instant) -> StandbySummary {
         var summary = StandbySummary()
-        summary.count = standbys.table.count
-        summary.ready = standbys.table.values.count { $0.isReady(at: now) }
+        let successors = standbys.table.values.filter { !$0.isTrial }
+        summary.count = successors.count
+        summary.ready = successors.count { $0.isReady(at: now) }
         summary.failure = standbys.failure
         summary.isRoomComing = leases.held.contains { leases[$0]?.report.isRoomComing == true }
         summary.room = supervisor.failover.spareCounts(ableTo: .succeed, at: now).values.reduce(0, +)
@@ -207,8 +208,8 @@ extension PoolCoordinator {
         summary.hosts = HostRoom(leases, supervisor.failover.waitingSpares(at: now))
         // `exec` gives the figure of a process for each of its shards.
         let reports =
-            standbys.table.isEmpty
-            ? leases.held.compactMap { leases[$0]?.report } : standbys.table.values.compactMap(\.report)
+            successors.isEmpty
+            ? leases.held.compactMap { leases[$0]?.report } : successors.compactMap(\.report)
         let loading = reports.filter { $0.loadingGuilds > 0 }.map { [$0.process, $0.loadingGuilds] }
         summary.loadingGuilds = min(Set(loading).reduce(0) { $0 + Int($1[1]) }, Int(UInt32.max))
         return summary

@@ -25,9 +25,12 @@ struct Standbys: Sendable {
         var step: SwitchStep?
         /// Whether its guilds had no holder when it began, so that its identify warns one that is only cut off.
         var followsVacancy = false
+        /// `SessionReport.isTrial`. It never takes over, and its end is no failure of the pool.
+        var isTrial = false
 
         var isLoaded: Bool {
-            report.map { $0.hasGate && $0.gateway == .connected && $0.loadingGuilds == 0 } ?? false
+            report.map { !isTrial && $0.hasGate && $0.gateway == .connected && $0.loadingGuilds == 0 }
+                ?? false
         }
 
         var isHung: Bool { if case .hung = report?.gateway { true } else { false } }
@@ -185,11 +188,25 @@ struct Standbys: Sendable {
         return room().keys.contains { loads[$0] ?? 0 < load && $0 != failure?.node }
     }
 
-    mutating func add(_ session: SessionID, _ terms: StandbyReport, at node: NodeID, _ now: Instant) {
+    /// Trials leave the room and the turns to all other processes.
+    private func allowsTrials(_ leases: LeaseTable, _ resize: Resize) -> Bool {
+        wishes.isEmpty && !resize.isUnderWay && !(0..<resize.counts.current).contains(where: leases.isFree)
+    }
+
+    /// The highest that is connected, because bots often have further duties on shard 0.
+    func trialShard(_ leases: LeaseTable, _ resize: Resize, at now: Instant) -> Int? {
+        guard now >= opensAt, allowsTrials(leases, resize) else { return nil }
+        return leases.held.last { table[$0] == nil && leases[$0]?.health.gateway == .connected }
+    }
+
+    mutating func add(
+        _ session: SessionID, _ terms: StandbyReport, isTrial: Bool = false, at node: NodeID, _ now: Instant
+    ) {
         open.removeAll { $0 == session.shard }
         shards[session.request] = session.shard
         table[session.shard] = Standby(
-            session: session, terms: terms, node: node, wantedAt: now, heardAt: now, progressAt: now)
+            session: session, terms: terms, node: node, wantedAt: now, heardAt: now, progressAt: now,
+            isTrial: isTrial)
     }
 
     mutating func onBeat(of shard: Int, _ report: SessionReport, at node: NodeID, _ now: Instant) {
@@ -246,7 +263,7 @@ struct Standbys: Sendable {
             (table[member.session.shard], shards[member.session.request]) = (nil, nil)
             leases.refuse(member.session)
         }
-        guard hasFailed, standby.report != nil else { return }
+        guard hasFailed, standby.report != nil, !standby.isTrial else { return }
         open = []
         guard !isLeaving(shard) else {
             for other in leases.shards(ofProcessOn: shard) { wishes[other]?.hasFailed = true }
@@ -295,7 +312,10 @@ struct Standbys: Sendable {
         }
         for (shard, standby) in table.sorted(by: { $0.key < $1.key }) {
             let hasMoved = leases[shard].map { $0.phase == .held && !resize.counts.isFormer($0.session) }
-            let isWanted = resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Self.keepSpan
+            let isWanted =
+                standby.isTrial
+                ? allowsTrials(leases, resize)
+                : resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Self.keepSpan
             // The first failure ends all standbys of an action, except in the middle of a switch.
             let isMoot = isWithdrawn(shard) && !standby.mayBeSwitching(at: now)
             if !isWanted || isMoot || !Self.fits(standby.session, standby.terms, resize) {

@@ -55,7 +55,7 @@ struct ExecCommand: AsyncParsableCommand {
         help: .init(
             """
             Answer GET /readyz at this address, such as [::]:9188: with 200 while this host can take clusters, and its own \
-            are connected. It needs --processes.
+            are connected. A host that gets no cluster first tries the program as a standby. It needs --processes.
             """, valueName: "host:port"))
     var readyHttp: String?
 

@@ -21,6 +21,8 @@ enum ProductStory: String, CaseIterable {
     case standbys
     /// Actions that move several clusters at once.
     case deploys
+    /// Actions whose node restarts.
+    case resumes
     /// Faults and actions under the real logic of `exec`, judged by what Discord sees.
     case clusters
     /// Outages of nodes, hosts and their network, compared with fixed shards.
@@ -29,6 +31,8 @@ enum ProductStory: String, CaseIterable {
     case gaps
     /// What users expect of a process manager and of a deploy.
     case care
+    /// A scheduler's rollouts of good and broken images.
+    case rollouts
     /// Bots with up to 4,096 shards: their start, their traffic, and a coordinator that is short of time.
     case large
     /// Rare moments of a live resize under `exec`.
@@ -56,10 +60,12 @@ enum ProductStory: String, CaseIterable {
             case .bans: BansRun.run(seed: seed, sink: sink)
             case .standbys: StandbysRun.run(seed: seed, sink: sink)
             case .deploys: DeployScene.run(seed: seed, sink: sink)
+            case .resumes: ResumeScene.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .outages: OutagesRun.run(seed: seed, sink: sink)
             case .gaps: GapScene.run(seed: seed, sink: sink)
             case .care: CareScene.run(seed: seed, sink: sink)
+            case .rollouts: RolloutScene.run(seed: seed, sink: sink)
             case .large: LargeRun.run(seed: seed, sink: sink)
             case .growth: GrowthScene.run(seed: seed, sink: sink)
             case .hangs: HangScene.run(seed: seed, sink: sink)
