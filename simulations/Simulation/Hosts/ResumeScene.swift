@@ -31,9 +31,14 @@ enum ResumeScene: CaseIterable {
         world.hosted.code.version = "new"
         let first = world.hosted.discord.events.count
         if let fault = scene.play(&world) { world.checker.fail("INV-18: \(fault)", world.now) }
-        let dark = world.hosted.discord.darkSeconds(from: first, at: world.milliseconds).max() ?? 0
-        if dark > 0, scene != .reboot, scene != .brokenVersion {
-            world.checker.fail("INV-19: a guild was dark for \(dark) s", world.now)
+        // docs/invariants.md, Switches
+        let mayBeLate = world.facts.counts["coordinators interrupted"] != nil
+        let missed = world.hosted.discord.events[first...].count { event, handledAt in
+            (handledAt ?? world.milliseconds) - event.at > SimulatedDiscord.deadline
+                && (handledAt == nil || !mayBeLate)
+        }
+        if missed > 0, scene != .reboot, scene != .brokenVersion {
+            world.checker.fail("INV-19: \(missed) events are lost or late", world.now)
         }
         return world.outcome(seed: seed)
     }
@@ -46,6 +51,7 @@ enum ResumeScene: CaseIterable {
             world.run(seconds: 100) { $0.hosted.programs.contains { $1.isStandby } }
             world.run(seconds: self == .brokenVersion ? 2.5 : Double(world.random.below(12)) / 2)
             guard world.operations[0].hasAction else { break }
+            if world.coordinator == 0 { world.note("coordinators interrupted") }
             if self == .reboot { world.cutPower(of: 0) } else { world.killNode(0) }
             world.run(seconds: self == .longAbsence ? 200 : Double(1 + world.random.below(20)))
             world.powerOn(0)
