@@ -233,7 +233,8 @@ struct HeldShard: Sendable {
             return true
         case .refused(let refusal):
             if refusal.status == 404, grant.isStandby {
-                outbox.log(.notice, "The standby for shard \(grant.shard) is no longer wanted.")
+                let text = "The standby for shard \(grant.shard) is no longer wanted."
+                if !isDismissed { outbox.log(.notice, text) }
             } else if refusal.status == 404, isOffline {
                 outbox.log(.warning, "Shard \(grant.shard) was taken away while it was not connected.")
             } else {

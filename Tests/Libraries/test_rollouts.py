@@ -74,7 +74,7 @@ def test_a_deploy_and_its_command_outlast_a_restart_of_the_node(new_bots, librar
         node.kill()
         node.start()
         said = deploy.result()
-    assert "The node has restarted, and resumes the restart" in said and f"Restarted {clusters} shards" in said
+    assert "Resuming after a restart of the node" in said and f"Restarted {clusters} shards" in said
     assert switches() == clusters
     eventually("nothing is left to resume", lambda: not (node.state_dir / "action.json").exists())
     check_exact(bots)

@@ -73,7 +73,7 @@ extension NodeClient {
             if response.status == 429 { continue }
             guard response.status != 404 else {
                 throw Failure.failed(
-                    "The node has restarted, and does not know the action any more. `member-agent events` tells how far it came."
+                    "The node has restarted, and does not know the action any more. Repeat the command."
                 )
             }
             action = try Self.decode(ActionAnswer.self, from: response)

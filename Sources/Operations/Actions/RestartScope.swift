@@ -77,7 +77,9 @@ struct RestartScope: Sendable {
             darkAt = input.now
             (log.grace, log.wait) = (repairTurns, .shards(pool.name(of: [dark]), .connect, mayForce: true))
         } else if input.now - since < input.options.firstSoak {
-            (log.grace, log.wait) = (repairTurns + input.options.firstSoak, .repairedShards)
+            log.grace = repairTurns + input.options.firstSoak
+            log.wait =
+                interruptedAt == nil ? .repairedShards : .shards("all shards", .soak(input.options.firstSoak))
         } else {
             darkAt = nil
             log.beginWait(at: input.now)

@@ -77,7 +77,7 @@ package struct Rollout: Sendable {
         if checkpoint.isExpired(at: wall) {
             end(.stopped(.nodeWasAway))
         } else {
-            log.steps.append("The node has restarted, and resumes the \(goal.kind)")
+            log.steps.append("Resuming after a restart of the node")
         }
     }
 
