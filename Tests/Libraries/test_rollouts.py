@@ -38,7 +38,8 @@ def test_a_host_without_a_cluster_is_ready_only_if_its_program_works(new_bots, l
         port = free_port()
         host = bots.add_bot(prefix=under_exec("--processes=auto", "--shards=2", f"--instance={port}",
                                               f"--ready-http=127.0.0.1:{port}"),
-                            command=bot_command(library, "sharded"), MOVING=str(bots.notes), **ADAPTER_VARIABLES, **variables)
+                            command=bot_command(library, "sharded"), MOVING=str(bots.notes),
+                            **ADAPTER_VARIABLES, **variables)
         answers = []
 
         def probe():
@@ -92,7 +93,8 @@ def test_the_totals_stay_whole_through_deploys_and_moves(new_bots, library):
     whole = {(8 * bots.count, bots.count)}
     eventually("all guilds are counted", lambda: totals() == whole, within=30)
     with ThreadPoolExecutor(1) as pool:
-        for words in (["restart", "--all"], ["restart", "--all"], ["drain", "--evacuate"], ["drain", "--undo"], ["rebalance"]):
+        for words in (["restart", "--all"], ["restart", "--all"], ["drain", "--evacuate"], ["drain", "--undo"],
+                      ["rebalance"]):
             command = pool.submit(bots.command, *words)
             while not command.done():
                 assert totals() == whole, words

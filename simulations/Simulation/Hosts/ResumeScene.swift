@@ -10,7 +10,7 @@ enum ResumeScene: CaseIterable {
     /// The leader's whole host reboots.
     case reboot
     case evacuation
-    /// The first cluster switches while the node is away, and its version crashes after the soak would have ended.
+    /// The first cluster has switched, and crashes while the node is away. Its next process stays up for longer than the soak.
     case brokenVersion
     /// The node is away for longer than the timeout.
     case longAbsence
@@ -44,16 +44,19 @@ enum ResumeScene: CaseIterable {
     }
 
     private func play(_ world: inout ProductWorld) -> String? {
-        if self == .brokenVersion { world.hosted.code.life = 22_000 }
+        if self == .brokenVersion { world.hosted.code.life = 40_000 }
         let starts = world.facts.counts["starts"] ?? 0
         guard begin(&world) else { return "the action is refused" }
         for _ in 0..<([.brokenVersion, .longAbsence].contains(self) ? 1 : 2) {
             world.run(seconds: 100) { $0.hosted.programs.contains { $1.isStandby } }
-            world.run(seconds: self == .brokenVersion ? 2.5 : Double(world.random.below(12)) / 2)
+            world.run(seconds: self == .brokenVersion ? 30 : Double(world.random.below(12)) / 2) {
+                self == .brokenVersion && $0.facts.counts["switches in steps"] != nil
+            }
             guard world.operations[0].hasAction else { break }
             if world.coordinator == 0 { world.note("coordinators interrupted") }
             if self == .reboot { world.cutPower(of: 0) } else { world.killNode(0) }
-            world.run(seconds: self == .longAbsence ? 200 : Double(1 + world.random.below(20)))
+            world.run(
+                seconds: [.longAbsence: 200, .brokenVersion: 45][self] ?? Double(1 + world.random.below(20)))
             world.powerOn(0)
             world.note("interruptions")
         }

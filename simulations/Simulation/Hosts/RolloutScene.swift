@@ -18,7 +18,8 @@ enum RolloutScene: CaseIterable {
     private var code: GatedProgram.Code {
         switch self {
         case .healthy: GatedProgram.Code()
-        case .slowStart, .newCoordinator, .failover: GatedProgram.Code(startSpan: 40_000)
+        case .slowStart, .failover: GatedProgram.Code(startSpan: 40_000)
+        case .newCoordinator: GatedProgram.Code(startSpan: 58_000)
         case .crashAtStart, .passingFault: GatedProgram.Code(life: 500)
         case .crashWhenReady: GatedProgram.Code(life: 4_000)
         case .hangsAtStart: GatedProgram.Code(startSpan: nil)
@@ -34,7 +35,7 @@ enum RolloutScene: CaseIterable {
         (world.sink, world.hosted.hasShortLeases, world.hosted.discord.hasReactions) = (sink, true, true)
         world.hosted.execs = (0..<3).map { host in
             var exec = SimulatedExec(name: "host-\(host)", shards: size)
-            (exec.settings.isProbed, exec.settings.runner.stopTimeout) = (true, .seconds(60))
+            (exec.settings.isProbed, exec.settings.runner.stopTimeout) = (true, .seconds(120))
             return exec
         }
         world.note("\(scene)", "with \(clusters) clusters of \(size) shards")
@@ -54,7 +55,7 @@ enum RolloutScene: CaseIterable {
     private func rollOut(_ world: inout ProductWorld) -> String? {
         for host in 0..<3 {
             world.hand(.leave, to: host)
-            world.run(seconds: 130) { $0.hosted.execs[host].host == nil }
+            world.run(seconds: 250) { $0.hosted.execs[host].host == nil }
             world.hosted.execs[host].code = code
             let (starts, identifies) = (world.facts.counts["starts"] ?? 0, world.checker.identifies.count)
             world.startExec(host)
@@ -93,7 +94,8 @@ enum RolloutScene: CaseIterable {
         world.killNode(coordinator)
         world.run(seconds: 3)
         world.startNode(coordinator)
-        world.run(seconds: 20)
+        // A standby that no action asks for ends after 30 s.
+        world.run(seconds: 42)
         return world.hosted[trial.at] == nil ? "a new coordinator has ended the trial" : nil
     }
 }
