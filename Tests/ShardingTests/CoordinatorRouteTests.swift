@@ -15,10 +15,29 @@ struct CoordinatorRouteTests {
     @Test("A node that happens to ask the coordinator first can confirm its permits there")
     func luckyGuess() {
         var route = CoordinatorRoute(turn: 0)
-        route.onAnswer(from: voters[2], isFirstTry: true, voters, at: .zero)
+        route.onAnswer(from: voters[2], tried: nil, voters, at: .zero)
         #expect(route.presumedCoordinator == voters[2])
         route.know(voters[1])
         #expect(route.presumedCoordinator == voters[1])
+    }
+
+    @Test(
+        "No detour begins unless the present coordinator has left the question unanswered",
+        arguments: [nil, 2])
+    func noDetour(tried: Int?) {
+        var route = CoordinatorRoute(turn: 0)
+        route.know(voters[0])
+        route.onAnswer(from: voters[2], tried: tried.map { voters[$0] }, voters, at: .zero)
+        #expect(targets(route, at: 1).starts(with: [voters[0], voters[2]]))
+    }
+
+    @Test("A detour moves on when its voter fails")
+    func secondDetour() {
+        var route = CoordinatorRoute(turn: 0)
+        route.know(voters[0])
+        route.onAnswer(from: voters[1], tried: voters[0], voters, at: .zero)
+        route.onAnswer(from: voters[3], tried: nil, voters, at: .zero + .seconds(2))
+        #expect(targets(route, at: 3)[0] == voters[3])
     }
 
     @Test(
@@ -32,7 +51,7 @@ struct CoordinatorRouteTests {
         route.onTimeout(repetitions: 5, turn: route.turn)
         #expect(Set(first + targets(route, at: 3)) == Set(voters))
 
-        route.onAnswer(from: voters[bridge], voters, at: .zero + .seconds(4))
+        route.onAnswer(from: voters[bridge], tried: voters[0], voters, at: .zero + .seconds(4))
         #expect(targets(route, at: 6)[0] == voters[bridge])
         #expect(targets(route, at: 15).starts(with: [voters[0], voters[bridge]]))
     }

@@ -21,6 +21,8 @@ struct BotRequests: Sendable {
         var wasSent = false
         /// The nodes to which the question was sent. Only they can answer it.
         var asked: Set<NodeID> = []
+        /// The coordinator to which the question itself was last sent directly.
+        var triedCoordinator: NodeID?
         /// Whether the coordinator said that slow voters are deciding a shard for this connect.
         var isBeingGranted = false
         /// Whether its bot was told to ask again, and the request is kept for that.
@@ -136,6 +138,7 @@ struct BotRequests: Sendable {
         requests[key]?.asked.insert(target)
         requests[key]?.isHeldBack = isHeldBack
         if !isHeldBack { requests[key]?.wasSent = true }
+        if !isHeldBack, target == route.coordinator { requests[key]?.triedCoordinator = target }
         if isHeldBack, !self[route: request.application].takeCheck(of: target, at: now) { return nil }
         let key = isHeldBack ? key | Self.checkBit : key
         var question = isHeldBack ? .beat(SessionID(high: 0, low: 0), SessionReport()) : request.question
@@ -165,7 +168,7 @@ struct BotRequests: Sendable {
         let voters = voters
         if self[route: request.application].isUnanswered(at: now) { resumed = request.application }
         self[route: request.application].onAnswer(
-            from: sender, isFirstTry: request.repetitions == 0, voters, at: now)
+            from: sender, tried: request.triedCoordinator, voters, at: now)
         guard key == Self.key(of: number) else { return (nil, nil) }
         if request.question.isPeriodic {
             let askedAt = request.time(of: number % (1 << Self.repetitionBits)) ?? request.since

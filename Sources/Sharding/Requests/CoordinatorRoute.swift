@@ -65,12 +65,13 @@ struct CoordinatorRoute: Sendable {
 
     mutating func onQuestion(at now: Instant) { unansweredSince = unansweredSince ?? now }
 
-    /// - Parameter isFirstTry: whether no other way was tried. Such an answer does not prolong a detour.
-    mutating func onAnswer(from sender: NodeID, isFirstTry: Bool = false, _ voters: [NodeID], at now: Instant)
-    {
+    /// A detour begins only if the direct way has failed where another has worked. The first answer after a cut or from a new
+    /// coordinator does not show that, and a detour doubles the datagrams.
+    /// - Parameter tried: `Request.triedCoordinator`.
+    mutating func onAnswer(from sender: NodeID, tried: NodeID?, _ voters: [NodeID], at now: Instant) {
         (unansweredSince, checksDue) = (nil, [:])
         guard sender != coordinator else { return detour = nil }
-        if relay(at: now) != sender, !isFirstTry || detour?.voter != sender { detour = (sender, now) }
+        if relay(at: now).map({ $0 != sender }) ?? (tried == coordinator) { detour = (sender, now) }
         if let place = voters.filter({ $0 != coordinator }).firstIndex(of: sender) { turn = UInt64(place) }
     }
 
