@@ -65,7 +65,8 @@ package struct Historian: Sendable {
         if isKeeper { recordMesh(batch, isFirst: !wasKeeper) }
         for record in deaths.returns(in: picture, after: book, at: time) { book.merge(record, at: time) }
         recordPools(batch)
-        return sync.follow(isActive(at: now) ? keepers.filter { $0 != own } : [], at: now)
+        return sync.follow(
+            isActive(at: now) ? keepers.filter { $0 != own } : [], isRead: now < readUntil, at: now)
     }
 
     /// The other clocks are known only to the minute. So after a step of its own, this node keeps to its former time if that

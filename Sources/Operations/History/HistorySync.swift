@@ -42,11 +42,15 @@ package struct HistorySync: Sendable {
     }
 
     /// Asks those of `nodes` that are due, and stops copying from all others.
-    mutating func follow(_ nodes: [NodeID], at now: Instant) -> [Message] {
+    /// - Parameter isRead: otherwise a new source is first asked after a period. After a cut the nodes return one by one, so
+    ///   others stand in as keepers for a moment, and would copy each other's whole logbooks.
+    mutating func follow(_ nodes: [NodeID], isRead: Bool, at now: Instant) -> [Message] {
         sources = Dictionary(nodes.map { ($0, sources[$0] ?? Source(heardAt: now)) }) { first, _ in first }
         if cursors.count > Self.cursorsMax { cursors = cursors.filter { sources[$0.key] != nil } }
         return nodes.compactMap { node in
-            guard let source = sources[node] else { return nil }
+            guard let source = sources[node],
+                isRead || source.retry.attempts > 0 || now - source.heardAt >= Self.period
+            else { return nil }
             let isBusy = !source.isExhausted && now - source.heardAt < Self.patience
             sources[node]?.retry.wait = isBusy ? Self.timeout : Self.period
             let due = sources[node]?.retry.askIfDue([node], at: now)

@@ -95,7 +95,7 @@ struct LogbookTests {
             for number in 0..<1_000 { book.merge(event(round * 1_000 + number, at: start), at: time) }
             for _ in 0..<2_000 where copy.count < (round + 1) * 1_000 {
                 now = now + .milliseconds(500)
-                var asks = reader.follow([one], at: now)
+                var asks = reader.follow([one], isRead: true, at: now)
                 while let ask = asks.popLast() {
                     var pages = source.receive(ask.bytes, from: other, &book, time: time, at: now)
                     #expect(pages.allSatisfy { $0.bytes.count <= Limits.messageBytesMax })
@@ -108,6 +108,18 @@ struct LogbookTests {
             }
             #expect(copy.count == (round + 1) * 1_000 && reader.isComplete(isKeeper: false, at: now))
         }
+    }
+
+    @Test("A node that is a keeper only for a moment is not copied, unless somebody reads")
+    func passingKeeper() {
+        let (lasting, passing) = (NodeID(high: 0, low: 1), NodeID(high: 0, low: 2))
+        var sync = HistorySync(cursors: [:])
+        let asked = (0...4).flatMap { step in
+            let keepers = step < 3 ? [lasting, passing] : [lasting]
+            return sync.follow(keepers, isRead: false, at: .zero + .milliseconds(500 * step))
+        }
+        #expect(asked.map(\.to) == [lasting])
+        #expect(sync.follow([passing], isRead: true, at: .zero + .seconds(3)).map(\.to) == [passing])
     }
 
     @Test("Pages are large, unless the question is repeated or comes from an earlier release")
