@@ -31,4 +31,6 @@ struct Probe: Hashable, Sendable {
     var nacks = 0
     /// Whether this node heard another member before it pinged the target for the last time.
     var hasWitness = false
+    /// The target's at the start; nil for a single ping.
+    var incarnation: Incarnation?
 }

@@ -53,13 +53,15 @@ struct Prober: Sendable {
     /// Starts a probe of a member.
     /// - Returns: nil if there is no room.
     mutating func startProbe(
-        _ target: NodeID, at address: Address, for purpose: Probe.Purpose, challenge: UInt64, now: Instant
+        _ target: MemberRecord, for purpose: Probe.Purpose, challenge: UInt64, now: Instant
     ) -> Probe? {
         insert(
             Probe(
-                challenge: challenge, target: target, address: address, purpose: purpose, startedAt: now,
+                challenge: challenge, target: target.id, address: target.gossip, purpose: purpose,
+                startedAt: now,
                 deadline: now + timeout(at: now),
-                pingsMax: purpose == .lastChance ? Self.lastPings : Self.pings))
+                pingsMax: purpose == .lastChance ? Self.lastPings : Self.pings,
+                incarnation: target.incarnation))
     }
 
     /// Starts a probe that is a single ping: a dial, or a ping on behalf of another node.

@@ -28,7 +28,7 @@ extension Node {
         guard let position = table.find(target) else { return false }
         guard !prober.isProbing(target, for: purpose) else { return true }
         let probe = prober.startProbe(
-            target, at: table[position].record.gossip, for: purpose, challenge: random.next(), now: now)
+            table[position].record, for: purpose, challenge: random.next(), now: now)
         guard let probe else { return false }
         ping(probe, position: position, into: &outbox)
         if purpose == .lastChance { askRelays(for: probe, into: &outbox) }
@@ -81,6 +81,8 @@ extension Node {
     private mutating func failed(_ probe: Probe, into outbox: inout Outbox) {
         prober.failed(probe)
         paths.seeds.onMissedProbe(of: probe.target)
+        // The target has refuted or restarted meanwhile, as after a cut. So it has outlived these pings.
+        if let former = probe.incarnation, member(probe.target)?.record.incarnation != former { return }
         switch probe.purpose {
         case .period:
             suspect(probe.target, by: own.id, into: &outbox)

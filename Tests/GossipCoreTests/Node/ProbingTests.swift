@@ -69,6 +69,16 @@ struct ProbingTests {
         #expect(told.contains(solo.accusation(ping.peer, by: 0)))
     }
 
+    @Test("A probe does not accuse a later incarnation than the one that it began with")
+    func outlived() throws {
+        var solo = Solo(peers: 8)
+        let ping = try solo.nextPing()
+        solo.run(for: Timing.lan.probeTimeout * Prober.pings - .milliseconds(1))
+        solo.hear([.member(solo.peers[ping.peer - 1].record(.alive, at: 2))], from: ping.peer % 8 + 1)
+        solo.run(for: .milliseconds(100))
+        #expect(solo.state(ping.peer) == .alive && solo.incarnation(ping.peer) == 2)
+    }
+
     @Test("An ack with a wrong challenge, or from another member, changes nothing (INV-9)")
     func foreignAck() throws {
         var solo = Solo(peers: 5)
