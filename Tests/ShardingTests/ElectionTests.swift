@@ -36,6 +36,36 @@ struct ElectionTests {
     }
 
     @Test(
+        "After a cut, a coordinator that was seen at work gets a second to renew",
+        arguments: [(true, false), (true, true), (false, false)])
+    func afterCut(wasSeenAtWork: Bool, renews: Bool) throws {
+        func at(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
+        var first = Election(own: NodeID(high: 0, low: 1), boot: 1)
+        var second = Election(own: NodeID(high: 0, low: 2), boot: 2)
+        var register = first.takeOver(rank: 0, hold: 70_000, at: .zero) { _ in }?.applied(to: nil)
+        _ = first.decided(.decided(register), at: .zero)
+        if wasSeenAtWork { second.see(register, at: .zero) }
+        register = first.renew(isUrgent: true, at: .zero) { _ in }?.applied(to: register)
+        _ = first.decided(.decided(register), at: .zero)
+        second.see(register, at: .zero)
+        func ask(_ milliseconds: Int) -> RegisterChange? {
+            second.takeOver(rank: 0, hold: 70_000, at: at(milliseconds)) { _ in }
+        }
+        #expect(ask(5_000)?.applied(to: register) != nil)
+        _ = second.decided(.unknown, at: at(6_000))
+        let next = try #require(ask(20_000))
+        #expect((next.applied(to: register) == nil) == wasSeenAtWork)
+        guard wasSeenAtWork else { return }
+        _ = second.decided(.decided(register), at: at(20_000))
+        #expect(ask(20_900) == nil)
+        if renews {
+            register = first.renew(isUrgent: false, at: at(20_900)) { _ in }?.applied(to: register)
+            second.see(register, at: at(20_900))
+        }
+        #expect((ask(21_000)?.applied(to: register) == nil) == renews)
+    }
+
+    @Test(
         "A voter that never heard of its own election asks again at once, and still honours its predecessor")
     func lostOutcome() throws {
         var first = Election(own: NodeID(high: 0, low: 1), boot: 1)

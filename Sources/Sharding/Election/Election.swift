@@ -32,11 +32,23 @@ struct Election: Sendable {
         var predecessors: Predecessors?
     }
 
+    /// Whether a cut explains why the register does not change. Then its coordinator gets time to renew, because a change costs
+    /// eight datagrams for each register of slots, and a batch of identifies.
+    private enum Contact: Equatable {
+        /// This voter has not seen the register change since its start.
+        case none
+        case whole
+        /// A takeover has found no majority. The voter reads the register until one answers.
+        case lost(isReading: Bool)
+        case back(since: Instant)
+    }
+
     private let own: NodeID
     private let boot: UInt64
 
     /// The newest value that this voter saw, and since when.
     private var seen: (record: PoolRecord, since: Instant)?
+    private var contact = Contact.none
     /// The last decided record of this voter's own term.
     private(set) var record: PoolRecord?
     /// Until when this voter may act as the coordinator.
@@ -109,6 +121,7 @@ struct Election: Sendable {
         guard let record = value.flatMap(PoolRecord.init(encoded:)) else { return }
         // The copy may be older than a decision that this voter has learned of.
         if let seen, !record.isNewer(than: seen.record) { return }
+        if seen != nil, contact != .lost(isReading: true) { contact = .whole }
         seen = (record, now)
     }
 
@@ -139,7 +152,7 @@ struct Election: Sendable {
     ) -> RegisterChange? {
         guard let record, request == nil else { return nil }
         if isResigning { return resignation(of: record, at: now) }
-        guard isUrgent || now - askedAt >= Self.renewalPeriod else { return nil }
+        guard isUrgent || now - askedAt >= Self.renewalPeriod || now >= rightEnd else { return nil }
         var next = record
         next.extraSeconds = mayExtend ? neededSeconds : 0
         // The others may see a shorter right without this voter ever hearing that it was decided.
@@ -174,7 +187,7 @@ struct Election: Sendable {
     mutating func takeOver(
         rank: Int, hold: UInt64, at now: Instant, _ update: (inout PoolRecord) -> Void
     ) -> RegisterChange? {
-        guard record == nil, request == nil else { return nil }
+        guard record == nil, request == nil, contact != .lost(isReading: true) else { return nil }
         defer { if let request { candidacies = candidacies.suffix(3) + [request] } }
         guard let seen else {
             let since = unclaimedSince ?? now
@@ -207,6 +220,13 @@ struct Election: Sendable {
             (isAbandoned ? Self.rankPauseAfterResignation : Self.rankPause) + .seconds(Int(neededSeconds)) / 3
         let pause = (isAbandoned ? .zero : watch(of: seen.record)) + stagger * rank
         guard now >= (abandonedAt ?? seen.since) + pause else { return nil }
+        switch isAbandoned || seen.record.coordinator == own ? .whole : contact {
+        case .none, .whole: break
+        case .lost:
+            contact = .lost(isReading: true)
+            return .read
+        case .back(let since): guard now >= since + Self.renewalPeriod + stagger * rank else { return nil }
+        }
         var predecessors = predecessors(seen.record, since: seen.since, at: now)
         predecessors.deadlines = farewell?.deadlines ?? [:]
         var next = seen.record
@@ -245,6 +265,11 @@ struct Election: Sendable {
 
     /// Takes the outcome of the last request.
     mutating func decided(_ outcome: Outcome, at now: Instant) -> Change {
+        if contact == .lost(isReading: true) {
+            contact = outcome == .unknown ? .lost(isReading: false) : .back(since: now)
+            return .nothing
+        }
+        if record == nil, outcome == .unknown, contact != .none { contact = .lost(isReading: false) }
         guard let request = request.take(), case .decided(let value?) = outcome,
             let standing = PoolRecord(encoded: value)
         else { return .nothing }
