@@ -250,6 +250,7 @@ struct HostClusters: Sendable {
         (claim.load, claim.avoided) = (load, restarts.avoided(at: now) + failing)
         claim.laterRoom = max(share.capacityMax - running - finished.count - room, 0) + ending.count
         claim.wantsTrial = needsTrial && processes.isEmpty && proof.wantsTrial(at: now)
+        claim.hasFailedTrial = needsTrial && proof.hasFailed
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],

@@ -20,6 +20,8 @@ package struct ClusterClaim: Hashable, Sendable {
     package var abilities: BotAbilities = []
     /// Whether it wants a standby that never takes over, if it gets nothing else (docs/containers.md, Rollouts).
     package var wantsTrial = false
+    /// Whether its program has failed in a trial, and has not worked since. Such a host is no spare, and goes last.
+    package var hasFailedTrial = false
 
     private static let runMask: UInt64 = 0xF_FFFF
 
@@ -66,13 +68,14 @@ package struct ClusterGrant: Hashable, Sendable {
 }
 
 /// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | trial 1`
+/// The trial's flags are 1 wanted and 2 failed.
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
         writer.word64(host)
         for number in [size, room, load, min(laterRoom, PoolSize.shardsMax)] { writer.varint(UInt64(number)) }
         writer.byte(abilities.rawValue)
         writer.shards(Array(avoided.prefix(Self.avoidedMax)))
-        writer.byte(wantsTrial ? 1 : 0)
+        writer.byte((wantsTrial ? 1 : 0) | (hasFailedTrial ? 2 : 0))
     }
 
     init?(from reader: inout PayloadReader) {
@@ -84,7 +87,8 @@ extension ClusterClaim {
             let avoided = reader.shards(max: Self.avoidedMax)
         else { return nil }
         self.init(host: host, size: Int(size), room: Int(room))
-        (laterRoom, wantsTrial) = (Int(later), reader.flag() == true)
+        let trial = reader.byte() ?? 0
+        (laterRoom, wantsTrial, hasFailedTrial) = (Int(later), trial & 1 != 0, trial & 2 != 0)
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }
 }

@@ -103,6 +103,7 @@ extension PoolCoordinator {
     private mutating func offerStandbys(
         to request: SessionID, _ claim: ClusterClaim, _ connect: Connect, at now: Instant
     ) -> CoordinatorAnswer? {
+        guard !claim.hasFailedTrial else { return nil }
         var shards: [Int] = []
         if resize.isLive, resize.joint == nil, now >= standbys.opensAt {
             let choice = ClusterChoice(claim: claim, leases: leases, resize: resize, now: now)

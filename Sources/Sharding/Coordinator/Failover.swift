@@ -116,7 +116,7 @@ struct Failover: Sendable {
 
     mutating func onSpare(_ bot: Spare, at now: Instant) {
         if bot.claim != nil, spares[bot] == nil { forget(bot) }
-        if spares.count < PoolSize.shardsMax { spares[bot] = now }
+        if spares.count < PoolSize.shardsMax, bot.claim?.hasFailedTrial != true { spares[bot] = now }
     }
 
     /// A host has got a cluster, and is about to ask for the next one.
@@ -194,7 +194,8 @@ struct Failover: Sendable {
     /// Lower is better. Only the bot's own word tells unnamed bots at one node apart, and outlives a coordinator.
     private func record(of bot: Spare) -> (admitted: Int, own: Instant, atNode: Instant) {
         (
-            (bot.abilities.contains(.lastResort) ? 1 : 0) + (bans[bot.place.node] == nil ? 0 : 2),
+            (bot.abilities.contains(.lastResort) ? 1 : 0) + (bans[bot.place.node] == nil ? 0 : 2)
+                + (bot.claim?.hasFailedTrial == true ? 4 : 0),
             bot.place.instance == 0 ? .zero : failures[bot.place] ?? .zero,
             failures.lazy.filter { $0.key.node == bot.place.node }.map(\.value).max() ?? .zero
         )

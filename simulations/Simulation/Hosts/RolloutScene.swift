@@ -49,7 +49,25 @@ enum RolloutScene: CaseIterable {
         if dark > 0, scene != .failover, scene != .newCoordinator {
             world.checker.fail("INV-19: a guild was dark for \(dark) s", world.now)
         }
+        if scene.isBroken, let fault = stopBesideBrokenHost(&world) {
+            world.checker.fail("INV-16: \(fault)", world.now)
+        }
         return world.outcome(seed: seed)
+    }
+
+    /// Host 0 has failed its trial, and runs the fewest shards. The clusters of a host that stops must still go to the third.
+    private static func stopBesideBrokenHost(_ world: inout ProductWorld) -> String? {
+        guard let host = world.hosted.programs.first(where: { !$1.isStandby })?.at.host else {
+            return "nothing runs"
+        }
+        world.hand(.end, to: host)
+        func isAtBrokenHost(_ world: ProductWorld) -> Bool {
+            world.hosted.programs.contains { $0.host == 0 && !$1.isStandby }
+        }
+        world.run(seconds: 60, until: isAtBrokenHost)
+        if isAtBrokenHost(world) { return "a host that has failed its trial has got a cluster" }
+        let served = world.hosted.programs.reduce(0) { $0 + $1.program.served.count }
+        return served == world.shards ? nil : "\(served) shards run after a host has stopped"
     }
 
     private func rollOut(_ world: inout ProductWorld) -> String? {
