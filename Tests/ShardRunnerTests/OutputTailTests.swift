@@ -19,6 +19,12 @@ struct OutputTailTests {
             text([String(repeating: "-", count: 397) + "abcdef"], masking: ["abcdef"]).hasSuffix("-***..."))
     }
 
+    @Test("Colours are removed before secrets are masked, and other escapes stay")
+    func colours() {
+        #expect(text(["\u{1B}[31;1mERROR\u{1B}[0m abc\u{1B}[mdef"], masking: ["abcdef"]) == "ERROR ***")
+        #expect(text(["\u{1B}[2J \u{1B}[31"]) == "\u{1B}[2J \u{1B}[31")
+    }
+
     @Test("The newest ones are kept, within the bounds", arguments: [1, 100_000])
     func bounds(length: Int) {
         let kept = text(Array(repeating: String(repeating: "é", count: length), count: 100) + ["last"])

@@ -27,11 +27,22 @@ final class OutputTail: Sendable {
         let parts = secrets.flatMap { $0.split(whereSeparator: \.isNewline) }.map {
             Array($0.utf8.prefix(Self.keptBytesMax / 2))
         }
-        var lines = state.withLock { $0.lines }.map { Self.shown($0, without: parts) }
+        var lines = state.withLock { $0.lines }.map { Self.shown(Self.withoutColours($0), without: parts) }
         while lines.reduce(0, { $0 + $1.utf8.count + 1 }) > ProgramFailure.outputBytesMax {
             lines.removeFirst()
         }
         return lines.joined(separator: "\n")
+    }
+
+    /// Libraries such as discord.py colour their logs in containers, even without a terminal.
+    private static func withoutColours(_ line: [UInt8]) -> [UInt8] {
+        var (plain, rest) = ([UInt8](), line[...])
+        while let byte = rest.popFirst() {
+            let isEscape = byte == 0x1B && rest.first == UInt8(ascii: "[")
+            let end = isEscape ? rest.dropFirst().drop { "0123456789;:".utf8.contains($0) } : []
+            if end.first == UInt8(ascii: "m") { rest = end.dropFirst() } else { plain.append(byte) }
+        }
+        return plain
     }
 
     private static func shown(_ line: [UInt8], without secrets: [[UInt8]]) -> String {
