@@ -33,7 +33,15 @@ struct ShardsScreenTests {
     func stale() throws {
         let document = Self.troubled.replacing(#""source""#, with: #""is_stale": true, "source""#)
         #expect(
-            try lines(document) == ["Not known: this node does not hear which shards run. Ask another one."])
+            try lines(document) == [
+                "Not known: this node does not hear which shards run. Try again, or ask another node."
+            ])
+    }
+
+    @Test("A budget that Discord has not told is marked")
+    func assumed() throws {
+        let document = Self.troubled.replacing(#""left""#, with: #""assumed": true, "left""#)
+        #expect(try lines(document)[1] == "812 of 1000 identifies left (assumed), reset in 5 h 12 min.")
     }
 
     @Test("A summary of the pool comes first, then a row for each shard that is not free")

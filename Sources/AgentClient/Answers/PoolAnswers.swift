@@ -97,6 +97,8 @@ package struct IdentifyAnswer: Decodable {
     package var total: Int
     package var left: Int
     package var resetAt: String
+    /// True if Discord has not told the limit.
+    package var assumed: Bool?
 }
 
 package struct ShardStateAnswer: Decodable, Equatable {

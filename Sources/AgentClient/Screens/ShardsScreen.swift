@@ -69,7 +69,8 @@ package struct ShardsScreen {
             if pool.isStale == true, pool.hasMajority == true {
                 lines.append(
                     TerminalText(
-                        "Not known: this node does not hear which shards run. Ask another one.", .warning))
+                        "Not known: this node does not hear which shards run. Try again, or ask another node.",
+                        .warning))
                 continue
             }
             lines += Self.head(pool, moment, namesFree: selection.states == nil)
@@ -106,6 +107,7 @@ package struct ShardsScreen {
                 identify.left == 0 ? .bad : identify.left < identify.total / 10 ? .warning : .plain
             lines.append(
                 TerminalText("\(identify.left) of \(identify.total) identifies left", tone)
+                    + TerminalText(identify.assumed == true ? " (assumed)" : "")
                     + TerminalText(", reset in \(moment.time(until: identify.resetAt))."))
         }
         if let resize = pool.resize, let total = pool.totalShards {

@@ -35,6 +35,15 @@ extension Rollout {
             }
         }
 
+        /// For the log, such as `restart of shard 3 of default`.
+        package var words: String {
+            switch self {
+            case .restart(let name, let shard?): "restart of shard \(shard) of \(name)"
+            case .resize(let name, let shards, _): "resize of \(name) to \(shards) shards"
+            default: "\(kind)" + (application.map { " of \($0)" } ?? "")
+            }
+        }
+
         /// Whether it takes shards from their bots.
         package var movesShards: Bool { kind == .restart || kind == .evacuation || kind == .rebalance }
     }

@@ -29,7 +29,7 @@ actor AgentOperations: OperationsService {
         guard let checkpoint = file.checkpoint,
             let rollout = Rollout(resuming: checkpoint, wall: Clocks.wall(), at: Clocks.monotonic())
         else { return file.keep(nil) }
-        log.notice("an action was interrupted", metadata: ["goal": "\(rollout.goal)"])
+        log.notice("an action was interrupted", metadata: ["goal": "\(rollout.goal.words)"])
         publish(Action(rollout, startedAt: checkpoint.startedAt))
         Task { [serial] in await drive(serial) }
     }
@@ -61,7 +61,7 @@ actor AgentOperations: OperationsService {
         let started = Action(
             try Rollout(goal, options, node.assessment, at: Clocks.monotonic()), startedAt: Clocks.wall())
         (action, serial) = (started, serial + 1)
-        log.notice("an action began", metadata: ["goal": "\(goal)", "forced": "\(options.isForced)"])
+        log.notice("an action began", metadata: ["goal": "\(goal.words)", "forced": "\(options.isForced)"])
         Task { [serial] in await drive(serial) }
         return started
     }
