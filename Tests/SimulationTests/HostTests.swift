@@ -295,6 +295,9 @@ struct HostTests {
     @Test("A large bot starts near Discord's limit, and its traffic stays small")
     func large() { #expect(ProductStory.large.perform(seed: 3).violation == nil) }
 
+    @Test("A short cut causes no storm of datagrams, and leaves the coordinator in place")
+    func cuts() { #expect(ProductStory.cuts.perform(seed: 2).violation == nil) }
+
     @Test("A large bot with long leases starts near Discord's limit, and its traffic stays small")
     func largeWithLongLeases() { #expect(ProductStory.large.perform(seed: 2).violation == nil) }
 

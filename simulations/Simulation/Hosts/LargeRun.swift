@@ -49,7 +49,7 @@ struct LargeRun {
         world.facts.count("start, per cent of the limit", Int(seconds / limit(world.shards) * 100))
         expectStarts(of: world.shards)
         world.run(seconds: 10)
-        let calm = traffic(seconds: 10)
+        let calm = world.traffic(seconds: 10)
         world.facts.count("datagrams a second, calm", calm)
         expect(
             calm <= Self.trafficMax / 3 * world.hosts.count, "a calm bot causes \(calm) datagrams a second")
@@ -158,17 +158,7 @@ struct LargeRun {
     }
 
     private mutating func watch(seconds: Int) {
-        for _ in 0..<seconds / 10 { peak = max(peak, traffic(seconds: 10)) }
-    }
-
-    private mutating func traffic(seconds: Int) -> Int {
-        let before = sent
-        world.run(seconds: Double(seconds))
-        return (sent - before) / seconds
-    }
-
-    private var sent: Int {
-        world.mesh.hosts.reduce(0) { $0 + Int($1.process?.roster.node.traffic.sentDatagrams ?? 0) }
+        for _ in 0..<seconds / 10 { peak = max(peak, world.traffic(seconds: 10)) }
     }
 
     private mutating func expect(_ holds: Bool, _ fault: String) {

@@ -35,6 +35,8 @@ enum ProductStory: String, CaseIterable {
     case rollouts
     /// Bots with up to 4,096 shards: their start, their traffic, and a coordinator that is short of time.
     case large
+    /// The traffic after all hosts were cut off from each other.
+    case cuts
     /// Rare moments of a live resize under `exec`.
     case growth
     /// Standbys that hang in a switch, or are only busy.
@@ -67,6 +69,7 @@ enum ProductStory: String, CaseIterable {
             case .care: CareScene.run(seed: seed, sink: sink)
             case .rollouts: RolloutScene.run(seed: seed, sink: sink)
             case .large: LargeRun.run(seed: seed, sink: sink)
+            case .cuts: CutRun.run(seed: seed, sink: sink)
             case .growth: GrowthScene.run(seed: seed, sink: sink)
             case .hangs: HangScene.run(seed: seed, sink: sink)
             case .gates: GatesRun.run(seed: seed, sink: sink)
