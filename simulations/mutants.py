@@ -1219,6 +1219,14 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-16",
     ),
     Mutant(
+        "checksOneWayAtATime",
+        SHARDS + "Requests/BotRequests.swift",
+        "if requests[key]?.isHeldBack == true,",
+        "if requests[key]?.isHeldBack == nil,",
+        "--shards --story failover --seed 8",
+        "INV-16",
+    ),
+    Mutant(
         "accusesALaterIncarnation",
         NODE + "Node+Probing.swift",
         "?.record.incarnation != former {",

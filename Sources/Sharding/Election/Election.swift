@@ -220,6 +220,7 @@ struct Election: Sendable {
             (isAbandoned ? Self.rankPauseAfterResignation : Self.rankPause) + .seconds(Int(neededSeconds)) / 3
         let pause = (isAbandoned ? .zero : watch(of: seen.record)) + stagger * rank
         guard now >= (abandonedAt ?? seen.since) + pause else { return nil }
+        var predecessors = predecessors(seen.record, since: seen.since, at: now)
         switch isAbandoned || seen.record.coordinator == own ? .whole : contact {
         case .none, .whole: break
         case .lost:
@@ -227,7 +228,6 @@ struct Election: Sendable {
             return .read
         case .back(let since): guard now >= since + Self.renewalPeriod + stagger * rank else { return nil }
         }
-        var predecessors = predecessors(seen.record, since: seen.since, at: now)
         predecessors.deadlines = farewell?.deadlines ?? [:]
         var next = seen.record
         (next.coordinator, next.boot, next.state) = (own, boot, .serving)

@@ -298,6 +298,12 @@ struct BotRequests: Sendable {
             } else if now - askedAt >= period(of: request) {
                 requests[key]?.repeats(at: now)
                 if let message = message(key, at: now) { messages.append(message) }
+                // Under loss the direct way fails half as often, and a short lease leaves few tries. `takeCheck` bounds these.
+                if requests[key]?.isHeldBack == true, let node = routes[request.application]?.coordinator,
+                    let check = message(key, to: node, at: now)
+                {
+                    messages.append(check)
+                }
             }
         }
         for application in routes.keys where !messages.isEmpty { routes[application]?.onRepetitions() }
