@@ -1211,14 +1211,6 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-16",
     ),
     Mutant(
-        "takesADetourAfterACut",
-        SHARDS + "Requests/BotRequests.swift",
-        "if !isHeldBack, target == route.coordinator {",
-        "if target == route.coordinator {",
-        "--shards --story cuts --seed 2",
-        "INV-16",
-    ),
-    Mutant(
         "checksOneWayAtATime",
         SHARDS + "Requests/BotRequests.swift",
         "if requests[key]?.isHeldBack == true,",

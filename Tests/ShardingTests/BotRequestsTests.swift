@@ -28,4 +28,29 @@ struct BotRequestsTests {
         #expect(sent == [SessionID(high: 1, low: 0)])
         #expect(givenBack == sent)
     }
+
+    @Test("A relayed answer begins a detour, unless it is the first after a cut", arguments: [false, true])
+    func detour(isAfterCut: Bool) throws {
+        let (coordinator, relay) = (NodeID(high: 0, low: 2), NodeID(high: 0, low: 3))
+        let application = ApplicationID(name: "bot")
+        let beat = ShardQuestion.beat(SessionID(high: 1, low: 1), SessionReport())
+        var requests = BotRequests(own: NodeID(high: 0, low: 1), boot: 1, terms: ShardTerms())
+        requests.know(voters: [coordinator, relay])
+        requests.know(coordinator, of: application)
+        var now = Instant.zero
+        if isAfterCut {
+            _ = requests.ask(nil, application, beat, at: now)
+            now = now + .seconds(20)
+            _ = requests.wake(at: now)
+        }
+        _ = requests.ask(nil, application, beat, at: now)
+        now = now + .seconds(1)
+        let repeated = requests.wake(at: now).messages
+        guard case .question(let number, _, _)? = repeated.first(where: { $0.to == relay })?.message else {
+            Issue.record("the relay is not asked")
+            return
+        }
+        _ = requests.answered(number, .notFound, by: relay, at: now)
+        #expect(requests.ask(nil, application, beat, at: now)?.to == (isAfterCut ? coordinator : relay))
+    }
 }
