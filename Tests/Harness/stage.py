@@ -45,7 +45,7 @@ class Stage:
             self.mesh = self.own(mesh(directory / "fleet", defaults | settings))
             if nodes:
                 self.mesh.settings.setdefault("bootstrap_expect", nodes)
-                self.mesh.grow(nodes).wait_voters(nodes)
+                self.mesh.grow(nodes).wait_voters(1 if nodes == 2 else nodes)
         except BaseException:
             self.close()
             raise
