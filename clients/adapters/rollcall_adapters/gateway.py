@@ -75,13 +75,18 @@ class Shard:
         else:
             self._program.delivery.receive(self._id, name, data, deliver)
 
-    async def catch_up(self) -> None:
-        """Returns when the library has read all that Discord has sent so far. The caller sets a deadline."""
+    async def catch_up(self) -> bool:
+        """Waits until the library has read all that Discord has sent so far. The caller sets a deadline.
+
+        Returns False if the shard has no connection on which to find out.
+        """
         if self._has_session and self.send_heartbeat is not None:
             _awaited_ack.set(ack := asyncio.Event())
             with contextlib.suppress(Exception):  # Each library has its own error for a closed connection.
                 await self.send_heartbeat()
                 await ack.wait()
+                return True
+        return False
 
     async def send_held_voice(self) -> None:
         with contextlib.suppress(OSError):
