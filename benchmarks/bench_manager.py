@@ -31,7 +31,7 @@ BOT = """
 const { Client } = require("discord.js");
 const client = new Client({ intents: 513 });
 if (process.env.ROLLCALL_EXEC) require("%s").attach(client);
-client.on("messageCreate", (message) => message.channel.send(message.content).catch(() => {}));
+client.on("messageCreate", (message) => message.author.bot || message.channel.send(message.content).catch(() => {}));
 client.login();
 """
 MANAGER = """

@@ -42,6 +42,8 @@ def fork_worker() -> None:
 
 class Answering:
     async def on_message(self, message: discord.Message) -> None:
+        if message.author.bot:
+            return
         while has_fault("hang"):
             time.sleep(0.2)
         if IS_BROKEN or has_fault("crash") or message.guild and has_fault(f"crash {message.guild.shard_id}"):

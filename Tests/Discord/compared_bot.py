@@ -17,7 +17,8 @@ if "ROLLCALL_EXEC" in os.environ:
 
 @bot.event
 async def on_message(message):
-    await message.channel.send(message.content)
+    if not message.author.bot:
+        await message.channel.send(message.content)
 
 
 print(f"Process {os.getpid()} has started")

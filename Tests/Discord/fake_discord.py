@@ -42,6 +42,8 @@ class FakeDiscord:
         if act == "set":
             for key, value in (await request.json()).items():
                 setattr(self.settings, key, type(getattr(self.settings, key))(value))
+                if key == "remaining":
+                    self.state.unreported.clear()
             return answer(vars(self.settings))
         if act == "forget":
             self.state.sessions = {id: session for id, session in self.state.sessions.items() if session.connection is not None}

@@ -17,7 +17,8 @@ async def on_ready():
 
 @bot.event
 async def on_message(message):
-    await message.channel.send(message.content)
+    if not message.author.bot:
+        await message.channel.send(message.content)
 
 
 rollcall_discord.run(bot)

@@ -14,10 +14,9 @@ from aiohttp import web
 
 import fake_discord as base
 from discord_api import objects, rest, state, traffic
+from discord_api.objects import ID_OFFSET
 from fake_voice import Voice
 
-ID_OFFSET = 720_720_000 << 22
-"""interactions.py refuses short ids. With this offset, a guild keeps its shard in pools of up to 16."""
 GUILD = (
     dict.fromkeys(["afk_channel_id", "application_id", "banner", "description", "public_updates_channel_id",
                    "rules_channel_id", "splash", "system_channel_id", "vanity_url_code"])
@@ -36,7 +35,7 @@ def completed(value: Any, key: str = "") -> Any:
         elif "author" in value:
             value = {"flags": 0, "member": objects.member_object(1) | {"user": value["author"]}} | value
         return {name: completed(each, name) for name, each in value.items()}
-    if key in ("id", "guild_id", "channel_id") and value and int(value) < ID_OFFSET:
+    if key in ("id", "guild_id", "channel_id", "user_id") and value and int(value) < ID_OFFSET:
         return str(int(value) + ID_OFFSET)
     return value
 

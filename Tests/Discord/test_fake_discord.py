@@ -70,7 +70,7 @@ def test_a_second_identify_of_a_bucket_within_five_seconds_gets_op_9(new_fake):
 
 
 def test_a_new_day_has_all_identifies_again(new_fake):
-    fake = new_fake(remaining=0, reset_after_ms=200)
+    fake = new_fake(remaining=0, reset_after_ms=200, gateway_bot_window_ms=0)
     headers = {"Authorization": f"Bot {TOKEN}"}
 
     def left() -> int:

@@ -22,8 +22,8 @@ async def stays_pending(work):
     return task
 
 
-def test_the_heartbeat_is_slow_and_pings_are_no_payloads(new_fake):
-    fake = new_fake()
+def test_the_heartbeat_is_slow_and_pings_can_be_free(new_fake):
+    fake = new_fake(pings_count=0)
 
     async def story():
         async with aiohttp.ClientSession() as http, http.ws_connect(f"{fake.url}/gateway-socket", autoping=False) as socket:

@@ -107,7 +107,7 @@ def test_members_come_in_chunks_and_the_whole_list_is_rate_limited(new_fake: New
 
 
 def test_an_interaction_is_acknowledged_once_and_within_three_seconds(new_fake: NewFake) -> None:
-    fake = new_fake(global_limit=0)
+    fake = new_fake(global_limit=0, second_answer_code=40060)
 
     def post(path: str) -> int:
         answer = requests.post(fake.url + path, json={"type": 5}, timeout=10)

@@ -92,6 +92,8 @@ async def test_a_waiting_handler_does_not_hold_up_an_interaction_and_still_answe
 
     class Waiting(MusicBot):
         async def on_message(self, message) -> None:
+            if message.author.bot:
+                return
             await super().on_message(message)
             await may_answer.wait()
             await message.channel.send(message.content)

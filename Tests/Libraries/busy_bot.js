@@ -31,6 +31,7 @@ client.once(Events.ClientReady, async () => {
 });
 
 client.on("messageCreate", async (message) => {
+  if (message.author.bot) return;
   count();
   await message.channel.send(await others.call("echo", message.content, { shard: 0 }));
 });

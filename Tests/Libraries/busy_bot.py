@@ -64,7 +64,8 @@ if library == "hikari":
 
     @bot.listen()
     async def on_message(event: hikari.GuildMessageCreateEvent):
-        await message(event.content, event.message.respond)
+        if not event.is_bot:
+            await message(event.content, event.message.respond)
 
     @bot.listen()
     async def on_interaction(event: hikari.InteractionCreateEvent):
@@ -90,7 +91,8 @@ elif library == "interactions.py":
 
     @interactions.listen()
     async def on_message_create(event):
-        await message(event.message.content, event.message.channel.send)
+        if not event.message.author.bot:
+            await message(event.message.content, event.message.channel.send)
 
     @interactions.listen()
     async def on_raw_interaction_create(event):
@@ -110,7 +112,8 @@ else:
 
     @bot.event
     async def on_message(received):
-        await message(received.content, received.channel.send)
+        if not received.author.bot:
+            await message(received.content, received.channel.send)
 
     @bot.event
     async def on_raw_reaction_add(event):

@@ -14,11 +14,12 @@ const others = peers(client);
 const wasStandby = others.isStandby;
 const note = (text) => appendFileSync(MOVING, `${process.pid} ${text}\n`);
 const onReady = (handler) => client.once(Events.ClientReady, handler);
+const onMessage = (handler) => client.on(Events.MessageCreate, (message) => message.author.bot || handler(message));
 
 /** @returns {() => Promise<void>} restores the count */
 function countMessages() {
   let count = 0;
-  client.on("messageCreate", async () => {
+  onMessage(async () => {
     await sleep(20);
     note(`count ${++count}`);
   });
@@ -37,12 +38,12 @@ const habits = {
     };
     client.on("interactionCreate", (interaction) => void command(interaction));
   },
-  thinks: () => client.on("messageCreate", async ({ content }) => note(`thought ${await sleep(12_000, content)}`)),
+  thinks: () => onMessage(async ({ content }) => note(`thought ${await sleep(12_000, content)}`)),
   loadsSettings() {
     let isLoaded = !wasStandby;
     onReady(async () => (isLoaded = await sleep(12_000, true)));
     onReady(() => others.waitUntilActive());
-    client.on("messageCreate", () => isLoaded || note("early"));
+    onMessage(() => isLoaded || note("early"));
   },
   loops() {
     onReady(() => new Promise(() => {}));
@@ -75,7 +76,7 @@ const habits = {
 
 for (const name of HABITS.split(",").filter(Boolean)) habits[name]();
 // A loop that runs for 50 ms in 6 s could not send that many requests.
-client.on("messageCreate", ({ channel, content }) => (HABITS === "lags" ? note(`message ${content}`) : channel.send(content)));
+onMessage(({ channel, content }) => (HABITS === "lags" ? note(`message ${content}`) : channel.send(content)));
 client.ws.on("MESSAGE_REACTION_ADD", (data) => note(`reaction ${data.message_id}`));
 note(`started ${process.pid}`);
 sleep(SET_UP_SECONDS * 1000).then(() => client.login());

@@ -55,7 +55,7 @@ if (process.env.TOGETHER) {
 }
 
 client.once(Events.ClientReady, () => console.log(`Process ${process.pid} is ready, with ${client.guilds.cache.size} guilds`));
-client.on("messageCreate", (message) => message.channel.send(message.content).catch(console.error));
+client.on("messageCreate", (message) => message.author.bot || message.channel.send(message.content).catch(console.error));
 
 if (process.env.STAY) setInterval(() => {}, 1000); // As the web server of a bot would.
 process.on("SIGHUP", () => client.destroy());

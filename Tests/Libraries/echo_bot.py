@@ -83,7 +83,8 @@ if library == "hikari":
 
     @bot.listen()
     async def on_message(event: hikari.GuildMessageCreateEvent):
-        await event.message.respond(event.content)
+        if not event.is_bot:
+            await event.message.respond(event.content)
 
     if "ANSWER_TWICE" in os.environ:
         @bot.listen()
@@ -107,7 +108,8 @@ elif library == "interactions.py":
 
     @interactions.listen()
     async def on_message_create(event):
-        await event.message.channel.send(event.message.content)
+        if not event.message.author.bot:
+            await event.message.channel.send(event.message.content)
 
     if "ANSWER_TWICE" in os.environ:
         @interactions.listen()
@@ -135,7 +137,8 @@ else:
 
     @bot.event
     async def on_message(message):
-        await message.channel.send(message.content)
+        if not message.author.bot:
+            await message.channel.send(message.content)
 
     if "ANSWER_TWICE" in os.environ:
         @bot.event

@@ -54,6 +54,7 @@ if __name__ == "__main__":
 
     @bot.event
     async def on_message(message):
-        await message.channel.send(message.content)
+        if not message.author.bot:
+            await message.channel.send(message.content)
 
     rollcall_discord.run(bot)

@@ -7,15 +7,15 @@ import contextlib
 import json
 import random
 import time
-import zlib
 from itertools import count
 from typing import Any
 
 from aiohttp import WSCloseCode, WSMsgType, web
 
 from . import protocol
+from .compression import compressor
 from .members import send_members
-from .objects import APPLICATION, USER, guild_create_object
+from .objects import APPLICATION, USER, channel_object, guild_create_object, guild_of
 from .state import Connection, Session, State
 
 
@@ -60,9 +60,8 @@ class Gateway:
         # Assumed: no permessage-deflate. With it, Node.js needs several turns of its event loop for each event.
         socket = web.WebSocketResponse(max_msg_size=1 << 20, autoping=False, compress=False)
         await socket.prepare(request)
-        is_packed = request.query.get("compress") == "zlib-stream"
         connection = Connection(next(self.numbers), socket, request.remote or "", via,
-                                zlib.compressobj() if is_packed else None,
+                                compressor(request.query.get("compress")),
                                 transport=request.transport, on_silent_close=self.left)
         self.state.connections.add(connection)
         watch = asyncio.create_task(self.watch(connection))
@@ -71,9 +70,8 @@ class Gateway:
                 await connection.close(protocol.BAD_VERSION)
             await connection.send(protocol.HELLO, {"heartbeat_interval": self.settings.heartbeat_ms})
             async for message in socket:
-                if message.type is WSMsgType.PING and self.settings.answers_pings:
-                    with contextlib.suppress(ConnectionError):
-                        await socket.pong(message.data)
+                if message.type is WSMsgType.PING:
+                    await self.ping(connection, message.data)
                 if message.type not in (WSMsgType.TEXT, WSMsgType.BINARY):
                     continue
                 size = len(message.data.encode() if message.type is WSMsgType.TEXT else message.data)
@@ -90,8 +88,19 @@ class Gateway:
             self.left(connection)
         return socket
 
+    async def ping(self, connection: Connection, data: bytes) -> None:
+        if self.settings.logs_pings:
+            self.state.log("ping", connection)
+        if self.settings.closes_on_ping:
+            await connection.close(self.settings.closes_on_ping)
+        elif self.settings.pings_count and connection.payloads.use() > protocol.PAYLOADS_A_MINUTE:
+            await connection.close(protocol.RATE_LIMITED)
+        elif self.settings.answers_pings:
+            with contextlib.suppress(ConnectionError):
+                await connection.socket.pong(data)
+
     def left(self, connection: Connection) -> None:
-        """Handles a closed connection. Codes 1000 and 1001 end the session. After others the bot may resume it."""
+        """Handles a closed connection. Codes 1000, 1001 and 4009 end the session. After others the bot may resume it."""
         if connection not in self.state.connections:
             return
         self.state.connections.remove(connection)
@@ -100,11 +109,12 @@ class Gateway:
         session = connection.session
         if session is not None and session.connection is connection:
             session.connection, session.left_at = None, time.monotonic()
-            if code in (WSCloseCode.OK, WSCloseCode.GOING_AWAY):
+            has_timed_out = connection.closed_by_us == protocol.SESSION_TIMED_OUT and not self.settings.resumes_after_timeout
+            if has_timed_out or code in (WSCloseCode.OK, WSCloseCode.GOING_AWAY):
                 self.state.sessions.pop(session.id, None)
 
     async def watch(self, connection: Connection) -> None:
-        """Closes a connection without heartbeats. Assumed: after two intervals, with 4009, and it can be resumed."""
+        """Closes a connection without heartbeats. Assumed: after two intervals, with 4009."""
         span = self.settings.heartbeat_ms / 1000
         while time.monotonic() - connection.beat_at < 2 * span:
             await asyncio.sleep(span / 4)
@@ -130,6 +140,17 @@ class Gateway:
             await connection.close(protocol.NOT_AUTHENTICATED)
         elif op == protocol.REQUEST_MEMBERS:
             await self.request_members(connection, connection.session, data)
+        elif op == protocol.REQUEST_SOUNDS:
+            for id in data["guild_ids"]:
+                await self.reply(connection.session, guild_of(id), "SOUNDBOARD_SOUNDS", soundboard_sounds=[])
+        elif op == protocol.REQUEST_CHANNEL_INFO:
+            guild = guild_of(data["guild_id"])
+            channel = dict.fromkeys(data["fields"]) | {"id": channel_object(guild)["id"]}
+            await self.reply(connection.session, guild, "CHANNEL_INFO", channels=[channel])
+
+    async def reply(self, session: Session, guild: int, event: str, **data: Any) -> None:
+        if session.has(guild) and guild not in self.state.left_guilds:
+            await session.emit(event, {"guild_id": str(guild << 22)} | data)
 
     async def request_members(self, connection: Connection, session: Session, request: dict[str, Any]) -> None:
         left = self.settings.drop_at_request
@@ -167,8 +188,7 @@ class Gateway:
         window = self.settings.identify_window_ms / 1000
         is_early = now - self.identified_at.get(bucket, -window) < window
         self.identified_at[bucket] = now
-        self.state.day_left()
-        self.settings.remaining -= 1  # Assumed: also for one that comes too early.
+        self.state.count_identify()  # Assumed: also for one that comes too early.
         if self.settings.remaining < 0:
             return await self.reset_token(connection, **fields)
         if is_early:
@@ -184,8 +204,9 @@ class Gateway:
             "session_id": session.id, "shard": [shard, shards],
             "resume_gateway_url": f"ws://{request.host}/gateway-socket/{self.resume_address}",
             "application": {"id": APPLICATION["id"], "flags": 0}}, "READY")
-        for guild in guilds if session.intents & protocol.GUILDS else ():
-            await session.emit("GUILD_CREATE", guild_create_object(guild, self.settings.members) | {"unavailable": False})
+        session.delivery.send_guilds(
+            guilds if session.intents & protocol.GUILDS else [], self.settings.guild_interval_ms / 1000,
+            lambda guild: guild_create_object(guild, self.settings.members) | {"unavailable": False})
 
     async def refuse(self, connection: Connection, why: str, code: int | None, **fields: Any) -> None:
         """Refuses an identify with a close code, or with op 9 if it came too early, as Discord does."""

@@ -10,11 +10,19 @@ USER = {"id": "100000000000000001", "username": "fake", "discriminator": "0", "a
 APPLICATION = {"id": USER["id"], "name": "fake", "icon": None, "description": "", "bot_public": True,
                "bot_require_code_grant": False, "verify_key": "0" * 64, "flags": 0, "summary": "", "team": None,
                "owner": USER}
+DIRECT_CHANNEL = 9
+ID_OFFSET = 720_720_000 << 22
+"""The strict fake adds this to short ids, which interactions.py refuses. A guild keeps its shard in pools of up to 16."""
+
+
+def guild_of(id: str | int) -> int:
+    """The number of a guild, from its id or that of one of its channels."""
+    return int(id) % ID_OFFSET >> 22
 
 
 def guild_object(guild: int) -> dict[str, Any]:
-    return {"id": str(guild << 22), "name": f"guild {guild}", "icon": None, "owner_id": USER["id"], "roles": [],
-            "emojis": [], "features": [], "member_count": 1, "permissions": "0"}
+    return {"id": str(guild << 22), "name": f"guild {guild}", "icon": None, "owner_id": USER["id"],
+            "roles": [role_object(guild)], "emojis": [], "features": [], "member_count": 1, "permissions": "0"}
 
 
 def guild_create_object(guild: int, members: int) -> dict[str, Any]:
@@ -25,6 +33,12 @@ def guild_create_object(guild: int, members: int) -> dict[str, Any]:
 def channel_object(guild: int) -> dict[str, Any]:
     return {"id": str((guild << 22) + 1), "type": 0, "guild_id": str(guild << 22), "name": "general", "position": 0,
             "permission_overwrites": [], "nsfw": False, "parent_id": None, "topic": None, "last_message_id": None}
+
+
+def role_object(guild: int) -> dict[str, Any]:
+    return {"id": str((guild << 22) + 4), "name": "role", "color": 0, "hoist": False, "position": 1, "permissions": "0",
+            "colors": {"primary_color": 0, "secondary_color": None, "tertiary_color": None},
+            "managed": False, "mentionable": False, "flags": 0}
 
 
 def thread_object(guild: int) -> dict[str, Any]:
@@ -47,7 +61,7 @@ def message_object(guild: int, number: int) -> dict[str, Any]:
 
 
 def direct_message_object(number: int) -> dict[str, Any]:
-    message = message_object(0, number) | {"channel_id": "2"}
+    message = message_object(0, number) | {"channel_id": str(DIRECT_CHANNEL)}
     del message["guild_id"]
     return message
 

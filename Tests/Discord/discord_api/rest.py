@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import random
 import time
 import zlib
 from collections import defaultdict
@@ -14,10 +15,12 @@ from aiohttp import web
 from aiohttp.typedefs import Handler
 
 from .limits import Window
+from .messages import Messages
 from .objects import APPLICATION, USER, channel_object, guild_object, member_object, message_object, thread_object
 from .state import State
 
 FOLLOW_UP_SECONDS = 15 * 60
+NONCE_LENGTH_MAX = 25
 
 
 def answer(body: Any, status: int = 200) -> web.Response:
@@ -39,6 +42,8 @@ class Rest:
     def __init__(self, state: State) -> None:
         self.state, self.settings = state, state.settings
         self.all_requests = Window(1)
+        self.gateway_bot_requests = Window(self.settings.gateway_bot_window_ms / 1000)
+        self.messages = Messages(state)
         self.buckets: dict[tuple[str, str], Window] = defaultdict(lambda: Window(self.settings.route_window_ms / 1000))
         self.invalid_requests: dict[str | None, Window] = defaultdict(lambda: Window(600))
 
@@ -55,6 +60,10 @@ class Rest:
              self.of_guild(lambda guild: {"threads": [thread_object(guild)], "members": []})),
             ("PUT", "/applications/{application}/commands", constant([])),
             ("GET", "/gateway/bot", self.gateway_bot),
+            ("GET", "/channels/{id}", self.of_guild(channel_object)),
+            ("GET", "/channels/{id}/messages", self.recent_messages),
+            ("PATCH", "/channels/{id}/messages/{message}", self.edit_message),
+            ("DELETE", "/channels/{id}/messages/{message}", self.delete_message),
             ("POST", "/channels/{id}/messages", self.create_message)]
         routes = [(method, path, self.limited(method + path, handler)) for method, path, handler in with_token] + [
             ("GET", "/gateway", self.gateway_url),
@@ -88,22 +97,25 @@ class Rest:
             if request.headers.get("Authorization") != f"Bot {self.settings.token}":
                 return error(401, 0, "401: Unauthorized")
             if self.all_requests.use() > self.settings.global_limit:
-                return self.too_many(self.all_requests, "global")
-            if "id" not in request.match_info:  # Assumed: only routes of a guild or a channel have their own limit.
+                return self.too_many(self.all_requests, "global", route)
+            if route == "GET/gateway/bot" and self.settings.gateway_bot_limit:
+                window, limit = self.gateway_bot_requests, self.settings.gateway_bot_limit
+            elif "id" in request.match_info:
+                window, limit = self.buckets[route, request.match_info["id"]], self.settings.route_limit
+            else:  # Assumed: the other routes have no limit of their own.
                 return await handler(request)
-            window = self.buckets[route, request.match_info["id"]]
-            left = self.settings.route_limit - window.use()
-            response = self.too_many(window, "user") if left < 0 else await handler(request)
+            left = limit - window.use()
+            response = self.too_many(window, "user", route) if left < 0 else await handler(request)
             response.headers.update({
-                "X-RateLimit-Limit": str(self.settings.route_limit), "X-RateLimit-Remaining": str(max(left, 0)),
+                "X-RateLimit-Limit": str(limit), "X-RateLimit-Remaining": str(max(left, 0)),
                 "X-RateLimit-Reset": f"{time.time() + window.seconds_left():.3f}",
                 "X-RateLimit-Reset-After": f"{window.seconds_left():.3f}",
                 "X-RateLimit-Bucket": f"{zlib.crc32(route.encode()):08x}"})
             return response
         return checked
 
-    def too_many(self, window: Window, scope: str) -> web.Response:
-        self.state.log("limited", scope=scope)
+    def too_many(self, window: Window, scope: str, route: str) -> web.Response:
+        self.state.log("limited", scope=scope, route=route)
         seconds = window.seconds_left()
         response = answer({"message": "Too many requests", "retry_after": seconds, "global": scope == "global"}, 429)
         # Assumed: Via. Without it, discord.py takes a 429 for a ban.
@@ -113,19 +125,29 @@ class Rest:
         return response
 
     async def create_message(self, request: web.Request) -> web.Response:
-        guild, content = int(request.match_info["id"]) >> 22, (await request.json()).get("content")
-        self.state.log("reply", guild=guild, content=content, remote=request.remote)
-        message = message_object(guild, 0) | {"author": USER, "content": content}
-        if components := (await request.json()).get("components"):
-            message = self.state.message_with_button = message | {"components": components}
-        return answer(message)
+        body = await request.json()
+        if len(str(body.get("nonce"))) > NONCE_LENGTH_MAX:
+            return error(400, 50035, "Invalid Form Body")
+        return answer(await self.messages.create(int(request.match_info["id"]), body, request.remote))
+
+    async def recent_messages(self, request: web.Request) -> web.Response:
+        return answer(self.messages.recent(request.match_info["id"]))
+
+    async def edit_message(self, request: web.Request) -> web.Response:
+        message = await self.messages.edit(request.match_info["message"], (await request.json()).get("content", ""))
+        return answer(message) if message else error(404, 10008, "Unknown message")
+
+    async def delete_message(self, request: web.Request) -> web.Response:
+        is_deleted = await self.messages.delete(request.match_info["message"])
+        return web.Response(status=204) if is_deleted else error(404, 10008, "Unknown message")
 
     async def acknowledge(self, request: web.Request) -> web.Response:
         """Assumed, here and in `follow_up`: which status and error code go with which mistake."""
         interaction = self.state.interactions.get(request.match_info["token"])
         if interaction is not None and interaction.is_acknowledged:
-            self.state.log("acknowledged_again", id=interaction.number)
-            return error(400, 40060, "Acknowledged before")
+            code = self.settings.second_answer_code or random.choice((40060, 10062))
+            self.state.log("acknowledged_again", id=interaction.number, code=code)
+            return error(400, code, "Acknowledged before") if code == 40060 else error(404, code, "Unknown interaction")
         if interaction is None or time.monotonic() - interaction.sent_at > self.settings.acknowledge_ms / 1000:
             return error(404, 10062, "Unknown interaction")
         interaction.is_acknowledged = True
@@ -170,6 +192,6 @@ class Rest:
         reset_after = round(self.state.day_left() * 1000)
         if self.settings.zero_reset_after:
             reset_after = 0
-        limit = {key: getattr(self.settings, key) for key in ("total", "remaining", "max_concurrency")}
+        limit = {key: getattr(self.settings, key) for key in ("total", "max_concurrency")}
         return answer({"url": f"ws://{request.host}/gateway-socket", "shards": self.settings.shards,
-                       "session_start_limit": limit | {"reset_after": reset_after}})
+                       "session_start_limit": limit | {"remaining": self.state.reported_remaining(), "reset_after": reset_after}})

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import time
-import zlib
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
@@ -13,6 +12,7 @@ from typing import Any
 
 from aiohttp import web
 
+from .delivery import Delivery
 from .limits import Window
 from .protocol import DISPATCH, PRIVILEGED_INTENTS, WINDOW_SECONDS
 
@@ -34,15 +34,37 @@ class Settings:
     """The identifies that are left today. The next day begins with `total`."""
     reset_after_ms: int = 86_400_000
     """The length of the first day. It begins with the first identify or request for it. Later days have 24 h."""
+    count_lag_ms: int = 10_000
+    """`GET /gateway/bot` shows an identify only after this time. The daily limit goes by the true count."""
+    gateway_bot_limit: int = 2
+    """Requests for `GET /gateway/bot` in each window, for the whole bot. With 0, there is no limit."""
+    gateway_bot_window_ms: int = 5000
     heartbeat_ms: int = 41_250
     answers_pings: int = 1
     """With 0, WebSocket pings get no pong. RFC 6455 requires one, but Discord's documentation does not mention them."""
+    pings_count: int = 1
+    """With 1, pings count toward the 120 payloads a minute."""
+    closes_on_ping: int = 0
+    """If set, a ping closes the connection with this code."""
+    logs_pings: int = 0
+    resumes_after_timeout: int = 0
+    """With 1, a session can be resumed after 4009."""
     latency_ms: int = 0
     """Until a heartbeat is acknowledged. discord.js measures in whole milliseconds, and so finds none on loopback."""
     guilds: int = 0
     """The bot has joined so many guilds. Their ids are multiples of 2^22, so that `id >> 22` counts them."""
     skew_ms: int = 0
     """Messages reach each session up to so much later than Discord sends them, always in order."""
+    disorder_ms: int = 2000
+    """In each session, each guild stalls now and then for up to this time. Interactions do not wait."""
+    guild_interval_ms: int = 25
+    """The time before each GUILD_CREATE after READY. Large shards get theirs faster, all within a second."""
+    echoes_messages: int = 1
+    """With 1, the bot's own messages come back as events."""
+    echoes_nonce: int = 1
+    enforces_nonce: int = 1
+    second_answer_code: int = 0
+    """The error for a second answer to an interaction: 40060 or 10062. With 0, it is either, at random."""
     members: int = 1
     """In each guild, including the bot."""
     members_window_ms: int = 30_000
@@ -64,13 +86,13 @@ class Settings:
     route_window_ms: int = 1000
     """Assumed, like `route_limit`: the limits of routes are not published."""
     invalid_limit: int = 10_000
+    """So many answers with 401, 403 or 429 in ten minutes ban an address."""
     json_ban_seconds: int = 0
     """If set, a ban is in JSON, with this `Retry-After`."""
     firewall_refusals: int = 0
     """So many of the next REST requests get a 403 in HTML."""
     dead_address_ms: int = 0
     """How long a dead resume address takes to refuse."""
-    """So many answers with 401, 403 or 429 in ten minutes ban an address."""
     zero_reset_after: int = 0
     """With 1, `GET /gateway/bot` says `reset_after: 0`. Assumed to be possible."""
     guild_status: int = 200
@@ -88,7 +110,7 @@ class Connection:
     remote: str
     via: str
     """The address of the fake that the bot used. It tells bots on one host apart."""
-    deflate: Any = None
+    compress: Callable[[bytes], bytes] | None = None
     session: Session | None = None
     beat_at: float = field(default_factory=time.monotonic)
     closed_by_us: int | None = None
@@ -129,11 +151,10 @@ class Connection:
 
     async def write(self, text: str) -> None:
         try:
-            if self.deflate is None:
+            if self.compress is None:
                 await self.socket.send_str(text)
             else:
-                packed = self.deflate.compress(text.encode()) + self.deflate.flush(zlib.Z_SYNC_FLUSH)
-                await self.socket.send_bytes(packed)
+                await self.socket.send_bytes(self.compress(text.encode()))
         except (ConnectionError, RuntimeError):
             pass  # The connection is closed, which the reader notices.
 
@@ -160,6 +181,9 @@ class Session:
     """The seconds that messages need to this session."""
     sent: deque[tuple[int, str]] = field(default_factory=lambda: deque(maxlen=20_000))
     """The last events, for a bot that resumes."""
+
+    def __post_init__(self) -> None:
+        self.delivery = Delivery(self.emit, self.delay)
 
     def has(self, guild: int | None) -> bool:
         """Whether it gets the events of this guild. Shard 0 gets those without a guild."""
@@ -194,6 +218,8 @@ class State:
         self.connections: set[Connection] = set()
         self.left_guilds: set[int] = set()
         self.day_ends: float | None = None
+        self.unreported: deque[float] = deque()
+        """The times of the identifies that `GET /gateway/bot` may not show yet."""
         self.interactions: dict[str, Interaction] = {}
         """By their tokens."""
         self.message_with_button: dict[str, Any] = {}
@@ -221,7 +247,28 @@ class State:
         if now >= self.day_ends:
             self.log("new_day", left=self.settings.remaining)
             self.day_ends, self.settings.remaining = now + 86_400, self.settings.total
+            self.unreported.clear()
         return self.day_ends - now
+
+    def count_identify(self) -> None:
+        self.day_left()
+        self.settings.remaining -= 1
+        self.unreported.append(time.monotonic())
+
+    def reported_remaining(self) -> int:
+        while self.unreported and time.monotonic() - self.unreported[0] >= self.settings.count_lag_ms / 1000:
+            self.unreported.popleft()
+        return self.settings.remaining + len(self.unreported)
+
+    async def publish(self, guild: int | None, event: str, intent: int, data: Any, kind: str = "", number: int = 0) -> None:
+        """Sends an event to the present sessions with its guild and its intent. Logs it if it has a `kind`."""
+        now, disorder = time.monotonic(), self.settings.disorder_ms / 1000
+        delays = {each: each.delivery.delay(guild, event, now, disorder)
+                  for each in self.sessions_of(guild) if each.intents & intent == intent}
+        if kind:
+            self.log(kind, id=number, guild=guild, sessions=len(delays), delay=round(max(delays.values(), default=0), 6))
+        for session, delay in delays.items():
+            await session.delivery.send(guild, event, data, now + delay)
 
     def add_session(self, session: Session) -> None:
         self.sessions[session.id] = session

@@ -10,7 +10,10 @@ from typing import Any
 from .objects import (direct_message_object, guild_create_object, interaction_object, member_object, message_object,
                       thread_object)
 from .protocol import DIRECT_MESSAGES, GUILD_MEMBERS, GUILD_MESSAGES, GUILDS
-from .state import Interaction, Session, State
+from .state import Interaction, State
+from .updates import UPDATES, update
+
+ALL_KINDS = ("message", "reaction", "interaction", *UPDATES)
 
 
 class Traffic:
@@ -20,7 +23,6 @@ class Traffic:
         self.state = state
         self.numbers = count(1)
         self.talking: asyncio.Task[None] | None = None
-        self.deliveries: set[asyncio.Task[None]] = set()
 
     def set_rate(self, rate: float, kind: str) -> None:
         if self.talking is not None:
@@ -38,6 +40,8 @@ class Traffic:
         number = next(self.numbers)
         if guild is None:
             guild = number % max(self.state.settings.guilds, 1)
+        if kind == "all":  # Each guild gets the next kind at its next turn, whatever the number of guilds.
+            kind = ALL_KINDS[sum(divmod(number, max(self.state.settings.guilds, 1))) % len(ALL_KINDS)]
         match kind:
             case "message":
                 event, intent, data = "MESSAGE_CREATE", GUILD_MESSAGES, message_object(guild, number)
@@ -61,7 +65,7 @@ class Traffic:
                     data |= {"type": 3, "message": message, "data": {
                         "component_type": 2, "custom_id": message["components"][0]["components"][0]["custom_id"]}}
             case _:
-                raise ValueError(f"unknown kind of event: {kind}")
+                event, intent, data = update(kind, guild, number)
         if event == "MESSAGE_CREATE":
             data["content"] = self.state.settings.message_prefix + data["content"]
         if guild not in self.state.left_guilds:
@@ -82,15 +86,4 @@ class Traffic:
         await self.deliver("leave", next(self.numbers), guild, "GUILD_DELETE", GUILDS, {"id": str(guild << 22)})
 
     async def deliver(self, kind: str, number: int, guild: int | None, event: str, intent: int, data: Any) -> None:
-        heard = [each for each in self.state.sessions_of(guild) if each.intents & intent == intent]
-        self.state.log(kind, id=number, guild=guild, sessions=len(heard))
-        for session in heard:
-            if session.delay == 0:
-                await session.emit(event, data)
-            else:
-                asyncio.get_running_loop().call_later(session.delay, self.emit_later, session, event, data)
-
-    def emit_later(self, session: Session, event: str, data: dict[str, Any]) -> None:
-        task = asyncio.create_task(session.emit(event, data))
-        self.deliveries.add(task)
-        task.add_done_callback(self.deliveries.discard)
+        await self.state.publish(guild, event, intent, data, kind, number)
