@@ -6,16 +6,18 @@ const { readFileSync } = require("node:fs");
 const { ShardGate } = require("../../clients/discord.js/shard-gate.js");
 
 const STEPS = {
-  start() {},
+  start: ({ gate }, { at }) => gate.onIdentify(at),
+  "caught up": ({ gate }, { at }) => gate.onCaughtUp(at),
   lease: (holder, line) => (holder.hasLease = line.has_lease),
   arm: ({ gate }) => (gate.isArmed = true),
-  event: ({ gate }, { number, guild, time, key, at }) => gate.receive({ number, guild, time, key }, at),
-  close: ({ gate, shardCount }, line) => assert.deepEqual(gate.close(line, shardCount, line.at), line.parts),
+  event: ({ gate }, { number, guild, time, key, subject, at }) => gate.receive({ number, guild, time, key, subject }, at),
+  close: ({ gate }) => gate.close(),
+  parts: ({ gate, shardCount }, line) => assert.deepEqual(gate.parts(line, shardCount, line.at), line.parts),
   reopen: ({ gate }) => gate.reopen(),
   finish: ({ gate }) => gate.finish(),
-  restore: ({ gate }, line) => gate.restore(line),
+  restore: ({ gate }, line) => gate.restore(line, line.at),
   forget: ({ gate }) => gate.forgetParts(),
-  begin: ({ gate }, { from, at }) => gate.begin(from, at),
+  begin: ({ gate }, { from, at }) => gate.begin(from, at, at),
 };
 
 function check(holders, line) {

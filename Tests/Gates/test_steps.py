@@ -22,7 +22,7 @@ class Bot:
             monkeypatch.setenv(name, value)
         monkeypatch.setattr(Program, "open", lambda _: None)
         monkeypatch.setattr(Program, "send", lambda _, kind, **fields: self.told.update({kind: fields}))
-        monkeypatch.setattr(switching, "REORDER_SECONDS", 0)
+        monkeypatch.setattr(switching, "LATE_SECONDS", 0)
         self.told, self.handled, self.commands, self.ids = {}, [], [], itertools.count(1)
         self.answers_heartbeats = True
         self.peers = Peers()
@@ -182,3 +182,15 @@ async def test_an_endless_ready_handler_only_delays_a_standby(new_bot, monkeypat
     with handlers.collecting():
         asyncio.create_task(asyncio.Event().wait())
     assert await new_bot(is_standby=True).get_ready() and "A ready handler still runs" in caplog.text
+
+
+@pytest.mark.parametrize("name", ["SOUNDBOARD_SOUNDS", "CHANNEL_INFO"])
+@in_loop
+async def test_a_reply_to_one_session_passes_a_gate_that_is_not_open(new_bot, name):
+    old, standby = new_bot(), new_bot(is_standby=True)
+    await standby.get_ready()
+    await old.step("close")
+    for bot in old, standby:
+        bot.event("NOT_INVENTED_YET", {"guild_id": "1"})
+        bot.event(name, {"guild_id": "1"})
+        assert bot.handled == [name]

@@ -37,32 +37,39 @@ class Replay:
         self.now, gate = line["at"], self.gate
         match line["step"]:
             case "event":
-                gate.receive(Event(line["number"], line["guild"], line.get("time"), line.get("key")))
+                keys = (line["key"], line.get("subject")) if "key" in line else None
+                gate.receive(Event(line["number"], line["guild"], line.get("time"), keys))
+            case "caught up":
+                gate.on_caught_up(self.now)
             case "lease":
                 self.has_lease = line["has_lease"]
             case "arm":
                 gate.is_armed = True
             case "close":
-                parts = gate.close(self.start["shard"], self.start["shards"], line["shards"], line["limit"])
+                gate.close()
+            case "parts":
+                parts = gate.parts(self.start["shard"], self.start["shards"], line["shards"], line["limit"], line["ages"])
                 assert parts == line["parts"], place
             case "restore":
                 gate.restore(line["parts"], line["shards"])
             case "forget":
                 gate.forget_parts()
             case "begin":
-                gate.begin(line["from"])
+                gate.begin(line["from"], self.now)
             case "reopen":
                 gate.reopen()
             case "finish":
                 gate.finish()
             case step:
                 assert step == "start", place
+                gate.on_identify()
         assert list(map(list, gate.drain(self.has_lease))) == line["released"], place
 
 
 def test_the_traces_have_the_rare_steps(traces):
     text = "".join(trace.read_text() for trace in traces)
-    wanted = ['"reopen"', '"finish"', '"from":0', '"is_partial":true', '"is_partial":false', '"has_lease":false']
+    wanted = ['"reopen"', '"finish"', '"from":0', '"is_partial":true', '"is_partial":false', '"has_lease":false',
+              '"ages":true', '"ages":false']
     assert [each for each in wanted if each not in text] == []
 
 

@@ -30,7 +30,7 @@ function newBot(isStandby) {
   return {
     client, handled, handover, program, voice: new Voice(client, program),
     receive: (label, packet) => gate.receive(0, packet, (isOwn) => isOwn && handled.push(label)),
-    async order(type, answer, fields = { shards: 1, limit: 10 }) {
+    async order(type, answer, fields = { shards: 1, limit: 10, ages: true }) {
       const answered = answer ? once(sent, answer) : nextTurn([]);
       program.emit(type, fields);
       return (await answered)[0];
@@ -48,6 +48,18 @@ test("each event has one handler in a switch", async () => {
   await standby.order("restore", "restored", { ...closed, shards: 1 });
   await Promise.all([old.order("finish", "finished"), standby.order("begin", null, closed.parts[0])]);
   assert.deepEqual([old.handled, standby.handled], [["before"], ["restored", "after"]]);
+});
+
+test("a late message goes to a standby that knows ages, and otherwise to the old process", async () => {
+  for (const ages of [true, false]) {
+    const [old, standby, now] = [newBot(false), newBot(true), Date.now()];
+    for (const bot of [old, standby]) bot.receive("prompt", message(now));
+    const closed = await old.order("close", "closed", { shards: 1, limit: 10, ages });
+    await standby.order("restore", "restored", { ...closed, shards: 1 });
+    await Promise.all([old.order("finish"), standby.order("begin", null, closed.parts[0])]);
+    for (const bot of [old, standby]) bot.receive("late", message(now - 3000));
+    assert.deepEqual([old.handled, standby.handled], ages ? [["prompt"], ["late"]] : [["prompt", "late"], []]);
+  }
 });
 
 test("without steps, an event switches with the last message, and waits for the hooks", async () => {

@@ -29,7 +29,7 @@ def test_the_steps_of_a_switch():
     run_node(ROOT / "Tests/Libraries/switch_test.js")
 
 
-def test_a_key_is_the_checksum_of_its_fields():
+def test_a_subject_is_the_checksum_of_its_fields():
     full = {"id": "4194304", "guild_id": "8388608", "channel_id": "3", "message_id": "4", "user_id": "5",
             "user": {"id": "6"}, "role": {"id": "7"}, "role_id": "8", "emoji": {"id": "9", "name": "👍"},
             "answer_id": 0, "code": "c", "edited_timestamp": "t",
@@ -38,8 +38,8 @@ def test_a_key_is_the_checksum_of_its_fields():
     cases = [("X", full, 2, fields), ("GUILD_UPDATE", full, 1, fields), ("GUILD_CREATE", full, 1, "|4194304"),
              ("X", {"user": None, "nick": None, "ids": []}, 0, "|" * 18), ("X", None, 0, "|" * 18)]
     said = run_node("-p", f'JSON.stringify({json.dumps(cases)}.map(([t, d]) => require("./marks.js").markOf({{ t, d }})))')
-    assert json.loads(said) == [{"guild": guild, "key": zlib.crc32((name + text).encode())}
-                                for name, _, guild, text in cases]
+    assert [(mark["guild"], mark["subject"]) for mark in json.loads(said)] == [
+        (guild, zlib.crc32((name + text).encode())) for name, _, guild, text in cases]
 
 
 def test_a_handler_that_throws_does_not_stop_the_held_events():

@@ -1,6 +1,7 @@
 // Leads the gateway events of a client through the gate, and tells `exec` how many guilds it has yet to load.
 
 const { performance } = require("node:perf_hooks");
+const { REPLIES } = require("./marks.js");
 const { Voice } = require("./voice.js");
 
 const REQUEST_MEMBERS = 8;
@@ -142,7 +143,7 @@ class Events {
     } else if (name === "GUILD_CREATE" || name === "GUILD_DELETE") {
       return this.#missing.delete(data.id);
     }
-    return ["READY", "RESUMED", "RATE_LIMITED", "GUILD_MEMBERS_CHUNK"].includes(name);
+    return name === "READY" || name === "RESUMED" || REPLIES.includes(name);
   }
 
   /** discord.js requests no members by itself. A bot that has loaded those of all its other guilds also needs these. */

@@ -53,6 +53,19 @@ class Gate {
     this.#drainAll();
   }
 
+  /** @param {number} shard */
+  onIdentify(shard) {
+    this.#shards.get(shard).onIdentify(performance.now());
+  }
+
+  /**
+   * @param {number} shard
+   * @param {number} askedAt the time of a heartbeat that Discord has answered
+   */
+  onCaughtUp(shard, askedAt) {
+    this.#shards.get(shard).onCaughtUp(askedAt);
+  }
+
   /** From now on, a standby keeps its events. */
   arm() {
     for (const gate of this.#shards.values()) gate.isArmed = true;
@@ -63,7 +76,7 @@ class Gate {
    * @returns {boolean} whether these are the shard's first parts
    */
   restore(order) {
-    return this.#shards.get(order.shard).restore(order);
+    return this.#shards.get(order.shard).restore(order, performance.now());
   }
 
   /** @param {{ shard: number }} order */
@@ -78,20 +91,24 @@ class Gate {
   async begin({ shard, from }, restored) {
     const gate = this.#shards.get(shard);
     if (gate.phase !== "standby") return;
-    gate.begin(from, performance.now());
+    gate.begin(from, performance.now(), this.#estimates.end());
     this.#restoring.add(gate);
     await restored;
     this.#restoring.delete(gate);
     this.#drain(gate);
   }
 
+  close() {
+    for (const gate of this.#shards.values()) gate.close();
+  }
+
   /**
-   * @param {{ shards: number, limit: number }} order
+   * @param {{ shards: number, limit: number, ages?: boolean }} order
    * @param {number} ownShardCount
    * @returns {object[]} the fields of each `closed`
    */
-  close(order, ownShardCount) {
-    return [...this.#shards].map(([shard, gate]) => ({ shard, parts: gate.close(order, ownShardCount, performance.now()) }));
+  parts(order, ownShardCount) {
+    return [...this.#shards].map(([shard, gate]) => ({ shard, parts: gate.parts(order, ownShardCount, performance.now()) }));
   }
 
   reopen() {
@@ -118,10 +135,10 @@ class Gate {
    * @param {(isOwn: boolean) => void} deliver hands it to the library
    */
   receive(shard, packet, deliver) {
-    const [gate, { guild = 0, time, key }] = [this.#shards.get(shard), packet ? markOf(packet) : {}];
+    const [gate, { guild = 0, time, key, subject }] = [this.#shards.get(shard), packet ? markOf(packet) : {}];
     const estimate = packet && this.#estimates.next(packet.d?.guild_id, time);
     // As in discord.js, a handler that throws causes an unhandled rejection, and the next events go on.
-    gate.receive({ guild, time, key, estimate, deliver: async (isOwn) => deliver(isOwn) }, performance.now());
+    gate.receive({ guild, time, key, subject, estimate, deliver: async (isOwn) => deliver(isOwn) }, performance.now());
     this.#drain(gate);
   }
 

@@ -9,8 +9,6 @@ const HOOKS_MS = 5000;
 /** Events are held during these two waits, and an interaction has only 3 s. */
 const LAST_HANDLERS_MS = 250;
 const READY_HANDLERS_MS = 500;
-/** A message can arrive after one with a later id. */
-const REORDER_MS = 1000;
 const FINISH_POLL_MS = 100;
 
 /** @returns {Promise<boolean>} whether all have ended in time */
@@ -41,7 +39,7 @@ class Handover {
     this.#program = program;
     this.#line = line;
     this.work = new Work(client, program.isStandby);
-    this.heartbeats = new Heartbeats(client.ws, program.shardIds);
+    this.heartbeats = new Heartbeats(client.ws, program.shardIds, program.gate);
     program.on("close", (order) => this.#close(order));
     program.on("reopen", () => this.#reopen());
     program.on("finish", () => this.#finish());
@@ -62,10 +60,12 @@ class Handover {
     // A job must not overlap with the next leader's. Events need not be held for that.
     await Promise.all([...this.#openings, within(HOOKS_MS, this.jobs)]);
     await this.heartbeats.catchUp();
-    for (const part of this.#program.gate.close(order, this.#program.shardCount)) this.#program.send({ type: "closed", ...part });
+    this.#program.gate.close();
     this.#line.refresh();
     await within(LAST_HANDLERS_MS, this.work.recent(LAST_HANDLERS_MS));
     await this.#runHooks("beforeSwitch");
+    // Only now, because the standby counts the ages in a part from its arrival.
+    for (const part of this.#program.gate.parts(order, this.#program.shardCount)) this.#program.send({ type: "closed", ...part });
     this.#program.send({ type: "saved" });
   }
 
@@ -76,12 +76,12 @@ class Handover {
 
   async #finish() {
     this.#program.gate.finish();
-    await this.#finishWork(REORDER_MS);
+    await this.#finishWork();
   }
 
   /** `exec` has the deadline. */
-  async #finishWork(lateMs) {
-    await sleep(lateMs);
+  async #finishWork() {
+    await sleep(LATE_MS); // A message can arrive after one with a later id.
     await this.heartbeats.catchUp();
     while (this.#program.gate.hasBacklog || !this.work.isDone) await sleep(FINISH_POLL_MS);
     this.#program.send({ type: "finished" });
@@ -92,7 +92,7 @@ class Handover {
     await Promise.all([this.#runHooks("beforeSwitch"), within(HOOKS_MS, this.jobs)]);
     this.#program.send({ type: "switched", from: this.#program.gate.finishWithoutSteps() });
     this.#line.refresh();
-    await this.#finishWork(LATE_MS);
+    await this.#finishWork();
   }
 
   async #restore(order) {

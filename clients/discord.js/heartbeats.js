@@ -14,14 +14,17 @@ const DEADLINE_MS_MAX = 10_000;
 
 class Heartbeats {
   #ws;
+  #gate;
   /** By shard: a callback for each unanswered extra heartbeat, and when the library sent its last answered one. */
   #shards;
 
   /**
    * @param {import("discord.js").WebSocketManager} ws
    * @param {number[]} shardIds
+   * @param {import("./gate.js").Gate} gate
    */
-  constructor(ws, shardIds) {
+  constructor(ws, shardIds, gate) {
+    this.#gate = gate;
     this.#ws = ws;
     this.#shards = new Map(shardIds.map((id) => [id, { waiting: [], regularAt: -1 }]));
   }
@@ -31,9 +34,11 @@ class Heartbeats {
    * @returns {Promise<void>} also resolves at the deadline
    */
   async catchUp(shards = [...this.#shards.keys()]) {
-    await Promise.all(shards.map((shard) => this.#exchange(shard)));
+    const askedAt = performance.now();
+    const answered = await Promise.all(shards.map((shard) => this.#exchange(shard)));
     // In the library, an answer overtakes the events that were read together with it.
     await nextTurn();
+    for (const [index, shard] of shards.entries()) if (answered[index]) this.#gate.onCaughtUp(shard, askedAt);
   }
 
   /**
@@ -44,7 +49,7 @@ class Heartbeats {
     const shard = this.#shards.get(shardId);
     const isExtra = shard.waiting.length > 0 && (heartbeatAt === shard.regularAt || heartbeatAt < 0);
     shard.regularAt = heartbeatAt;
-    if (isExtra) shard.waiting.shift()();
+    if (isExtra) shard.waiting.shift()(true);
     return isExtra;
   }
 
@@ -60,7 +65,7 @@ class Heartbeats {
     return new Promise((resolve) => {
       const tick = async () => {
         const shard = this.#ws.shards.get(id);
-        if (ticks++ === DEADLINE_TICKS || performance.now() > end) return resolve();
+        if (ticks++ === DEADLINE_TICKS || performance.now() > end) return resolve(false);
         if (shard?.status !== READY || waiting.includes(resolve)) return;
         waiting.push(resolve);
         try {

@@ -6,7 +6,22 @@ const DISCORD_EPOCH = 1_420_070_400_000;
 const TIMED = ["MESSAGE_CREATE", "INTERACTION_CREATE"];
 const TOO_MANY = ["PRESENCE_UPDATE", "TYPING_START"];
 const JOIN_AND_LEAVE = ["GUILD_CREATE", "GUILD_DELETE"];
-/** An estimate is at most this much older than the event's arrival. */
+/** They answer a request of one session, so they pass the gate. */
+const REPLIES = ["GUILD_MEMBERS_CHUNK", "RATE_LIMITED", "SOUNDBOARD_SOUNDS", "CHANNEL_INFO"];
+/** Their ids and `FLAGS` say all that has happened. The key of any other event covers its whole content. */
+const NAMED_BY_SUBJECT = new Set([
+  ...["AUTO_MODERATION_RULE", "CHANNEL", "ENTITLEMENT", "GUILD", "GUILD_ROLE", "GUILD_SCHEDULED_EVENT", "INTEGRATION",
+    "INVITE", "STAGE_INSTANCE", "SUBSCRIPTION"].flatMap((thing) => [`${thing}_CREATE`, `${thing}_DELETE`]),
+  ...["GUILD_BAN", "MESSAGE_POLL_VOTE", "MESSAGE_REACTION"].flatMap((thing) => [`${thing}_ADD`, `${thing}_REMOVE`]),
+  "GUILD_AUDIT_LOG_ENTRY_CREATE", "GUILD_INTEGRATIONS_UPDATE", "GUILD_MEMBER_REMOVE", "MESSAGE_DELETE",
+  "MESSAGE_DELETE_BULK", "MESSAGE_REACTION_REMOVE_ALL", "MESSAGE_REACTION_REMOVE_EMOJI", "THREAD_DELETE", "WEBHOOKS_UPDATE",
+]);
+const FLAGS = ["burst", "unavailable"];
+/** These fields are no part of what has happened, and may depend on the session's intents. */
+const CONTEXT = ["member", "presence", "referenced_message"];
+/** In a list of keys, smaller numbers are ages. */
+const KEY_MIN = 128;
+/** How long Discord may take to deliver an event to a session (docs/assumptions.md). */
 const LATE_MS = 5000;
 
 /** Node.js has `zlib.crc32` only from 20.15 on. */
@@ -15,13 +30,51 @@ const CRC_TABLE = Int32Array.from({ length: 256 }, (_, value) => {
   return value;
 });
 
-function crc32(text) {
-  let sum = -1;
+function crc32(text, start = 0) {
+  let sum = ~start;
   for (const byte of Buffer.from(text)) sum = (sum >>> 8) ^ CRC_TABLE[(sum ^ byte) & 0xff];
   return ~sum >>> 0;
 }
 
-function keyOf(name, data) {
+/**
+ * CRC-32 is linear, so a plain sum could stay the same when two fields exchange their values.
+ * @type {(checksum: number) => number}
+ */
+function mix(checksum) {
+  const product = Math.imul(checksum, 0x9e3779b1);
+  return (product ^ (product >>> 15)) >>> 0;
+}
+
+/**
+ * A checksum of a JSON value. Sums make it independent of the order of fields and elements.
+ * @type {(value: any, start: number) => number}
+ */
+function digest(value, start) {
+  if (typeof value === "string") return crc32(value, start);
+  let number = 0;
+  if (Array.isArray(value)) for (const inner of value) number += mix(digest(inner, 0));
+  else if (value && typeof value === "object") {
+    for (const [field, inner] of Object.entries(value)) {
+      if (inner !== null && !CONTEXT.includes(field)) number += mix(digest(inner, crc32(field)));
+    }
+  } else number = Number(value || 0);
+  const bytes = Buffer.allocUnsafe(8);
+  bytes.writeDoubleBE(number);
+  return crc32(bytes, start);
+}
+
+/**
+ * The key tells the event from all different ones, and the subject says what it is about.
+ * @type {(name: string, data: any) => { key: number, subject: number }}
+ */
+function keysOf(name, data) {
+  const subject = subjectOf(name, data);
+  const content = NAMED_BY_SUBJECT.has(name) ? Object.fromEntries(FLAGS.filter((flag) => data[flag]).map((flag) => [flag, true])) : data;
+  const key = Object.keys(content).length > 0 ? digest(content, subject) : subject;
+  return { key: Math.max(key, KEY_MIN), subject: Math.max(subject, KEY_MIN) };
+}
+
+function subjectOf(name, data) {
   const values = JOIN_AND_LEAVE.includes(name) ? [data.id] : [
     data.id, data.guild_id, data.channel_id, data.message_id, data.user_id, data.user?.id, data.role?.id, data.role_id,
     data.emoji?.id, data.emoji?.name, data.answer_id, data.code, data.edited_timestamp, data.ids?.[0], data.nick,
@@ -30,17 +83,17 @@ function keyOf(name, data) {
   return crc32([name, ...values.map((value) => (typeof value === "boolean" ? Number(value) : value))].join("|"));
 }
 
-const millisecondsOf = (snowflake) => Number(BigInt(snowflake ?? 0) >> 22n);
+const millisecondsOf = (snowflake) => (/^\d+$/.test(snowflake) ? Number(BigInt(snowflake) >> 22n) : 0);
 
 /**
  * @param {{ t: string, d: any }} packet
  * @returns {import("./shard-gate.js").GateEvent}
  */
 function markOf({ t: name, d }) {
-  const data = d ?? {};
+  const data = d && typeof d === "object" && !Array.isArray(d) ? d : { d };
   const guild = millisecondsOf(JOIN_AND_LEAVE.includes(name) || name === "GUILD_UPDATE" ? data.id : data.guild_id);
-  if (TIMED.includes(name)) return { guild, time: millisecondsOf(data.id) + DISCORD_EPOCH };
-  return TOO_MANY.includes(name) ? { guild } : { guild, key: keyOf(name, data) };
+  if (TIMED.includes(name)) return { guild, time: millisecondsOf(data.id) + DISCORD_EPOCH, key: Math.max(crc32(`${data.id}`), KEY_MIN) };
+  return TOO_MANY.includes(name) ? { guild } : { guild, ...keysOf(name, data) };
 }
 
 /** Gives every event a time, for a switch without steps. Both processes get the events of a guild in the same order. */
@@ -76,4 +129,4 @@ class Estimates {
   }
 }
 
-module.exports = { Estimates, LATE_MS, markOf };
+module.exports = { Estimates, KEY_MIN, LATE_MS, REPLIES, markOf };

@@ -52,7 +52,7 @@ class Program extends EventEmitter {
       if (type === "refused") fail(message);
       if (type === "error") console.error(`member-agent exec: ${message}`);
     });
-    this.send({ type: "hello", gate: true, steps: true });
+    this.send({ type: "hello", gate: true, steps: true, ages: true });
     this.send({ type: "alive" });
     setInterval(() => this.send({ type: "alive" }), Number(this.#env.WATCHDOG_USEC ?? 10e6) / 5000).unref();
     this.#sendPulse();
@@ -104,7 +104,7 @@ class Program extends EventEmitter {
       });
       signal.removeEventListener("abort", onAbort);
       signal.throwIfAborted();
-      if (Date.now() <= until) return;
+      if (Date.now() <= until) return this.gate.onIdentify(shard);
       console.error(`Shard ${shard} missed its turn to identify, because the event loop was blocked`);
     }
   }

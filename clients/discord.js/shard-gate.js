@@ -1,10 +1,11 @@
 // The gate of one shard (docs/channel.md). It has no clock and no input or output, and must agree with EventGate.swift:
 // Tests/Gates/replay.js checks that. `now` is in monotonic milliseconds, and the times of events are Discord's.
 
+const { HandledList, SKEW_MS, listableFrom, writeKeys } = require("./handled.js");
+const { LATE_MS } = require("./marks.js");
+
 const HOLD_MS = 60_000;
 const MEMORY_MS = 120_000;
-/** How much later than its holder a standby may read an event: longer than the watchdog lets a loop block. */
-const SKEW_MS = 15_000;
 /** Older ones only update the cache. */
 const HELD_EVENTS_MAX = 25_000;
 
@@ -13,13 +14,11 @@ const HELD_EVENTS_MAX = 25_000;
  * @property {number} guild modulo a number of shards, it gives the event's shard
  * @property {number} [time] of a message or an interaction
  * @property {number} [key]
+ * @property {number} [subject]
  * @property {number} [estimate] stands in for `time` in a switch without steps
  */
 
-/**
- * What a holder has handled in the guilds that it shares with a standby. `shard` is that of the other side.
- * @typedef {{ shard: number, from: number, keys: number[], is_partial: boolean }} Part
- */
+/** @typedef {import("./handled.js").Part} Part */
 
 /** @type {(one: number, other: number) => number} */
 const commonDivisor = (one, other) => (other === 0 ? one : commonDivisor(other, one % other));
@@ -32,13 +31,21 @@ class ShardGate {
   #phase;
   #held = [];
   #passed = [];
+  /** The last ones, among which a late one may still belong. */
+  #messages = [];
+  /** What other sessions have received before then will not come here any more. */
+  #earliest = -Infinity;
   /** The times of its own messages so far. */
   #own = { from: 0, until: 1 };
-  /** @type {Map<number, Part>} */
+  /** The messages from this time on are left to the standbys. */
+  #leftFrom = 1;
+  /** @type {Map<number, HandledList>} */
   #parts = new Map();
   #holderCount = 1;
-  /** The keys that the former holder has handled, and that have not come here yet. */
-  #owed = { keys: [], until: 0 };
+  /** Until then, events may come that the former holder has handled. */
+  #matchesUntil = 0;
+  /** When it took over from a holder that had died: by its own clock, and by Discord's. */
+  #orphanedAt = [-Infinity, 0];
   #usesEstimates = false;
 
   /**
@@ -54,28 +61,54 @@ class ShardGate {
     return this.#phase;
   }
 
+  /** @param {number} now */
+  onIdentify(now) {
+    this.#earliest = now;
+  }
+
+  /** @param {number} askedAt the time of a heartbeat that Discord has answered */
+  onCaughtUp(askedAt) {
+    this.#earliest = Math.max(this.#earliest, askedAt - LATE_MS);
+  }
+
   /**
    * @param {GateEvent} event
    * @param {number} now
    */
   receive(event, now) {
-    this.#held.push({ event, arrival: now, isHandled: false });
+    const [{ guild, time, key, subject }, earliest] = [event, Math.max(this.#earliest, now - HOLD_MS)];
+    const sighting = key === undefined || time !== undefined ? undefined : { guild, key, subject, arrival: now, earliest };
+    const isHandled = key !== undefined && now < this.#orphanedAt[0] + LATE_MS && (time === undefined || time < this.#orphanedAt[1]);
+    this.#held.push({ event, arrival: now, sighting, isHandled });
+  }
+
+  close() {
+    [this.#phase, this.#usesEstimates] = ["closed", false];
   }
 
   /**
-   * @param {{ shards: number, limit: number }} order
+   * @param {{ shards: number, limit: number, ages?: boolean }} order
    * @param {number} ownShardCount
    * @param {number} now
    * @returns {Part[]} one for each of its standbys
    */
-  close({ shards, limit }, ownShardCount, now) {
-    [this.#phase, this.#usesEstimates] = ["closed", false];
+  parts({ shards, limit, ages }, ownShardCount, now) {
     this.#forget(now);
     const [groups, lists] = [commonDivisor(shards, ownShardCount), new Map()];
-    for (let shard = this.#shard % groups; shard < shards; shard += groups) lists.set(shard, []);
-    for (const { guild, key } of this.#passed) lists.get(guild % shards)?.push(key);
-    return [...lists].map(([shard, keys]) => (
-      { shard, from: this.#own.until, keys: keys.slice(Math.max(keys.length - limit, 0)), is_partial: keys.length > limit }));
+    for (let shard = this.#shard % groups; shard < shards; shard += groups) lists.set(shard, { sightings: [], messages: [] });
+    for (const each of this.#passed) lists.get(each.guild % shards)?.sightings.push(each);
+    if (!ages) {
+      this.#leftFrom = this.#own.until;
+      return [...lists].map(([shard, { sightings }]) => (
+        { shard, from: this.#leftFrom, keys: sightings.slice(-limit).map(({ subject }) => subject), is_partial: sightings.length > limit }));
+    }
+    for (const each of this.#messages) lists.get(each.guild % shards)?.messages.push(each);
+    this.#leftFrom = Math.max(this.#own.until - LATE_MS, ...[...lists.values()].map((events) => listableFrom(events, limit, now)));
+    return [...lists].map(([shard, { sightings, messages }]) => {
+      const named = messages.filter(({ time }) => time >= this.#leftFrom).map(({ key }) => key);
+      const others = writeKeys(sightings, limit - named.length, now);
+      return { shard, from: this.#leftFrom, ...others, keys: [...named, ...others.keys] };
+    });
   }
 
   reopen() {
@@ -84,16 +117,17 @@ class ShardGate {
 
   /** @param {number} [time] its last moment, in a switch without steps */
   finish(time) {
-    [this.#phase, this.#own.until, this.#usesEstimates] = ["finished", time ?? this.#own.until, time !== undefined];
+    [this.#phase, this.#leftFrom, this.#usesEstimates] = ["finished", time ?? this.#leftFrom, time !== undefined];
   }
 
   /**
    * @param {{ shards: number, parts: Part[] }} order
+   * @param {number} now
    * @returns {boolean} whether these are its first parts
    */
-  restore({ shards, parts }) {
+  restore({ shards, parts }, now) {
     const isFirst = this.#parts.size === 0;
-    for (const part of parts) this.#parts.set(part.shard, part);
+    for (const part of parts) this.#parts.set(part.shard, new HandledList(part, now));
     this.#holderCount = shards;
     return isFirst;
   }
@@ -105,11 +139,13 @@ class ShardGate {
   /**
    * @param {number} from zero if the holder has died, so that nobody knows what it has handled
    * @param {number} now
+   * @param {number} discordNow
    */
-  begin(from, now) {
+  begin(from, now, discordNow) {
     [this.#phase, this.#own] = ["open", { from, until: Math.max(from, 1) }];
     if (from === 0) {
       this.#parts.clear();
+      this.#orphanedAt = [now, discordNow];
       for (const entry of this.#held) entry.isHandled = true;
     } else if (this.#parts.size > 0) this.#markHandled(now);
     else this.#usesEstimates = true;
@@ -125,13 +161,13 @@ class ShardGate {
     if (this.#held.length === 0) return undefined;
     const isDue = this.#isDue(this.#held[0].arrival, hasLease, now);
     if (!isDue && this.#held.length <= HELD_EVENTS_MAX) return undefined;
-    const { event, arrival, isHandled } = this.#held.shift();
-    if (event.key !== undefined) {
-      this.#passed.push({ guild: event.guild, key: event.key, at: now });
+    const { event, sighting, isHandled } = this.#held.shift();
+    if (sighting) {
+      this.#passed.push(sighting);
       // Forgetting copies the list, so it waits until that pays.
-      if (now - this.#passed[0].at > 1.25 * MEMORY_MS) this.#forget(now);
+      if (now - this.#passed[0].arrival > 1.25 * MEMORY_MS) this.#forget(now);
     }
-    return { event, isOwn: isDue && !isHandled && this.#owns(event, arrival) };
+    return { event, isOwn: isDue && !isHandled && this.#owns(event, sighting) };
   }
 
   /** An event without a guild can come on any shard. */
@@ -142,17 +178,16 @@ class ShardGate {
   #markHandled(now) {
     const parts = [...this.#parts.values()];
     this.#own.until = Math.max(...parts.map(({ from }) => from));
-    this.#owed = { keys: parts.flatMap(({ keys }) => keys), until: now + SKEW_MS };
+    this.#matchesUntil = now + SKEW_MS;
     this.#forget(now);
-    for (const { guild, key } of this.#passed) if (!this.#partFor(guild).is_partial) this.#settle(key);
-    // Only the newer half of a partial list shows where it lies in the stream. The rest allows for another order.
-    const needed = new Map(parts.map((part) => [part, part.is_partial ? part.keys.length / 2 : Infinity]));
-    for (const entry of [...this.#held].reverse()) {
-      const { guild, time, key } = entry.event;
-      if (time !== undefined) continue;
-      const [isNamed, part] = [this.#settle(key), this.#partFor(guild)];
-      entry.isHandled = key === undefined || isNamed || needed.get(part) <= 0;
-      if (isNamed) needed.set(part, needed.get(part) - 1);
+    const streams = new Map(parts.map((part) => [part, { passed: [], held: [] }]));
+    for (const each of this.#passed) streams.get(this.#partFor(each.guild)).passed.push(each);
+    for (const entry of this.#held) {
+      if (entry.sighting) streams.get(this.#partFor(entry.event.guild)).held.push(entry);
+      else entry.isHandled = entry.event.time === undefined;
+    }
+    for (const [part, { passed, held }] of streams) {
+      part.matchAll(passed, held.map(({ sighting }) => sighting)).forEach((isHandled, index) => (held[index].isHandled = isHandled));
     }
   }
 
@@ -161,23 +196,27 @@ class ShardGate {
     return this.#phase === "open" ? hasLease : this.#phase === "finished";
   }
 
-  #owns({ guild, time, key, estimate }, arrival) {
-    const { from } = this.#partFor(guild) ?? this.#own;
+  #owns({ guild, time, key, estimate }, sighting) {
     const at = time ?? (this.#usesEstimates ? estimate : undefined);
-    if (this.#phase === "finished") return at !== undefined && from <= at && at < this.#own.until;
+    if (this.#phase === "finished") return at !== undefined && at < this.#leftFrom && this.#inherits(guild, key, at);
     if (this.#phase !== "open") return false;
-    if (time !== undefined) this.#own.until = Math.max(this.#own.until, time + 1);
-    return at === undefined ? arrival >= this.#owed.until || !this.#settle(key) : at >= from;
+    if (time !== undefined) {
+      this.#own.until = Math.max(this.#own.until, time + 1);
+      this.#messages.push({ guild, time, key });
+      while (this.#messages[0]?.time < this.#own.until - LATE_MS) this.#messages.shift();
+    }
+    if (at !== undefined) return this.#inherits(guild, key, at);
+    return !sighting || sighting.arrival >= this.#matchesUntil || ![...this.#parts.values()].some((part) => part.match(sighting));
   }
 
-  #settle(key) {
-    const index = key === undefined ? -1 : this.#owed.keys.indexOf(key);
-    if (index >= 0) this.#owed.keys.splice(index, 1);
-    return index >= 0;
+  /** Whether the former holder has left this message to its successor. */
+  #inherits(guild, key, time) {
+    const { from, messages } = this.#partFor(guild) ?? this.#own;
+    return time >= from && !(time < from + LATE_MS && messages?.has(key));
   }
 
   #forget(now) {
-    this.#passed = this.#passed.filter(({ at }) => now - at <= MEMORY_MS);
+    this.#passed = this.#passed.filter(({ arrival }) => now - arrival <= MEMORY_MS);
   }
 }
 

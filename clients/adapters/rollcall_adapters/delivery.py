@@ -12,7 +12,7 @@ from typing import Any
 
 from . import handlers
 from .gate import Event, Gate, Phase
-from .marks import Guesses, guild_of, key_of, time_of
+from .marks import Guesses, guild_of, keys_of, time_of
 
 BATCH_EVENTS = 100
 
@@ -45,10 +45,10 @@ class Delivery:
 
     def receive(self, shard_id: int, name: str, data: Any, deliver: Callable[[], object]) -> None:
         """`deliver` hands the event to the library."""
-        data = data if isinstance(data, dict) else {}
+        data = data if isinstance(data, dict) else {"d": data}
         guild, at = guild_of(name, data), time_of(name, data)
         content = (contextvars.copy_context(), name, deliver)
-        self.gates[shard_id].receive(Event(content, guild, at, key_of(name, data), self.guesses.time_for(guild, at)))
+        self.gates[shard_id].receive(Event(content, guild, at, keys_of(name, data), self.guesses.time_for(guild, at)))
         self._drain(shard_id)
 
     def receive_own_voice(self, shard_id: int, name: str, deliver: Callable[[], object]) -> None:

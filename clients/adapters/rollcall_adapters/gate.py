@@ -7,20 +7,18 @@ from __future__ import annotations
 
 import enum
 import math
-from collections import Counter, deque
+from collections import deque
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, TypedDict
+from typing import Any
+
+from .handled import SKEW, HandledList, Message, Part, Sighting, listable_from, write_keys
+from .marks import LATE_SECONDS
 
 HOLD = 60_000
 MEMORY = 120_000
-SKEW = 15_000
-"""How much later than its holder a standby may read an event."""
 HELD_EVENTS_MAX = 25_000
 """Older ones only update the cache."""
-
-Part = TypedDict("Part", {"shard": int, "from": int, "keys": list[int], "is_partial": bool})
-"""What a holder has handled in the guilds that it shares with a standby. `shard` is that of the other side."""
 
 
 @dataclass(slots=True)
@@ -29,10 +27,12 @@ class Event:
     guild: int
     """The part of the guild's id that chooses its shard."""
     time: int | None = None
-    key: int | None = None
+    keys: tuple[int, int] | None = None
+    """Its key and its subject."""
     guessed_time: float = 0
     """For a switch without steps."""
     arrival: float = 0
+    sighting: Sighting | None = None
     is_handled: bool = False
 
 
@@ -52,14 +52,20 @@ class Gate:
         """Whether a switch may come, so that a standby has to keep its events."""
         self._clock = clock
         self._held: deque[Event] = deque()
-        self._passed: deque[tuple[float, int, int]] = deque()
-        """The moment, guild and key of recent events."""
+        self._passed: deque[Sighting] = deque()
+        self._messages: deque[Message] = deque()
+        """The last ones, among which a late one may still belong."""
+        self._earliest = -math.inf
+        """What other sessions have received before then will not come here any more."""
         self._own_from, self._own_until = 0, 1
-        self._parts: dict[int, Part] = {}
+        self._left_from = 1
+        """The messages from this time on are left to the standbys."""
+        self._parts: dict[int, HandledList] = {}
         self._holder_count = 1
-        self._owed: Counter[int] = Counter()
-        """The keys that the former holder has handled, and that have not come here yet."""
-        self._owed_until = 0.0
+        self._matches_until = 0.0
+        """Until then, events may come that the former holder has handled."""
+        self._orphaned_at = (-math.inf, 0)
+        """When it took over from a holder that had died: by its own clock, and by Discord's."""
         self._is_guessing = False
 
     @property
@@ -70,77 +76,99 @@ class Gate:
     def has_parts(self) -> bool:
         return bool(self._parts)
 
+    def on_identify(self) -> None:
+        self._earliest = self._clock()
+
+    def on_caught_up(self, asked_at: float) -> None:
+        """Discord has answered a heartbeat of that time."""
+        self._earliest = max(self._earliest, asked_at - LATE_SECONDS * 1000)
+
     def receive(self, event: Event) -> None:
-        event.arrival = self._clock()
+        event.arrival = now = self._clock()
+        if event.keys is not None and event.time is None:
+            event.sighting = Sighting(event.guild, *event.keys, now, max(self._earliest, now - HOLD))
+        if event.keys is not None and now < self._orphaned_at[0] + LATE_SECONDS * 1000:
+            event.is_handled = event.time is None or event.time < self._orphaned_at[1]
         self._held.append(event)
 
-    def close(self, own_shard: int, own_count: int, count: int, limit: int) -> list[Part]:
-        """Returns a part for each of the standbys' `count` shards that shares guilds with this one."""
+    def close(self) -> None:
         self.phase = Phase.CLOSED
+
+    def parts(self, own_shard: int, own_count: int, count: int, limit: int, with_ages: bool) -> list[Part]:
+        """Returns one for each of the standbys' `count` shards that shares guilds with this one."""
         self._forget()
-        groups = math.gcd(own_count, count)
-        lists: dict[int, list[int]] = {shard: [] for shard in range(own_shard % groups, count, groups)}
-        for _, guild, key in self._passed:
-            lists.get(guild % count, []).append(key)
-        return [{"shard": shard, "from": self._own_until, "keys": keys[max(len(keys) - limit, 0):],
-                 "is_partial": len(keys) > limit} for shard, keys in lists.items()]
+        now, groups = self._clock(), math.gcd(own_count, count)
+        sightings: dict[int, list[Sighting]] = {shard: [] for shard in range(own_shard % groups, count, groups)}
+        for sighting in self._passed:
+            sightings.get(sighting.guild % count, []).append(sighting)
+        if not with_ages:
+            self._left_from = self._own_until
+            return [{"shard": shard, "from": self._left_from, "keys": [each.subject for each in own[-limit:]],
+                     "is_partial": len(own) > limit} for shard, own in sightings.items()]
+        messages = {shard: [each for each in self._messages if each.guild % count == shard] for shard in sightings}
+        self._left_from = max(self._own_until - LATE_SECONDS * 1000,
+                              *(listable_from(messages[shard], own, limit, now) for shard, own in sightings.items()))
+        parts: list[Part] = []
+        for shard, own in sightings.items():
+            named = [each.key for each in messages[shard] if each.time >= self._left_from]
+            keys, is_partial = write_keys(own, limit - len(named), now)
+            parts.append({"shard": shard, "from": self._left_from, "keys": named + keys, "is_partial": is_partial})
+        return parts
 
     def reopen(self) -> None:
         self.phase = Phase.OPEN
 
     def finish(self, before: int | None = None) -> None:
         """A switch without steps gives the standby's first moment."""
-        self.phase, self._own_until, self._is_guessing = Phase.FINISHED, before or self._own_until, before is not None
+        self.phase, self._left_from, self._is_guessing = Phase.FINISHED, before or self._left_from, before is not None
 
     def restore(self, parts: list[Part], holder_count: int) -> None:
-        self._parts.update((part["shard"], part) for part in parts)
+        self._parts.update((part["shard"], HandledList(part, self._clock())) for part in parts)
         self._holder_count = holder_count
 
     def forget_parts(self) -> None:
         self._parts.clear()
 
-    def begin(self, time: int) -> None:
+    def begin(self, time: int, discord_now: int) -> None:
         """The time is 0 if the holder has died, so that nobody knows what it has handled."""
         self.phase, self._own_from, self._own_until = Phase.OPEN, time, max(time, 1)
         if time == 0:
             self._parts.clear()
+            self._orphaned_at = (self._clock(), discord_now)
             for event in self._held:
                 event.is_handled = True
         elif not self._parts:
             self._is_guessing = True
         else:
-            self._own_until = max(part["from"] for part in self._parts.values())
+            self._own_until = max(part.messages_from for part in self._parts.values())
             self._mark_handled()
 
     def drain(self, has_lease: bool) -> Iterator[tuple[Any, bool]]:
         """Yields the content of each event for the library, and whether it is the process's own."""
         while self._held and ((is_due := self._is_due(self._held[0], has_lease)) or len(self._held) > HELD_EVENTS_MAX):
             event = self._held.popleft()
-            if event.key is not None:
-                self._passed.append((self._clock(), event.guild, event.key))
+            if event.sighting is not None:
+                self._passed.append(event.sighting)
                 self._forget()
             yield event.content, is_due and not event.is_handled and self._owns(event)
 
-    def _part_for(self, guild: int) -> Part:
+    def _part_for(self, guild: int) -> HandledList:
         """An event without a guild can come on any shard."""
         return self._parts.get(guild % self._holder_count) or next(iter(self._parts.values()))
 
     def _mark_handled(self) -> None:
-        self._owed = Counter(key for part in self._parts.values() for key in part["keys"])
-        self._owed_until = self._clock() + SKEW
+        self._matches_until = self._clock() + SKEW
         self._forget()
-        for _, guild, key in self._passed:
-            if not self._part_for(guild)["is_partial"]:
-                self._settle(key)
-        # Only the newer half of a partial list shows where it lies in the stream. The rest allows for another order.
-        found: Counter[int] = Counter()
-        for event in reversed(self._held):
-            if event.key is None:
-                event.is_handled = event.time is None
-            else:
-                is_named, part = self._settle(event.key), self._part_for(event.guild)
-                event.is_handled = is_named or part["is_partial"] and 2 * found[part["shard"]] >= len(part["keys"])
-                found[part["shard"]] += is_named
+        passed: dict[HandledList, list[Sighting]] = {part: [] for part in self._parts.values()}
+        held: dict[HandledList, list[Sighting]] = {part: [] for part in passed}
+        for sighting in self._passed:
+            passed[self._part_for(sighting.guild)].append(sighting)
+        for event in self._held:
+            if event.sighting is not None:
+                held[self._part_for(event.guild)].append(event.sighting)
+        results = {part: iter(part.match_all(passed[part], held[part])) for part in passed}
+        for event in self._held:
+            event.is_handled = next(results[self._part_for(event.guild)]) if event.sighting else event.time is None
 
     def _is_due(self, event: Event, has_lease: bool) -> bool:
         if self.phase is Phase.STANDBY:
@@ -149,20 +177,28 @@ class Gate:
 
     def _owns(self, event: Event) -> bool:
         time = event.guessed_time if event.time is None and self._is_guessing else event.time
-        own_from = self._part_for(event.guild)["from"] if self._parts else self._own_from
         if self.phase is not Phase.OPEN:
-            return self.phase is Phase.FINISHED and time is not None and own_from <= time < self._own_until
-        if event.time is not None:
+            is_late = self.phase is Phase.FINISHED and time is not None and time < self._left_from
+            return is_late and self._inherits(event, time or 0)
+        if event.time is not None and event.keys is not None:
             self._own_until = max(self._own_until, event.time + 1)
+            self._messages.append(Message(event.time, event.guild, event.keys[0]))
+            while self._messages and self._messages[0].time < self._own_until - LATE_SECONDS * 1000:
+                self._messages.popleft()
         if time is not None:
-            return time >= own_from
-        return event.key is None or event.arrival >= self._owed_until or not self._settle(event.key)
+            return self._inherits(event, time)
+        if event.sighting is None or event.arrival >= self._matches_until:
+            return True
+        return not any(part.match(event.sighting) for part in self._parts.values())
 
-    def _settle(self, key: int) -> bool:
-        if is_owed := self._owed[key] > 0:
-            self._owed[key] -= 1
-        return is_owed
+    def _inherits(self, event: Event, time: float) -> bool:
+        """Whether the former holder has left this message to its successor."""
+        if not self._parts:
+            return time >= self._own_from
+        part = self._part_for(event.guild)
+        may_be_named = time < part.messages_from + LATE_SECONDS * 1000
+        return time >= part.messages_from and not (may_be_named and event.keys and event.keys[0] in part.messages)
 
     def _forget(self) -> None:
-        while self._passed and self._clock() - self._passed[0][0] > MEMORY:
+        while self._passed and self._clock() - self._passed[0].arrival > MEMORY:
             self._passed.popleft()

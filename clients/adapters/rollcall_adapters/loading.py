@@ -8,6 +8,8 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from .marks import REPLIES
+
 REQUEST_MEMBERS = 8
 GUILD_SECONDS = 5
 """A guild in an outage comes much later, as an ordinary event."""
@@ -85,7 +87,7 @@ class Loading:
             # Discord sends the members of a guild once in 30 s, and the former process may have asked.
             self.ask_again(data["meta"].get("guild_id"), data["retry_after"] + 0.1)
         else:
-            return False
+            return name in REPLIES
         self._progress_at = time.monotonic()
         return True
 

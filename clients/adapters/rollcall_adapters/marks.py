@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import struct
 import time
 import zlib
 from typing import Any
@@ -9,22 +10,66 @@ from typing import Any
 DISCORD_EPOCH = 1_420_070_400_000
 TIMED = ("MESSAGE_CREATE", "INTERACTION_CREATE")
 UNMARKED = ("PRESENCE_UPDATE", "TYPING_START")
+REPLIES = ("GUILD_MEMBERS_CHUNK", "RATE_LIMITED", "SOUNDBOARD_SOUNDS", "CHANNEL_INFO")
+"""They answer a request of one session, so they pass the gate."""
+NAMED_BY_SUBJECT = frozenset([
+    *(f"{thing}_{change}" for change in ("CREATE", "DELETE") for thing in (
+        "AUTO_MODERATION_RULE", "CHANNEL", "ENTITLEMENT", "GUILD", "GUILD_ROLE", "GUILD_SCHEDULED_EVENT", "INTEGRATION",
+        "INVITE", "STAGE_INSTANCE", "SUBSCRIPTION")),
+    *(f"{thing}_{change}" for change in ("ADD", "REMOVE") for thing in (
+        "GUILD_BAN", "MESSAGE_POLL_VOTE", "MESSAGE_REACTION")),
+    "GUILD_AUDIT_LOG_ENTRY_CREATE", "GUILD_INTEGRATIONS_UPDATE", "GUILD_MEMBER_REMOVE", "MESSAGE_DELETE",
+    "MESSAGE_DELETE_BULK", "MESSAGE_REACTION_REMOVE_ALL", "MESSAGE_REACTION_REMOVE_EMOJI", "THREAD_DELETE",
+    "WEBHOOKS_UPDATE"])
+"""Their ids and `FLAGS` say all that has happened. The key of any other event covers its whole content."""
+FLAGS = ("burst", "unavailable")
+CONTEXT = ("member", "presence", "referenced_message")
+"""These fields are no part of what has happened, and may depend on the session's intents."""
+KEY_MIN = 128
+"""In a list of keys, smaller numbers are ages."""
 LATE_SECONDS = 5
-"""A guessed time is at most so much before the event's arrival."""
+"""How long Discord may take to deliver an event to a session (docs/assumptions.md)."""
 
 
 def guild_of(name: str, data: dict[str, Any]) -> int:
-    return int(data.get("id" if name in ("GUILD_CREATE", "GUILD_UPDATE", "GUILD_DELETE") else "guild_id") or 0) >> 22
+    guild_id = str(data.get("id" if name in ("GUILD_CREATE", "GUILD_UPDATE", "GUILD_DELETE") else "guild_id"))
+    return int(guild_id) >> 22 if guild_id.isdecimal() else 0
 
 
 def time_of(name: str, data: dict[str, Any]) -> int | None:
     return (int(data["id"]) >> 22) + DISCORD_EPOCH if name in TIMED else None
 
 
-def key_of(name: str, data: dict[str, Any]) -> int | None:
-    if name in TIMED or name in UNMARKED:
+def keys_of(name: str, data: dict[str, Any]) -> tuple[int, int] | None:
+    """Returns the key, which tells the event from all different ones, and the subject, which says what it is about."""
+    if name in UNMARKED:
         return None
+    if name in TIMED:
+        return (key := max(_digest(str(data["id"]), 0), KEY_MIN)), key
+    subject = _subject_of(name, data)
+    content = {flag: True for flag in FLAGS if data.get(flag)} if name in NAMED_BY_SUBJECT else data
+    return max(_digest(content, subject) if content else subject, KEY_MIN), max(subject, KEY_MIN)
 
+
+def _digest(value: Any, start: int) -> int:
+    """A checksum of a JSON value. Sums make it independent of the order of fields and elements."""
+    if isinstance(value, str):
+        return zlib.crc32(value.encode(errors="replace"), start)
+    if isinstance(value, dict):
+        value = sum([_mix(_digest(inner, _digest(field, 0))) for field, inner in value.items()
+                     if inner is not None and field not in CONTEXT])
+    elif isinstance(value, list):
+        value = sum([_mix(_digest(inner, 0)) for inner in value])
+    return zlib.crc32(struct.pack(">d", value or 0), start)
+
+
+def _mix(checksum: int) -> int:
+    """CRC-32 is linear, so a plain sum could stay the same when two fields exchange their values."""
+    product = checksum * 0x9E3779B1 & 0xFFFFFFFF
+    return product ^ product >> 15
+
+
+def _subject_of(name: str, data: dict[str, Any]) -> int:
     def inner(field: str, part: str) -> Any:
         return value.get(part) if isinstance(value := data.get(field), dict) else None
 

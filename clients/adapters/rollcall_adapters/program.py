@@ -96,7 +96,7 @@ class Program:
         if self._socket is None:
             self._socket = socket.socket(socket.AF_UNIX)
             self._socket.connect(self._environment["ROLLCALL_CHANNEL"])
-            self.send("hello", gate=True, steps=True)
+            self.send("hello", gate=True, steps=True, ages=True)
             lines = self._socket.makefile("rb")
             if (answer := json.loads(lines.readline() or "{}")).get("type") != "welcome":
                 self._socket = None
@@ -170,6 +170,7 @@ class Program:
         while True:
             self.send("identify", shard=shard_id)
             if await turns.get() >= time.time():
+                self.delivery.gates[shard_id].on_identify()
                 return
             log.warning("Shard %d missed its turn to identify, because the event loop was blocked", shard_id)
 

@@ -28,8 +28,6 @@ HANDLER_SECONDS = 0.25
 """For running handlers, before the hooks save."""
 WAITER_SECONDS = 0.5
 """For tasks that waited to become active. They may never end, and the held interactions expire after 3 s."""
-REORDER_SECONDS = 1
-"""A message can arrive after one with a later id."""
 TICK_SECONDS, TICK_SECONDS_MAX = 0.01, 0.2
 
 log = logging.getLogger("rollcall_adapters")
@@ -67,15 +65,15 @@ class Switching:
     async def on_step(self, message: dict[str, Any]) -> None:
         match message["type"]:
             case "close":
-                await self._close(message["shards"], message["limit"])
+                await self._close(message["shards"], message["limit"], message.get("ages", False))
             case "reopen":
                 await self._reopen()
             case "finish":
-                await self._finish(None, REORDER_SECONDS)
+                await self._finish(None)
             case "switch":
                 await self._peers._save()
                 self._send("switched", **{"from": (end := self._delivery.guesses.after_all())})
-                await self._finish(end, LATE_SECONDS)
+                await self._finish(end)
             case "restore":
                 is_first = not (gate := self._gates[message["shard"]]).has_parts
                 gate.restore(message["parts"], message["shards"])
@@ -90,13 +88,16 @@ class Switching:
             case "begin":
                 await self._begin(message["shard"], message["from"])
 
-    async def _close(self, count: int, limit: int) -> None:
+    async def _close(self, count: int, limit: int, with_ages: bool) -> None:
         await self._catch_up(*self._gates)
-        for shard_id, gate in self._gates.items():
-            self._send("closed", shard=shard_id, parts=gate.close(shard_id, self._shard_count, count, limit))
+        for gate in self._gates.values():
+            gate.close()
         self._peers._notice()
         await until(self._is_idle, HANDLER_SECONDS)
         await self._peers._save()
+        # Only now, because the standby counts the ages in a part from its arrival.
+        for shard_id, gate in self._gates.items():
+            self._send("closed", shard=shard_id, parts=gate.parts(shard_id, self._shard_count, count, limit, with_ages))
         self._send("saved")
 
     async def _reopen(self) -> None:
@@ -105,11 +106,11 @@ class Switching:
         self._on_gates_changed()
         await asyncio.gather(*(shard.send_held_voice() for shard in self.shards.values()))
 
-    async def _finish(self, before: int | None, late_seconds: float) -> None:
+    async def _finish(self, before: int | None) -> None:
         for gate in self._gates.values():
             gate.finish(before)
         self._on_gates_changed()
-        await asyncio.sleep(late_seconds)
+        await asyncio.sleep(LATE_SECONDS)  # A message can arrive after one with a later id.
         await self._catch_up(*self._gates)
         # `exec` has the deadline.
         await until(lambda: self._is_idle() and all(gate.is_empty for gate in self._gates.values()), math.inf)
@@ -136,13 +137,18 @@ class Switching:
         if at == 0:  # The holder may have handled unread events before it died.
             await self._catch_up(shard_id)
         if self._gates[shard_id].phase is Phase.STANDBY:
-            self._gates[shard_id].begin(at)
+            self._gates[shard_id].begin(at, self._delivery.guesses.after_all())
             await self._restore()
             self._delivery.restoring.discard(shard_id)
             self._on_gates_changed()
 
     async def _catch_up(self, *shard_ids: int) -> None:
-        answers = [asyncio.create_task(self.shards[shard_id].catch_up()) for shard_id in shard_ids]
+        async def catch_up(shard_id: int) -> None:
+            asked_at = time.monotonic() * 1000
+            if await self.shards[shard_id].catch_up():
+                self._gates[shard_id].on_caught_up(asked_at)
+
+        answers = [asyncio.create_task(catch_up(shard_id)) for shard_id in shard_ids]
         await until(lambda: all(answer.done() for answer in answers), CATCH_UP_SECONDS, at_most=CATCH_UP_SECONDS_MAX)
         for answer in answers:
             answer.cancel()
