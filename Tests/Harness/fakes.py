@@ -10,6 +10,7 @@ import sys
 import threading
 import time
 from collections import Counter
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -28,8 +29,10 @@ TOKEN = "fake-token"
 class Fake:
     """The process of `fake_discord.py` or `strict_discord.py`. `events()` returns its log."""
 
-    def __init__(self, directory: Path, *, host: str = "127.0.0.1", strict: bool = False, **settings: Any) -> None:
-        program = PROGRAMS / ("strict_discord.py" if strict else "fake_discord.py")
+    def __init__(self, directory: Path, *, host: str = "127.0.0.1", strict: bool = False, broken: Sequence[str] = (),
+                 **settings: Any) -> None:
+        """`broken` names rules of `deviant_discord.py`."""
+        program = PROGRAMS / ("strict_discord.py" if strict else "deviant_discord.py" if broken else "fake_discord.py")
         directory.mkdir(parents=True, exist_ok=True)
         self.log = directory / "discord.jsonl"
         self._events: list[judge.Event] = []
@@ -43,6 +46,8 @@ class Fake:
                  "--log", str(self.log), "--token", TOKEN, *flags], stdout=errors, stderr=errors)
         try:
             eventually("the fake answers", lambda: requests.get(f"{self.url}/gateway", timeout=2).ok)
+            if broken:
+                self.control("deviate", rules=",".join(broken))
         except BaseException:
             self.close()
             raise

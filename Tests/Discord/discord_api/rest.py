@@ -60,12 +60,13 @@ class Rest:
              self.of_guild(lambda guild: {"threads": [thread_object(guild)], "members": []})),
             ("PUT", "/applications/{application}/commands", constant([])),
             ("GET", "/gateway/bot", self.gateway_bot),
-            ("GET", "/channels/{id}", self.of_guild(channel_object)),
+            ("GET", "/channels/{id}", self.channel),
             ("GET", "/channels/{id}/messages", self.recent_messages),
             ("PATCH", "/channels/{id}/messages/{message}", self.edit_message),
             ("DELETE", "/channels/{id}/messages/{message}", self.delete_message),
             ("POST", "/channels/{id}/messages", self.create_message)]
         routes = [(method, path, self.limited(method + path, handler)) for method, path, handler in with_token] + [
+            ("GET", "/channels/{id}/messages/{message}", self.unknown_message),
             ("GET", "/gateway", self.gateway_url),
             ("POST", "/interactions/{id}/{token}/callback", self.acknowledge),
             ("POST", "/webhooks/{id}/{token}", self.follow_up)]
@@ -130,6 +131,14 @@ class Rest:
             return error(400, 50035, "Invalid Form Body")
         return answer(await self.messages.create(int(request.match_info["id"]), body, request.remote))
 
+    async def channel(self, request: web.Request) -> web.Response:
+        channel = channel_object(int(request.match_info["id"]) >> 22)
+        return answer(channel) if channel["id"] == request.match_info["id"] else error(404, 10003, "Unknown channel")
+
+    async def unknown_message(self, _: web.Request) -> web.Response:
+        """interactions.py fetches the message of each reaction. The fake does not keep users' messages."""
+        return error(404, 10008, "Unknown message")
+
     async def recent_messages(self, request: web.Request) -> web.Response:
         return answer(self.messages.recent(request.match_info["id"]))
 
@@ -193,5 +202,6 @@ class Rest:
         if self.settings.zero_reset_after:
             reset_after = 0
         limit = {key: getattr(self.settings, key) for key in ("total", "max_concurrency")}
+        limit["remaining"] = self.state.reported_remaining()
         return answer({"url": f"ws://{request.host}/gateway-socket", "shards": self.settings.shards,
-                       "session_start_limit": limit | {"remaining": self.state.reported_remaining(), "reset_after": reset_after}})
+                       "session_start_limit": limit | {"reset_after": reset_after}})

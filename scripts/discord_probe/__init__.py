@@ -1,0 +1,1 @@
+"""The parts of scripts/probe-discord. Start at `run.py`."""
