@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 from pathlib import Path
 
 import pytest
@@ -131,33 +130,21 @@ def test_an_old_node_returns_after_the_level_was_raised(rollout):
     pytest.param({"shard-0": [0], "shard-1": [1], "shard-2": [2]}, id="one_shard"),
     pytest.param({"shards-0-3": [0, 1, 2, 3], "shards-4-7": [4, 5, 6, 7], "shards-8-11": [8, 9, 10, 11]}, id="four_shards")])
 def test_node_and_exec_are_upgraded_host_by_host(own, tmp_path, record_property, blocks):
-    """In 0.5.0 a cluster is a place of a host. Afterwards it is a block of shards."""
     rollout = own(HostRollout(tmp_path, record_property, shards_each=max(map(len, blocks.values()))))
     rollout.start(nodes=OLD, clients=OLD)
-    first = rollout.nodes[0]
-    former = first.status()["version"]
-    places: dict[str, tuple[str, int]] = {}
 
-    def has_only_blocks(node: Node) -> bool:
+    def names(node: Node) -> dict[str, tuple[str, int]]:
         clusters, numbers = rollout.exec_clusters(node), node.numbers()
         states = {identity: "retired" if it["retired"] else it["status"] for identity, it in clusters.items()}
-        assert states == dict.fromkeys(places, "retired") | dict.fromkeys(blocks, "up")
-        assert places.items() <= numbers.items()
-        assert len({numbers[identity] for identity in clusters}) == len(clusters), f"a number was reused: {numbers}"
+        assert states == dict.fromkeys(blocks, "up")
         assert rollout.processes() == list(blocks.values())
-        return True
+        return {identity: numbers[identity] for identity in clusters}
 
+    former = eventually("each process is a cluster", lambda: names(rollout.nodes[0]), within=40, every=1)
     with rollout.under_load():
         for node in rollout.nodes:
-            # An evacuation brings further places of the old hosts into the view.
-            places = {it: name for it, name in first.numbers().items() if re.fullmatch(r"host-\d+-p\d+", it)} | places
             rollout.upgrade(node, NEW)
             eventually("the nodes show the mixed versions", lambda: shows_mix(rollout), within=20, every=0.5)
         wait_raised(rollout)
-        rollout.note("places", places)
-        assert len(places) >= len(blocks)
-        if is_upgraded := first.status()["version"] != former:
-            eventually("the places are retired, and each process is a cluster",
-                       lambda: all(map(has_only_blocks, rollout.nodes)), within=40, every=1)
-    if not is_upgraded:
-        pytest.skip("both agents have the same version, so the clusters were not checked")
+        eventually("the clusters have kept their numbers", lambda: all(names(node) == former for node in rollout.nodes),
+                   within=40, every=1)

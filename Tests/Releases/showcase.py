@@ -21,7 +21,7 @@ from background import Heartbeats, Receiver, follow_events
 from bots import SampleBot
 from mesh import Mesh
 from planes import AgentPlane
-from stage import Stage
+from stage import Stage, under_exec
 from waiting import eventually
 
 GUILDS = 1234
@@ -67,6 +67,8 @@ class Showcase(Stage):
             self._stage_actions()
         if "command call" in self.lines:
             self._stage_processes()
+        if any(line.startswith("command shards flag --why") for line in self.lines):
+            self._stage_failure()
         self._stage_quarrel()
         self._stage_operations()
         if "command run flag --tls-key-file VALUE" in self.lines:
@@ -178,6 +180,16 @@ class Showcase(Stage):
         self._answer_calls(node)
         self._call(node, "POST /v1/webhooks/test", 200)
         self._call(node, "POST /v1/shards/default/rebalance", 202, token=node.host_token)
+
+    def _stage_failure(self) -> None:
+        """Reads a node whose only cluster runs under `exec`, after one crash."""
+        node = self._mesh(max_shards=1, max_concurrency=1).add("supervising")
+        program = ["sh", "-c", 'if mkdir "$0"; then echo broken; exit 3; fi; exec sleep 600', str(self.directory / "crashed")]
+        self.add_bot(node, prefix=under_exec("--processes=auto"), command=program, ROLLCALL_VERSION="1")
+        failure = "/v1/failure?cluster=shard-0"
+        eventually("the cluster is up again", lambda: (it := node.native(failure))["cluster"]["status"] == "up"
+                   and it.get("output"), within=60, every=0.5)
+        self.lines.update(self._read(node, [failure, "/v1/guild?id=4194304", "/v1/shards", "/v1/cluster?identity=shard-0"]))
 
     def _answer_calls(self, node: AgentPlane) -> None:
         """Serves shard 0 on a connection for calls, and records the node's lines."""

@@ -13,7 +13,7 @@ from moving import Moving
 from ordering import Ordering
 from planes import ROOT
 
-COMMITS = {"0.5.0": "af3f4e1b"}
+COMMITS = {"0.5.0": "af3f4e1b", "0.6.0": "17b0c1f8"}
 
 
 @pytest.fixture(params=COMMITS)
@@ -25,6 +25,11 @@ def checkout(request, tmp_path) -> Path:
     archive = subprocess.check_output(["git", "archive", commit, "clients", "Tests/Libraries"], cwd=ROOT, timeout=60)
     subprocess.run(["tar", "-x", "-C", tmp_path], input=archive, check=True, timeout=60)
     assert (tmp_path / "clients/adapters/rollcall_adapters").is_dir(), "Python would import today's adapter"
+    # These bots would answer their own messages for ever.
+    for name, call, check in [("echo_bot.py", "await message.channel.send(message.content)", "message.author.bot or "),
+                              ("echo_bot.js", "message.channel.send(message.content)", "message.author.bot || ")]:
+        bot = tmp_path / "Tests/Libraries" / name
+        bot.write_text(bot.read_text().replace(call, check + call))
     return tmp_path
 
 

@@ -117,7 +117,7 @@ job "bot" {
       }
 
       config {
-        image        = "rollcall:0.6.0" # in your registry
+        image        = "rollcall:0.7.0" # in your registry
         network_mode = "host"
       }
 

@@ -23,7 +23,7 @@ struct ReleasedFormatTests {
         }
     }
 
-    static let releases = ["8cb815e", "0.4.0", "0.5.0"]
+    static let releases = ["8cb815e", "0.4.0", "0.5.0", "0.6.0"]
 
     /// Checks each datagram, and returns what they held.
     private func read(_ release: String) throws -> (
@@ -52,9 +52,10 @@ struct ReleasedFormatTests {
                     }
                     guard case .sealedMessage(let sealed) = record else { continue }
                     let opened = pairs.open(sealed, in: opener.last, from: reader.sender)
-                    let message = try #require(opened)
-                    messages.append(message)
-                    check(message: message)
+                    let items = ShardMessage.unpacked(try #require(opened))
+                    #expect(!items.isEmpty)
+                    messages += items
+                    for message in items { check(message: message) }
                 }
                 #expect(encoded == Array(plaintext))
             }
@@ -110,7 +111,7 @@ struct ReleasedFormatTests {
                 records.append(record)
             }
         }
-        #expect(Set(messages.map { $0[0] }) == [144, 145])
+        #expect(Set(messages.map { $0[0] }) == [144, ["0.4.0", "0.5.0"].contains(release) ? 145 : 146])
         #expect(records.contains { $0.kind == .node && $0.what == "started" && $0.node == "node-1" })
     }
 
@@ -142,8 +143,8 @@ struct ReleasedFormatTests {
         let application = ShardApplication().id
         let pool = try #require(registers[ShardRegisters.pool(application)])
         let record = try #require(PoolRecord(encoded: pool))
-        // The voter of this recording took part in the first number, and had given its vote away before the resize.
-        let isEarly = release == "0.5.0"
+        // The voter of these recordings took part in the first number, and had given its vote away before the resize.
+        let isEarly = ["0.5.0", "0.6.0"].contains(release)
         #expect(record.encoded == pool)
         #expect((record.size?.shards, record.formerShards) == (isEarly ? (4, nil) : (8, 4)))
         let slots = try #require(registers[ShardRegisters.slots(0, of: application)])
