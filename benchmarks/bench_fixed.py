@@ -144,9 +144,11 @@ def measure(directory: Path, given: argparse.Namespace) -> None:
             if fault.begin is fill_disk:
                 stage.node.state_dir.mkdir()
                 subprocess.run(["mount", "-t", "tmpfs", "-o", "size=32m,mode=700", "disk", stage.node.state_dir], check=True)
+            if given.prompt_count:
+                stage.allow_witness()
             stage.start()
             lock.close()
-            if fault.hosts > 1 and not stage.is_fixed:
+            if given.prompt_count and fault.hosts > 1 and not stage.is_fixed:
                 stage.wait_witness()
             stage.wait_answers(after=10)
             for _ in range(ROUNDS):
@@ -183,6 +185,8 @@ def read_arguments() -> argparse.Namespace:
     parser.add_argument("--shards", type=int, default=1, choices=range(1, 5), help="of each process (default: 1)")
     parser.add_argument("--library", choices=["discord.py", "discord.js"], default="discord.py",
                         help="discord.js must be in NODE_PATH (default: discord.py)")
+    parser.add_argument("--prompt-count", action="store_true",
+                        help="Discord's count of identifies has no lag and no rate limit, as the witness needs it")
     parser.add_argument("--inside", type=Path, help=argparse.SUPPRESS)
     given = parser.parse_args()
     if unknown := [name for name in given.rows if name not in FAULTS]:

@@ -145,7 +145,7 @@ def test_a_rebooted_host_does_not_wait_for_its_former_leases(new_stage, hosts):
 
 
 def cut_all(stage):
-    stage.start().wait_witness()
+    stage.allow_witness().start().wait_witness()
     baseline = Baseline(stage)
     for host in stage.hosts:
         host.cut()
@@ -182,5 +182,5 @@ def test_doctor_says_whether_the_witness_applies(new_stage, has_token):
     if not has_token:
         for host in stage.hosts:
             del host.bot.environment["DISCORD_TOKEN"]
-    said = stage.start().hosts[0].wait_doctor(WITNESS_APPLIES if has_token else "Set DISCORD_TOKEN")
+    said = stage.allow_witness().start().hosts[0].wait_doctor(WITNESS_APPLIES if has_token else "Set DISCORD_TOKEN")
     assert (WITNESS_APPLIES in said, "would stop without a majority" in said) == (has_token, not has_token)

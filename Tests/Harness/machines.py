@@ -195,6 +195,11 @@ class Machines(Stage):
                    and node.native("/v1/shards")["applications"][0]["coordinator"]
                    for node in self.mesh.nodes if node.bind == Node.bind)
 
+    def allow_witness(self) -> Machines:
+        """Makes Discord's count of identifies prompt and free to read, as the witness needs it. Call this before `start`."""
+        self.fake.control("set", json={"gateway_bot_limit": 0, "count_lag_ms": 0})
+        return self
+
     def wait_witness(self) -> None:
         for host in self.hosts:
             host.wait_doctor(WITNESS_APPLIES)
