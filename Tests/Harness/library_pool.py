@@ -95,6 +95,9 @@ class Pool(Stage):
         for shard in range(self.shard_count):
             self.fake.control("op9", shard=shard)
 
+    def count(self, kind: str) -> int:
+        return sum(event["event"] == kind for event in self.fake.events())
+
     def identifies(self) -> int:
         return judge.identifies(self.fake.events())
 

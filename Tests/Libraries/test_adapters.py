@@ -54,6 +54,7 @@ def test_bots_run_their_shards_report_disconnects_and_wait_for_turns(start, shar
         send_back_in_line(pool)
         throughout("no identify without a turn", lambda: pool.identifies() == pool.shard_count, seconds=3)
     pool.check_answers(identifies=2 * pool.shard_count)
+    assert pool.count("gateway_bot") == pool.count("limited") == 0
 
     pool.fake.control("reset_token", token="another")
     pool.wait_logged("is disconnected with close code 4004")
@@ -122,7 +123,9 @@ def test_a_blocked_event_loop_is_reported_and_does_not_use_its_expired_turn(star
 @long
 @each_language
 def test_a_wrong_token_is_reported_as_4004(start):
-    start(DISCORD_TOKEN=f"{TOKEN}-wrong").wait_logged("is disconnected with close code 4004")
+    pool = start(DISCORD_TOKEN=f"{TOKEN}-wrong")
+    pool.wait_logged("is disconnected with close code 4004")
+    assert pool.count("identify") == 0
 
 
 @long

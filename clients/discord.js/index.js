@@ -2,6 +2,7 @@
 
 const { watchAnswers } = require("./answers.js");
 const { Events } = require("./events.js");
+const { answerLibrary } = require("./gateway-info.js");
 const { Handover } = require("./handover.js");
 const { CallError, Line } = require("./line.js");
 const { Peers } = require("./peers.js");
@@ -73,6 +74,7 @@ function attach(client, options = {}) {
       new RestShare(client, program);
       handover.work.onLogin(client);
       new Events(client, program, handover);
+      answerLibrary(client, program);
       watchAnswers(client, () => program.send({ type: "doubled" }));
     }
     try {

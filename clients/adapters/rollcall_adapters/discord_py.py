@@ -13,6 +13,7 @@ from typing import Any
 from . import handlers
 from .figures import Cache, Figures
 from .gateway import HEARTBEAT, Shard, claim_ack, shards_of
+from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
 from .stopping import Stopping
 
@@ -32,6 +33,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
     if getattr(bot.before_identify_hook, "__func__", None) is base.before_identify_hook:
         bot.before_identify_hook = _skip_pause
+    _answer_gateway_bot(bot.http, program)
     shards = shards_of(program, _watch_close(bot))
     _close_on_signal(bot, base, program.stopping)
     _watch_sockets(bot._connection, shards)
@@ -70,6 +72,15 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
 async def _skip_pause(shard_id: int | None, *, initial: bool = False) -> None:
     """Replaces the default hook, whose 5 s would be added to the wait for the turn."""
+
+
+def _answer_gateway_bot(http: Any, program: Program) -> None:
+    """Only disnake asks although it knows its shards."""
+    async def answer(**options: Any) -> tuple[int, str, dict[str, int]]:
+        info = gateway_info(program, await http.get_gateway(**options))
+        return info["shards"], info["url"], info["session_start_limit"]
+
+    answer_library(http, "get_bot_gateway", answer, callers={"disnake.client", "disnake.shard"})
 
 
 def _watch_close(bot: Any) -> Callable[[], bool]:

@@ -12,6 +12,7 @@ from typing import Any
 from . import handlers
 from .figures import Cache
 from .gateway import HEARTBEAT, HEARTBEAT_ACK, Shard, claim_ack, shards_of
+from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
 from .stopping import Stopping
 
@@ -23,6 +24,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     start, connect, send_json = base.start, shard_class._connect, shard_class._send_json
     shards = shards_of(program, lambda: not bot.is_alive or bot._closing_event.is_set())
 
+    _answer_gateway_bot(bot, program)
     _gate_events(bot.event_manager, shards)
     _watch_acks(hikari.impl.shard._GatewayTransport)
     has_started = False
@@ -80,6 +82,14 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
     base.start, shard_class._connect, shard_class._send_json = start_given_shards, reporting_connect, gated_send_json
     _close_on_signal(bot, base, program.stopping)
+
+
+def _answer_gateway_bot(bot: Any, program: Program) -> None:
+    async def answer() -> Any:
+        await bot.rest.fetch_my_user()  # The library expects a wrong token to fail here, before any identify.
+        return bot.entity_factory.deserialize_gateway_bot_info(gateway_info(program, await bot.rest.fetch_gateway_url()))
+
+    answer_library(bot.rest, "fetch_gateway_bot_info", answer, callers={"hikari.impl.gateway_bot"})
 
 
 def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:

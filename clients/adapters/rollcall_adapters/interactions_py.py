@@ -10,6 +10,7 @@ from typing import Any
 from . import handlers
 from .figures import Cache, Figures
 from .gateway import HEARTBEAT_ACK, Shard, claim_ack, shards_of
+from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
 from .stopping import Stopping
 
@@ -27,6 +28,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     bot.total_shards = program.shard_count
 
     shards = shards_of(program, lambda: bot.http.closed)
+    _answer_gateway_bot(bot.http, program)
     _watch_sockets(bot, shards)
     failures: asyncio.Queue[Exception | None] = asyncio.Queue()
     _fail_when_a_shard_ends(bot, shards, failures)
@@ -47,9 +49,17 @@ def attach(bot: Any, base: Any, program: Program) -> None:
             program.on_login_refused()
             raise
         # With several buckets, AutoShardedClient starts the first one, and then waits for the shards of all of them.
-        bot.max_start_concurrency = 1
+        # With 1, it pauses for 5 s after each shard. Modulo -1, all shards are in one bucket, and only wait for their turns.
+        bot.max_start_concurrency = -1
 
     bot.login = reporting_login
+
+
+def _answer_gateway_bot(http: Any, program: Program) -> None:
+    async def answer() -> dict[str, Any]:
+        return gateway_info(program, url="")  # The library takes the address from `GET /gateway` anyway.
+
+    answer_library(http, "get_gateway_bot", answer, callers={"interactions.client.auto_shard_client"})
 
 
 def _close_on_signal(bot: Any, stopping: Stopping, end_astart: Callable[[], None]) -> None:
