@@ -59,6 +59,10 @@ client.on("messageCreate", (message) => message.author.bot || message.channel.se
 
 if (process.env.STAY) setInterval(() => {}, 1000); // As the web server of a bot would.
 process.on("SIGHUP", () => client.destroy());
+process.on("SIGWINCH", async () => {
+  await Promise.all(Array.from({ length: 120 }, () => client.guilds.cache.first().members.fetch({ query: "a", limit: 1 })));
+  console.log("Burst sent");
+});
 process.on("SIGUSR2", () => {
   console.log("Blocked");
   while (existsSync(process.env.BLOCK)) globalThis.Atomics.wait(new Int32Array(new globalThis.SharedArrayBuffer(4)), 0, 0, 100);

@@ -3,6 +3,7 @@
 It answers each message with its text, and changes its presence every 5 s. After SIGUSR2, its event loop is blocked while
 the file BLOCK exists. SIGHUP makes it close itself. With TOGETHER, it has the parts of together_parts.py. With
 MOVING, it also loads all members, and has those of moving_parts.py. With ANSWER_TWICE, it answers each interaction twice.
+SIGWINCH makes it send more gateway commands than Discord allows in a minute.
 """
 
 import asyncio
@@ -38,11 +39,17 @@ def on_started(guilds, change_presence, close):
             with contextlib.suppress(Exception):  # Each library has its own error for a closed connection.
                 await change_presence()
 
+    async def burst():
+        for _ in range(120):
+            await change_presence()
+        print("Burst sent")
+
     if not tasks:
         loop = asyncio.get_running_loop()
         tasks.append(loop.create_task(keep_changing()))
         loop.add_signal_handler(signal.SIGUSR2, block)
         loop.add_signal_handler(signal.SIGHUP, lambda: tasks.append(loop.create_task(close())))
+        loop.add_signal_handler(signal.SIGWINCH, lambda: tasks.append(loop.create_task(burst())))
         if is_moving:
             tasks.append(loop.create_task(moving_parts.check_members(rollcall_adapters.peers(bot))))
         print(f"Process {os.getpid()} is ready, with {guilds} guilds")

@@ -83,20 +83,32 @@ def wait_logged(bots, text):
     eventually(f"all bots say {text!r}", lambda: all(text in bot.log.read_text() for bot in bots))
 
 
+def count(fake, kind):
+    return sum(event["event"] == kind for event in fake.events())
+
+
 def check_calm(bots, since, seconds=BEYOND_THE_PROBE_SECONDS):
     throughout("all run, and no state changes", seconds=seconds,
                probe=lambda: all(bot.process.poll() is None and not bot.states(since) for bot in bots))
 
 
 @pytest.fixture
-def start(own, new_fake, tmp_path, libraries):
-    def start_all(shards=1, is_busy=False, **settings):
+def launch(own, new_fake, tmp_path, libraries):
+    def launch_all(shards=1, is_busy=False, **settings):
         count = shards * len(libraries)
         fake = new_fake(strict=True, token=TOKEN, guilds=GUILDS_A_SHARD * count, max_concurrency=count, **settings)
         environment = ADAPTER_VARIABLES | {"FAKE_DISCORD": fake.url, "SHARD_COUNT": str(count), "PYTHONUNBUFFERED": "1",
                                            "BLOCK": str(tmp_path / "block")}
         bots = [own(Bot(library, list(range(index * shards, (index + 1) * shards)), tmp_path, environment, is_busy))
                 for index, library in enumerate(libraries)]
+        return fake, bots
+    return launch_all
+
+
+@pytest.fixture
+def start(launch):
+    def start_all(shards=1, **options):
+        fake, bots = launch(shards, **options)
         wait_all(bots, "connected")
         wait_logged(bots, "is ready")
         check_calm(bots, time.monotonic(), seconds=0.5)  # The first pong is on its way.
@@ -186,3 +198,29 @@ def test_pings_leave_heartbeats_and_latency_alone(start):
     for bot in bots:
         latencies = [each["shards"][0]["latency"] for each in bot.sent("figures", since + 12)]
         assert latencies and all(0.2 < latency < 1 for latency in latencies), bot.library
+
+
+@long
+@pytest.mark.parametrize("code", [1002, 4001])
+def test_a_gateway_that_closes_on_a_ping_does_so_once(launch, code):
+    fake, bots = launch(closes_on_ping=code)
+    eventually("all have resumed", lambda: count(fake, "resumed") >= len(bots), within=40)
+    wait_all(bots, "connected")
+    throughout("all run, and no further connection ends", seconds=BEYOND_THE_PROBE_SECONDS,
+               probe=lambda: all(bot.process.poll() is None for bot in bots) and count(fake, "resume") == len(bots))
+    assert count(fake, "identify") == len(bots)
+    wait_logged(bots, f"is ready, with {GUILDS_A_SHARD} guilds")
+
+
+@long
+def test_a_burst_of_commands_after_many_pings_keeps_the_connection(start):
+    fake, bots = start(pings_count=1, logs_pings=1)
+    eventually("pings have used up the libraries' reserve", lambda: count(fake, "ping") >= 12 * len(bots), within=60)
+    for bot in bots:
+        bot.process.send_signal(signal.SIGWINCH)
+
+    def losses():
+        return count(fake, "close") + count(fake, "resume")  # Some libraries leave the former socket open.
+    eventually("the bursts are over", within=60, every=1,
+               probe=lambda: losses() or all("Burst sent" in bot.log.read_text() for bot in bots))
+    assert losses() == 0

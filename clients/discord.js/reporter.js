@@ -1,6 +1,8 @@
 // Tells `member-agent exec` whether a client can answer on each of its shards, and its figures.
 
+const { PingBackoff } = require("./ping-backoff.js");
 const { Probe } = require("./probe.js");
+const { SendLimit } = require("./send-limit.js");
 
 /** Values of `Status` in discord.js 14. */
 const READY = 0;
@@ -20,8 +22,9 @@ class Reporter {
   #closed = new Map();
   #sent = new Map();
   #watched = new WeakSet();
-  /** The probe of each gateway connection, by its WebSocket. */
-  #probes = new WeakMap();
+  /** The probe of each shard's latest connection. */
+  #probes = new Map();
+  #backoff = new PingBackoff();
 
   /**
    * @param {import("discord.js").Client} client
@@ -46,7 +49,9 @@ class Reporter {
   /** Call it once the shards exist. Only their own event has the code of a close that discord.js recovers from. */
   watchShards() {
     for (const shard of this.#client.ws.shards.values()) {
-      if (!this.#watched.has(shard)) this.#watched.add(shard.on("close", ({ code }) => this.onClosed(shard.id, code)));
+      if (this.#watched.has(shard)) continue;
+      this.#watched.add(shard.on("close", ({ code }) => this.onClosed(shard.id, code)));
+      this.#probeConnections(shard.id);
     }
   }
 
@@ -86,7 +91,7 @@ class Reporter {
     if (ws.destroyed) return "disconnected";
     if (status === READY || status === WAITING_FOR_GUILDS) {
       this.#closed.delete(shard);
-      if (this.#probeOf(shard)?.isSilent) return "disconnected";
+      if (this.#probes.get(shard)?.isSilent) return "disconnected";
     }
     // discord.js handles no event until all shards of the process are ready.
     if (status === READY && ws.status === READY) return "connected";
@@ -94,14 +99,26 @@ class Reporter {
   }
 
   /**
-   * Starts the probe of a new connection. Shards in worker threads have none, and a runtime's built-in WebSocket has no pongs.
-   * @param {number} shard
-   * @returns {Probe | undefined}
+   * Shards in worker threads get no probe, and a runtime's built-in WebSocket has no pongs.
+   * @param {number} id
    */
-  #probeOf(shard) {
-    const socket = this.#client.ws._ws?.strategy?.shards?.get?.(shard)?.connection;
-    if (socket?.on && socket.readyState === socket.OPEN && !this.#probes.has(socket)) this.#probes.set(socket, new Probe(socket));
-    return this.#probes.get(socket);
+  #probeConnections(id) {
+    const shard = this.#client.ws._ws?.strategy?.shards?.get?.(id);
+    if (!shard?.on) return;
+    const waiting = [];
+    let socket;
+    const watch = () => {
+      if (!shard.connection?.on || shard.connection === socket) return;
+      socket = shard.connection;
+      this.#probes.set(id, new Probe(socket, new SendLimit(socket, waiting), this.#backoff));
+    };
+    watch();
+    shard.on("hello", watch);
+    const start = () => this.#probes.get(id)?.start();
+    shard.on("resumed", start);
+    // A ping that may end the connection waits for the guilds. After a resume, the library would be ready without them.
+    shard.on("ready", () => this.#backoff.hasSeenPong && start());
+    this.#client.ws.shards.get(id).on("allReady", start);
   }
 
   #sendFigures() {

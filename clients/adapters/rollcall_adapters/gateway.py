@@ -15,11 +15,16 @@ from contextvars import ContextVar
 from typing import Any
 
 from .gate import Phase
+from .loading import GUILD_SECONDS
+from .ping_backoff import PingBackoff
 from .probe import Probe
-from .program import Program
+from .program import AUTHENTICATION_FAILED, Program
 from .resuming import note_resume_address
+from .send_limit import SendLimit
 
 HEARTBEAT, IDENTIFY, VOICE_STATE, RESUME, HEARTBEAT_ACK = 1, 2, 4, 6, 11
+UNKNOWN_ERROR = 4000
+"""Every library resumes after this close code."""
 STOPPING_SECONDS = 3
 HELD_COMMANDS_MAX = 30
 """They are sent at once after the identify, and Discord allows 120 payloads a minute."""
@@ -31,8 +36,8 @@ _awaited_ack: ContextVar[asyncio.Event | None] = ContextVar("awaited_ack", defau
 class Shard:
     """One shard, across its connections."""
 
-    def __init__(self, shard_id: int, program: Program, is_stopping: Callable[[], bool]) -> None:
-        self._id, self._program, self._is_stopping = shard_id, program, is_stopping
+    def __init__(self, shard_id: int, program: Program, is_stopping: Callable[[], bool], backoff: PingBackoff) -> None:
+        self._id, self._program, self._is_stopping, self._backoff = shard_id, program, is_stopping, backoff
         self.loading = program.loading[shard_id]
         self._socket: GatedSocket | None = None
         self._has_session = self._is_ready = False
@@ -40,6 +45,7 @@ class Shard:
         self._commands: deque[str | bytes] = deque(maxlen=HELD_COMMANDS_MAX)
         self._waiting: asyncio.Task[None] | None = None
         self._user_id = ""
+        self._guilds_due = 0
         self._held_voice: dict[int, str | bytes] = {}
         self.send_heartbeat: Callable[[], Awaitable[object]] | None = None
         self.on_voice_held: Callable[[int], None] = lambda guild_id: None
@@ -55,7 +61,8 @@ class Shard:
         if self.is_open:  # After a timeout, some libraries drop a socket without closing it.
             self.on_disconnected()
         self._program.open()
-        self._socket = GatedSocket(socket, self, Probe(socket, self._report))
+        limit = SendLimit()
+        self._socket = GatedSocket(socket, self, limit, Probe(socket, limit, self._backoff, self._report))
         return self._socket
 
     @property
@@ -69,11 +76,18 @@ class Shard:
             self._user_id = str(data["user"]["id"])
             self._program.on_bot_id(self._user_id)
         if self.loading.take(name, data):
+            self._start_probe(name, data)
             deliver()
         elif name == "VOICE_SERVER_UPDATE" or name == "VOICE_STATE_UPDATE" and data.get("user_id") == self._user_id:
             self._program.delivery.receive_own_voice(self._id, name, deliver)
         else:
             self._program.delivery.receive(self._id, name, data, deliver)
+
+    def _start_probe(self, name: str, data: Any) -> None:
+        """A ping that may end the connection waits for READY's guilds, because hikari drops those that a resume replays."""
+        if name in ("READY", "RESUMED", "GUILD_CREATE") and self._socket is not None:
+            self._guilds_due = len(data["guilds"]) if name == "READY" else self._guilds_due - (name == "GUILD_CREATE")
+            self._socket.probe.start(GUILD_SECONDS if self._guilds_due > 0 and not self._backoff.has_seen_pong else 0)
 
     async def catch_up(self) -> bool:
         """Waits until the library has read all that Discord has sent so far. The caller sets a deadline.
@@ -102,8 +116,6 @@ class Shard:
             # Libraries that handle READY in another task may have seen the close first.
             self._has_session, self._is_ready = self.is_open, self._is_ready and name == "RESUMED"
             self.loading.is_library_ready &= name == "RESUMED"
-            if self._socket is not None:
-                self._socket.probe.start()
             self._report()
         elif name == "GUILD_MEMBERS_CHUNK":
             # The guilds are there. Their members can take many minutes more, in which the library handles events.
@@ -131,6 +143,7 @@ class Shard:
     def on_disconnected(self, close_code: int = 0) -> None:
         if self._socket is not None:
             self._socket.probe.stop()
+            self._socket.limit.close()
         self._socket, self._has_session = None, False
         self.loading.is_connected = False
         if self._waiting is not None:
@@ -164,7 +177,7 @@ class Shard:
                 self.on_voice_held(guild)
                 return
         if self._identify is None or op == HEARTBEAT:
-            await socket.write(payload)
+            await socket.write(payload, is_urgent=op in (HEARTBEAT, RESUME))
         elif op not in (IDENTIFY, RESUME):
             self._commands.append(payload)  # Before the identify, Discord would close the connection with 4003.
         elif socket is self._socket:
@@ -182,14 +195,15 @@ class Shard:
     async def _identify_in_turn(self, socket: GatedSocket, identify: str | bytes) -> None:
         await self._program.wait_for_turn(self._id)
         with contextlib.suppress(OSError):  # The library's reader notices a broken connection.
-            await socket.write(identify)
+            await socket.write(identify, is_urgent=True)
             self._identify = None
             while self._commands:
                 await socket.write(self._commands.popleft())
 
 
 def shards_of(program: Program, is_stopping: Callable[[], bool]) -> dict[int, Shard]:
-    program.switching.shards = {shard_id: Shard(shard_id, program, is_stopping) for shard_id in program.shard_ids}
+    backoff = PingBackoff()
+    program.switching.shards = {shard_id: Shard(shard_id, program, is_stopping, backoff) for shard_id in program.shard_ids}
     return program.switching.shards
 
 
@@ -204,8 +218,8 @@ def claim_ack(socket: object) -> bool:
 class GatedSocket:
     """Stands in for an `aiohttp.ClientWebSocketResponse`."""
 
-    def __init__(self, socket: Any, shard: Shard, probe: Probe) -> None:
-        self._socket, self._shard, self.probe = socket, shard, probe
+    def __init__(self, socket: Any, shard: Shard, limit: SendLimit, probe: Probe) -> None:
+        self._socket, self._shard, self.limit, self.probe = socket, shard, limit, probe
         self.heartbeats: deque[asyncio.Event | None] = deque()
         """Those without an answer yet. The library's are None."""
 
@@ -219,7 +233,10 @@ class GatedSocket:
 
     send_bytes = send_str
 
-    async def write(self, payload: str | bytes) -> None:
+    async def write(self, payload: str | bytes, *, is_urgent: bool = False) -> None:
+        if not is_urgent:
+            await self.limit.wait_for_room()
+        self.limit.count_frame()
         await (self._socket.send_str(payload) if isinstance(payload, str) else self._socket.send_bytes(payload))
 
     async def receive(self, timeout: float | None = None) -> Any:
@@ -230,6 +247,10 @@ class GatedSocket:
             raise
         if (kind := message.type.name) in ("CLOSE", "CLOSING", "CLOSED", "ERROR"):
             self._shard.on_closed(self, int(message.data) if kind == "CLOSE" else 0)
+        if kind == "CLOSE" and self.probe.may_cause_close and message.data < AUTHENTICATION_FAILED:
+            # Some libraries exit after a protocol error, and each new process would ping again.
+            self.close_code = UNKNOWN_ERROR
+            return message._replace(data=UNKNOWN_ERROR)
         return message
 
     async def close(self, **options: Any) -> Any:
