@@ -43,8 +43,11 @@ def channel():
 @pytest.mark.parametrize("library", [
     name if name in ("discord.py", "discord.js") else pytest.param(name, marks=pytest.mark.long)
     for name in [*PYTHON_LIBRARIES, "discord.js"]])
-def test_only_an_answer_of_another_process_is_reported(channel, own, tmp_path, library):
-    stage = own(Stage(tmp_path, nodes=0, fake={"guilds": 2, "token": TOKEN, "strict": True, "acknowledge_ms": 600_000}))
+@pytest.mark.parametrize(("code", "reports"), [(40060, 1), pytest.param(10062, 0, marks=pytest.mark.long)])
+def test_only_an_answer_of_another_process_is_reported(channel, own, tmp_path, library, code, reports):
+    """10062 also means that the answer came too late, so it is no sign of another process."""
+    stage = own(Stage(tmp_path, nodes=0, fake={"guilds": 2, "token": TOKEN, "strict": True, "acknowledge_ms": 600_000,
+                                               "second_answer_code": code}))
     bot = stage.new_bot(None, command=bot_command(library), ANSWER_TWICE="1", SHARDS="[0]", SHARD_COUNT="1",
                         ROLLCALL_EXEC="1", ROLLCALL_CHANNEL=channel.server_address, **ADAPTER_VARIABLES).start()
     eventually("the bot is ready", lambda: "is ready" in bot.log.read_text(), within=40)
@@ -53,18 +56,18 @@ def test_only_an_answer_of_another_process_is_reported(channel, own, tmp_path, l
         eventually(f"the bot sees {expected}", lambda: tuple(re.findall("Answers: (.*)", bot.log.read_text())) == expected)
 
     stage.fake.control("send", kind="interaction")
-    wait_answers("ok 40060")
+    wait_answers(f"ok {code}")
     assert "doubled" not in channel.types
 
     bot.pause()
     stage.fake.control("send", kind="interaction")
     assert requests.post(f"{stage.fake.url}/interactions/2/token-2/callback", json={"type": 5}, timeout=30).ok
     bot.resume()
-    wait_answers("ok 40060", "40060 40060")
+    wait_answers(f"ok {code}", f"{code} {code}")
     bot.kill()
     channel.shutdown()
     channel.server_close()  # Waits until all lines are read.
-    assert channel.types.count("doubled") == 1
+    assert channel.types.count("doubled") == reports
 
 
 # Both programs take rounds of attempts that run at once. An attempt is an interaction's id and the error code that it gets.
