@@ -1,4 +1,4 @@
-"""Starts a large discord.py bot, deploys it, kills one of its hosts, and lets it grow. Needs root.
+"""Starts a large bot, deploys it, kills one of its hosts, and lets it grow. Needs root.
 
 docs/measurements/large.md has the method. The figures of each phase are printed when it ends, and a table follows each size.
 Exits with 1 if a phase has failed. The later phases still run.
@@ -12,6 +12,7 @@ import math
 import os
 import re
 import resource
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -31,9 +32,10 @@ SHARDS_A_PROCESS = 16
 CONCURRENCY = 16
 IDENTIFIES_A_DAY = 20_000
 STALL_SECONDS = 150
+BOTS = {"discord.py": "large_bot.py", "discord.js": "large_bot.js"}
 NOTING_START = [
     "sh", "-c", r'echo "{\"event\": \"start\", \"shards\": \"$SHARDS/$SHARD_COUNT\"}" >>"$NOTES"; exec "$@"', "-"]
-"""Also counts a process that is stopped while Python still loads."""
+"""Also counts a process that is stopped while its library still loads."""
 
 
 class Size(NamedTuple):
@@ -63,9 +65,10 @@ class Run:
                                         "remaining": IDENTIFIES_A_DAY})
         for host in stage.hosts:
             # Nothing restarts `exec` during a phase, so that a crash shows.
-            *runner, python, towards_fake, _ = host.bot.command[len(host.node.prefix) + len(RESTARTING):]
-            host.bot.command = [*host.node.prefix, "prlimit", "--nofile=1024:", *runner, *NOTING_START, python, towards_fake,
-                                str(Path(__file__).with_name("large_bot.py"))]
+            words = host.bot.command[len(host.node.prefix) + len(RESTARTING):-1]
+            program = words.index("--") + 1
+            host.bot.command = [*host.node.prefix, "prlimit", "--nofile=1024:", *words[:program], *NOTING_START,
+                                *words[program:], str(Path(__file__).with_name(BOTS[given.library]))]
             host.bot.environment["NOTES"] = str(notes)
             host.node.prefix.insert(0, "setsid")
         self.coordinator, self.operator = stage.hosts[:2]
@@ -226,8 +229,10 @@ class Run:
         if not self.wait(lambda: self.record.answering(shards, since) == shards, 30 + shards / self.given.rate, every=1):
             faults.append(f"only {self.record.answering(shards, since)} of {shards} shards handle messages")
         until = time.monotonic()
-        # A shard handles messages in order. So an earlier one that is still missing after this is lost, and not late.
-        self.wait(lambda: self.record.answering(shards, until) == shards, 10 + shards / self.given.rate, every=1)
+        self.record.read()
+        due = max(until, self.record.last_due_at)
+        # A shard handles messages as they arrive. So an earlier one that is still missing after this is lost, and not late.
+        self.wait(lambda: self.record.answering(shards, due) == shards, due - until + 10 + shards / self.given.rate, every=1)
         figures |= self.record.take_figures(shards, until)
         return {"result": f"FAILED: {'; '.join(faults)}" if faults else "done"} | figures
 
@@ -260,14 +265,15 @@ def measure(directory: Path, size: Size, given: argparse.Namespace) -> bool:
         Path("/proc/self/autogroup").write_text("-10")
     columns: dict[str, dict[str, str]] = {}
     with contextlib.closing(Machines(directory, size.hosts, shards=SHARDS_A_PROCESS, max_shards=size.shards,
-                                     max_concurrency=CONCURRENCY, identifies_per_day=IDENTIFIES_A_DAY)) as stage:
+                                     max_concurrency=CONCURRENCY, identifies_per_day=IDENTIFIES_A_DAY,
+                                     library=given.library)) as stage:
         run = Run(stage, size, given)
         for name in (name for name in PHASES if name not in given.skip):
             print(f"\n{time.strftime('%T')} ({time.monotonic():.0f}) {size.shards} shards: {name}", flush=True)
             columns[name] = run.measure(PHASES[name])
             print(*(f"  {row}: {cell}" for row, cell in columns[name].items()), sep="\n", flush=True)
         print()
-        print_line(f"{size.shards:,} shards on {size.hosts} hosts, growing to {size.grown:,}", *columns)
+        print_line(f"{given.library}, {size.shards:,} shards on {size.hosts} hosts, growing to {size.grown:,}", *columns)
         print_line("---", *["---:"] * len(columns))
         for row in max(columns.values(), key=len):
             print_line(row, *(column.get(row, "") for column in columns.values()))
@@ -284,11 +290,18 @@ def read_size(text: str) -> Size:
     raise argparse.ArgumentTypeError("use 160, 1024 or SHARDS:GROWN:HOSTS, with 0 < SHARDS < GROWN and 3 to 64 hosts")
 
 
+def has_discord_js() -> bool:
+    command = ["node", "-e", "require.resolve('discord.js')"]
+    return shutil.which("node") is not None and subprocess.run(command, capture_output=True).returncode == 0
+
+
 def read_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="benchmarks/run large", description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("sizes", nargs="*", type=read_size, default=list(SIZES.values()), metavar="SIZE",
                         help="160, 1024, or SHARDS:GROWN:HOSTS such as 32:48:3 (default: 160 1024)")
+    parser.add_argument("--library", choices=list(BOTS), default="discord.py",
+                        help="discord.js must be in NODE_PATH (default: discord.py)")
     parser.add_argument("--skip", action="append", default=[], choices=list(PHASES)[1:], help="leave out a phase")
     parser.add_argument("--rate", type=int, default=160, help="messages a second to the whole bot (default: 160)")
     parser.add_argument("--patience", type=float, default=3,
@@ -297,6 +310,8 @@ def read_arguments() -> argparse.Namespace:
     given = parser.parse_args()
     if given.rate <= 0 or given.patience <= 0:
         parser.error("--rate and --patience must be above 0")
+    if given.library == "discord.js" and not has_discord_js():
+        parser.error("--library discord.js needs Node.js, and discord.js 14 in NODE_PATH")
     if subprocess.run([*ISOLATED, "true"]).returncode != 0:
         parser.error("cannot create namespaces: run this as root")
     return given

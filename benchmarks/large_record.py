@@ -22,7 +22,7 @@ class Record:
         self._starts: Counter[str] = Counter()
         self._identifies: Counter[tuple[int, int]] = Counter()
         self._refused = 0
-        self.last_connected_at = self.last_closed_at = 0.0
+        self.last_connected_at = self.last_closed_at = self.last_due_at = 0.0
 
     def _new_events(self) -> Iterator[Event]:
         for log, offset in self._offsets.items():
@@ -38,6 +38,7 @@ class Record:
             match event["event"]:
                 case "message":
                     self._messages.append(event)
+                    self.last_due_at = max(self.last_due_at, due_at(event))
                 case "handled":
                     self._handled[event["id"]].append(event["at"])
                 case "start":
@@ -80,14 +81,19 @@ class Record:
         return figures
 
     def _longest_silence(self, size: int, until: float) -> float:
-        """From a message until its shard handles that one or a later one."""
+        """From the time when a message is due until its shard handles that one or a later one."""
         longest, next_handled = 0.0, [time.monotonic()] * size
-        for message in reversed(self._messages):
+        for message in sorted(self._messages, key=due_at, reverse=True):
             shard = message["guild"] % size
             next_handled[shard] = min(next_handled[shard], *self._handled.get(message["id"], [math.inf]))
             if message["at"] < until:
-                longest = max(longest, next_handled[shard] - message["at"])
+                longest = max(longest, next_handled[shard] - due_at(message))
         return longest
+
+
+def due_at(message: Event) -> float:
+    """When Discord has sent it to all sessions. The wait until then is not the bot's."""
+    return float(message["at"] + message["delay"])
 
 
 def average(counts: list[int]) -> str:
