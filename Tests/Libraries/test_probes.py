@@ -147,13 +147,16 @@ def test_a_resumed_connection_is_probed(start):
 
 
 @long
-def test_the_library_still_replaces_a_connection_that_stays_silent(start):
-    fake, bots = start()
+@pytest.mark.parametrize("resumes_after_timeout", [0, 1])
+def test_the_library_still_replaces_a_connection_that_stays_silent(start, resumes_after_timeout):
+    """Some libraries take so long that Discord has closed the connection with 4009."""
+    fake, bots = start(resumes_after_timeout=resumes_after_timeout)
     for bot in bots:
         fake.control("silence", shard=bot.shards[0])
     wait_all(bots, "disconnected", within=4)
     wait_all(bots, "connected", within=60)
-    assert sum(event["event"] == "resumed" for event in fake.events()) == len(bots)
+    new_sessions = 0 if resumes_after_timeout else count(fake, "identify") - len(bots)
+    assert count(fake, "resumed") + new_sessions == len(bots)
 
 
 @long
