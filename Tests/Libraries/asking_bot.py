@@ -22,7 +22,7 @@ elif sys.argv[1] == "interactions.py":
     import interactions
 
     interactions.api.http.route.Route.BASE = API
-    bot = attach(interactions.AutoShardedClient())
+    bot = attach(interactions.AutoShardedClient(intents=interactions.Intents.GUILDS))
 
     @interactions.listen()
     async def on_login():
