@@ -11,7 +11,7 @@ from .limits import IDENTIFIES_MAX, QUICK, Waits
 from .run import FAILED, INTERRUPTED, run, say
 
 PLAN = """\
-The probe checks Rollcall's assumptions about Discord, at {host}, in about four minutes. It will:
+The probe checks Rollcall's assumptions about Discord, at {host}, in about three minutes. It will:
 - start 14 gateway sessions, over 5 s apart, and never use more than {identifies} of the bot's daily identifies
 - post 9 messages in the channel, edit 4, and delete them all, also after an error or Ctrl-C
 - resume sessions, send 3 WebSocket pings, and request the bot's member, the guild's sounds and its channels' status

@@ -22,7 +22,7 @@ class Waits:
     between_identifies: float = 5.25
     before_identify: float = 60
     before_resume: float = 15
-    for_count: float = 60
+    for_count: float = 30
     for_strays: float = LATE_SECONDS
     """For an event that should not come."""
     between_pings: float = 3

@@ -5,7 +5,7 @@ CHECKS = {
     "route-limit": "/gateway/bot allows two requests in 5 s",
     "pace": "identifies may be 5.25 s apart",
     "prompt-count": "the count shows an identify within 3 s",
-    "count": "identifies count within 60 s, resumes never",
+    "count": "identifies count within 30 s, resumes never",
     "late-identify": "a connection may wait 60 s to identify",
     "guilds": "guilds follow READY at most 2 s apart",
     "two-sessions": "two sessions of a shard get each event once",
