@@ -8,6 +8,7 @@ import pytest
 
 import shards
 from mesh import keygen
+from planes import AgentPlane
 from waiting import eventually
 
 
@@ -78,8 +79,10 @@ def test_a_host_is_set_up_anew(company):
 
 
 @pytest.mark.long
-def test_the_secrets_of_the_bots_are_changed(company):
+def test_the_secrets_of_the_bots_are_changed(company, monkeypatch):
     """As the guide says: both secrets on the nodes, then the bots, then the old one goes."""
+    # The watch keeps the old token until all nodes know the new one. Refused requests would raise an alarm.
+    monkeypatch.setattr(AgentPlane, "token", property(lambda _: company.token.read_text().split(",")[-1]))
     former = company.shard_secret.read_text()
     for file, new in ((company.token, "new-token"), (company.shard_secret, "new-secret")):
         file.write_text(f"{new},{file.read_text()}")
