@@ -124,6 +124,21 @@ struct IdentifyPacerTests {
         }
     }
 
+    @Test(
+        "Identifies that Discord's count does not show yet are not given out again",
+        arguments: [(25, 0), (40, 32)])
+    func laggingCount(seconds: Int, permits: Int) {
+        var pacer = IdentifyPacer(opensAt: start)
+        var record = PoolRecord(coordinator: NodeID(high: 1, low: 1), boot: 1, hold: 70_000)
+        record.discord = GatewayInfo(
+            recommendedShards: 1, buckets: 32, identifiesTotal: 1_000, identifiesLeft: IdentifyPacer.reserve,
+            resetAt: WallTime(milliseconds: 0), askedAt: WallTime(milliseconds: 0))
+        pacer.adopt(record, askedAt: start, taken: 64)
+        for shard in 0..<32 { _ = pacer.reserve(session(UInt64(shard)), in: shard, at: start) }
+        pacer.limit(toLeft: IdentifyPacer.reserve + 32, askedAt: start + .seconds(seconds))
+        #expect(pacer.permits == permits)
+    }
+
     @Test("A bot that has its shard gets a turn, also when no identify of the day is left")
     func spentDay() {
         var pacer = IdentifyPacer(opensAt: start)

@@ -23,6 +23,8 @@ package struct IdentifyPacer: Sendable {
     package static let reserve: UInt64 = 20
     /// Identifies that are taken from the day at a time.
     static let batch = 8
+    /// How late Discord's count may show an identify. With 16 buckets, the reserve alone covers only 7 s.
+    static let countLag = Instant.Span.seconds(30)
 
     /// A time in which one process may identify.
     struct Turn: Sendable {
@@ -103,7 +105,7 @@ package struct IdentifyPacer: Sendable {
     var available: UInt64? { left.map { $0 - min(leftInRegister, Self.reserve) } }
 
     /// How many identifies Discord may not have counted yet when it was asked at this instant.
-    func uncounted(at instant: Instant) -> Int { identifiedBy.count { $0 >= instant } }
+    func uncounted(at instant: Instant) -> Int { identifiedBy.count { $0 + Self.countLag >= instant } }
 
     // MARK: Turns
 
