@@ -39,11 +39,11 @@ struct UpgradeStoryTests {
     }
 
     @Test(
-        "The level waits for the last node and the rollback window, twice in a row, and survives a restart of all"
+        "The level waits for the last node and the rollback window, at each level, and survives a restart of all"
     )
     func rolling() {
         var world = oldMesh(6)
-        for level: UInt8 in [2, 3] {
+        for level in 2...FeatureLevel.current.number {
             install(level, on: 0..<5, &world)
             world.run(for: .seconds(700))
             install(level, on: [5], &world)
@@ -54,7 +54,7 @@ struct UpgradeStoryTests {
         }
         for host in 0..<6 { world.crash(host) }
         world.startAll()
-        #expect(levels(world) == [3])
+        #expect(levels(world) == [FeatureLevel.current.number])
     }
 
     @Test("A node that goes back holds the level, and is named")

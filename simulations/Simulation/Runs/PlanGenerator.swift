@@ -1,4 +1,5 @@
 import GossipCore
+import Membership
 
 /// Draws the plan of a swarm run from a seed. The order of the draws fixes the run.
 struct PlanGenerator {
@@ -65,10 +66,10 @@ struct PlanGenerator {
     /// Hosts begin with mixed releases, and each restarts with another one: mostly the newest, sometimes the oldest.
     mutating func releases(_ hosts: Int) -> [Step] {
         (0..<hosts).flatMap { host in
-            let at = moment()
+            let (at, newest) = (moment(), FeatureLevel.current.number)
             return [
-                Step(.zero, .install(host, level: UInt8(1 + random.below(2)))),
-                Step(at, .install(host, level: chance(6) ? 1 : 3)), Step(at, .crash(host)),
+                Step(.zero, .install(host, level: UInt8(1 + random.below(Int(newest) - 1)))),
+                Step(at, .install(host, level: chance(6) ? 1 : newest)), Step(at, .crash(host)),
                 Step(at + .milliseconds(500), .start(host)),
             ]
         }
