@@ -49,10 +49,12 @@ class Program extends EventEmitter {
       const { type, shard, until, message } = fields;
       if (EMITTED.includes(type)) this.emit(type, fields);
       if (type === "turn") this.#waiting.get(shard)?.(until);
+      if (type === "welcome") this.#socket.uncork();
       if (type === "refused") fail(message);
       if (type === "error") console.error(`member-agent exec: ${message}`);
     });
     this.send({ type: "hello", gate: true, steps: true, ages: true });
+    this.#socket.cork(); // After a refusal, a further write would fail and hide the reason.
     this.send({ type: "alive" });
     setInterval(() => this.send({ type: "alive" }), Number(this.#env.WATCHDOG_USEC ?? 10e6) / 5000).unref();
     this.#sendPulse();
