@@ -595,6 +595,7 @@ extension Roster {
         conditions.decisionTime = node.decisionTime
         conditions.mayGrow = settings.growHours?.contains(conditions.time) ?? true
         conditions.allowsStandbys = meshLevel.level >= Feature.standbys.level
+        conditions.allowsAges = meshLevel.level >= Feature.eventAges.level
         conditions.allowsJointSwitch = meshLevel.level >= Feature.clusters.level
         conditions.mayExtendRegisters =
             meshLevel.level >= Feature.extensibleFormats.level && shards.oldVoters.isEmpty

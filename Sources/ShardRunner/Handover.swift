@@ -14,7 +14,7 @@ struct Handover: Sendable {
         /// It or a standby knows no steps, so it saves and chooses its last moment at once.
         case switching(until: Instant)
         /// The shards are the standbys', and its running handlers may end.
-        case finishing(until: Instant)
+        case finishing(since: Instant, until: Instant)
     }
 
     /// The bot's hooks have 5 s, and a blocked event loop is a common reason for a deploy.
@@ -31,6 +31,8 @@ struct Handover: Sendable {
     private let finishTimeout: Instant.Span
     /// For each of `shards`.
     private var attempts: [UInt64] = []
+    /// Whether it and all its standbys know lists with ages.
+    private var withAges = false
     /// By its own shards, one part for each standby.
     private var closed: [Int: [HandledEvents]] = [:]
 
@@ -39,7 +41,7 @@ struct Handover: Sendable {
     }
 
     /// When a program that has left its shards gets SIGTERM.
-    var lastMoment: Instant? { if case .finishing(let time) = state { time } else { nil } }
+    var lastMoment: Instant? { if case .finishing(_, let time) = state { time } else { nil } }
 
     /// Why the program has to be stopped.
     func trouble(at now: Instant) -> String? {
@@ -69,7 +71,10 @@ struct Handover: Sendable {
             state = counts.isUneven ? .pledged : .saved(until: now + Self.restoreSpan)
         case (.switching, .switched(let time)) where !all[shards].isLost:
             commit(&all, at: now, &outbox) { _ in time }
-        case (.finishing, .finished): state = .finishing(until: now)
+        case (.finishing(let since, let end), .finished):
+            // An adapter of 0.6.0 says so while late messages may still come.
+            let time = withAges ? now : max(now, since + ProgramGate.lateSpan)
+            state = .finishing(since: since, until: min(time, end))
         default: break
         }
     }
@@ -127,9 +132,9 @@ struct Handover: Sendable {
         for index in shards { all.held[index].isAwaited = asked > 0 }
         guard asked == shards.count, let first = all[shards].first, first.hasGate else { return nil }
         attempts = all[shards].compactMap {
-            if case .step(.close(let attempt, _)) = $0.order { attempt } else { nil }
+            if case .step(.close(let attempt, _, _)) = $0.order { attempt } else { nil }
         }
-        guard attempts.count == shards.count, case .step(.close(_, let count)) = first.order else {
+        guard attempts.count == shards.count, case .step(.close(_, let count, _)) = first.order else {
             state = .switching(until: now + Self.saveSpan)
             return .switchOver
         }
@@ -138,15 +143,19 @@ struct Handover: Sendable {
         guard !counts.isUneven || Set(attempts).count == 1 else { return nil }
         let span = count == first.grant.shards ? Self.saveSpan : Self.resizeSaveSpan
         (state, closed) = (.saving(counts, until: now + span), [:])
+        withAges = zip(all[shards], attempts).allSatisfy {
+            $0.order == .step(.close(attempt: $1, shards: count, withAges: true))
+        }
         for index in shards { all.held[index].report(.idle) }
-        return .close(shards: count, limit: HandledEvents.limit(counts))
+        return .close(shards: count, limit: HandledEvents.limit(counts), withAges: withAges)
     }
 
     private mutating func commit(
         _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox,
         from time: (ShardGrant) -> UInt64
     ) {
-        state = .finishing(until: now + (all.held[shards[0]].progress == nil ? Self.linger : finishTimeout))
+        state = .finishing(
+            since: now, until: now + (all.held[shards[0]].progress == nil ? Self.linger : finishTimeout))
         for index in shards { all.held[index].switchOver(from: time(all.held[index].grant), at: now) }
         outbox.log(
             .info, "Left \(all[shards].names) to the standby. The program ends when it has finished its work."

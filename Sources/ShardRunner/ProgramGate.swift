@@ -3,28 +3,42 @@ import Sharding
 
 /// Tells the gate in a program's adapter until when it may be open, and that of a standby when to open (docs/switching.md).
 struct ProgramGate: Sendable {
+    /// How long Discord may take to deliver an event to a session (docs/assumptions.md).
+    static let lateSpan = Instant.Span.seconds(5)
+    /// A standby has held its events for so long when it says that it has loaded.
+    private static let calmSpan = Instant.Span.seconds(1)
+
     /// The shards on which the program has not been told to begin.
     private var waiting: Set<Int>
     private let startsAsStandby: Bool
     /// nil before the program has said hello.
     private var hasGate: Bool?
     private var leaseEnd: Instant?
+    /// A standby that has loaded is ready only when its holder has received all events that it did not hold.
+    private var readyAt: Instant?
 
     init(_ held: [HeldShard]) {
         waiting = Set(held.filter(\.grant.isStandby).map(\.grant.shard))
         startsAsStandby = !waiting.isEmpty
     }
 
-    mutating func take(_ message: ChannelMessage, _ shards: [Int], of all: inout ProgramShards) {
+    mutating func take(
+        _ message: ChannelMessage, _ shards: [Int], of all: inout ProgramShards, at now: Instant
+    ) {
         switch message {
-        case .hello(let hasGate, let hasSteps):
-            (self.hasGate, leaseEnd) = (hasGate, nil)
+        case .hello(let hasGate, let hasSteps, _):
+            (self.hasGate, leaseEnd, readyAt) = (hasGate, nil, nil)
             if startsAsStandby { waiting = Set(all[shards].map(\.grant.shard)) }
             for index in shards {
                 (all.held[index].hasGate, all.held[index].loadingGuilds) = (hasGate, hasGate ? 1 : 0)
                 all.held[index].progress = hasGate && hasSteps ? .idle : nil
             }
-        case .loading(let guilds): for index in shards { all.held[index].loadingGuilds = guilds }
+        case .loading(let guilds):
+            let isDelayed =
+                guilds == 0
+                && all[shards].contains { $0.grant.isStandby && !$0.grant.isTrial && $0.loadingGuilds > 0 }
+            readyAt = isDelayed ? readyAt ?? now + (Self.lateSpan - Self.calmSpan) : nil
+            for index in shards { all.held[index].loadingGuilds = isDelayed ? 1 : guilds }
         case .restored(let shard):
             for index in shards where all.held[index].grant.shard == shard {
                 if case .restoring(let attempt, let last) = all.held[index].progress {
@@ -44,8 +58,13 @@ struct ProgramGate: Sendable {
     /// Tells the program what has changed.
     /// - Parameter limit: `ProgramStop.gateEnd`.
     mutating func advance(
-        _ shards: [Int], of all: inout ProgramShards, until limit: Instant?, _ outbox: inout RunnerOutbox
+        _ shards: [Int], of all: inout ProgramShards, until limit: Instant?, at now: Instant,
+        _ outbox: inout RunnerOutbox
     ) {
+        if let time = readyAt, now >= time {
+            readyAt = nil
+            for index in shards { all.held[index].loadingGuilds = 0 }
+        }
         guard hasGate == true,
             let end = all[shards].lazy.map({ min($0.openUntil, limit ?? $0.openUntil) }).min()
         else { return }

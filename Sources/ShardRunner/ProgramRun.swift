@@ -59,7 +59,7 @@ struct ProgramRun: Sendable {
         _ message: ChannelMessage, _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
         health?.take(message)
-        gate.take(message, shards, of: &all)
+        gate.take(message, shards, of: &all, at: now)
         handover.take(message, &all, at: now, &outbox)
         switch message {
         case .hello: (isLeader, restShare) = (false, nil)
@@ -99,7 +99,7 @@ struct ProgramRun: Sendable {
         for index in shards where stop?.gateEnd != nil { all.held[index].giveUp() }
         // An adapter leads for as long as its gate is open, so it has to resign first.
         if shards.contains(where: { all.held[$0].witnessedUntil > .zero }) { lead(all[shards], &outbox) }
-        gate.advance(shards, of: &all, until: stop?.gateEnd, &outbox)
+        gate.advance(shards, of: &all, until: stop?.gateEnd, at: now, &outbox)
         lead(all[shards], &outbox)
         if let news { outbox.actions.append(.tell(news)) }
         if !isEnding, !hasSwitched { turns.poll(all[shards], at: now, &outbox) }

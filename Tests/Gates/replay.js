@@ -14,7 +14,10 @@ const STEPS = {
   close: ({ gate }) => gate.close(),
   parts: ({ gate, shardCount }, line) => assert.deepEqual(gate.parts(line, shardCount, line.at), line.parts),
   reopen: ({ gate }) => gate.reopen(),
-  finish: ({ gate }) => gate.finish(),
+  finish({ gate }, { wait }) {
+    gate.finish();
+    assert.equal(gate.lateWait, wait);
+  },
   restore: ({ gate }, line) => gate.restore(line, line.at),
   forget: ({ gate }) => gate.forgetParts(),
   begin: ({ gate }, { from, at }) => gate.begin(from, at, at),

@@ -22,7 +22,7 @@ class Bot:
             monkeypatch.setenv(name, value)
         monkeypatch.setattr(Program, "open", lambda _: None)
         monkeypatch.setattr(Program, "send", lambda _, kind, **fields: self.told.update({kind: fields}))
-        monkeypatch.setattr(switching, "LATE_SECONDS", 0)
+        monkeypatch.setattr(switching, "FINISH_SECONDS_MIN", 0)
         self.told, self.handled, self.commands, self.ids = {}, [], [], itertools.count(1)
         self.answers_heartbeats = True
         self.peers = Peers()
@@ -56,7 +56,7 @@ class Bot:
 
     def step(self, kind: str) -> asyncio.Task[None]:
         return asyncio.create_task(self.program.switching.on_step(
-            {"type": kind, "shard": 0, "shards": 1, "limit": 100, "from": 1,
+            {"type": kind, "shard": 0, "shards": 1, "limit": 100, "ages": True, "from": 1,
              "parts": [{"shard": 0, "from": 1, "keys": [], "is_partial": False}]}))
 
     def get_ready(self) -> asyncio.Task[bool]:
@@ -133,7 +133,7 @@ async def test_voice_waits_for_the_outcome_of_a_switch(new_bot, step, count):
     await bot.step("close")
     await bot.command(4, {"guild_id": 1, "channel_id": None})
     bot.shard.receive("VOICE_STATE_UPDATE", OWN_VOICE, functools.partial((parsed := []).append, True))
-    assert bot.commands == parsed == bot.told["closed"]["parts"][0]["keys"] == []
+    assert bot.commands == parsed == [] and bot.told["closed"]["parts"][0]["keys"] == [127]  # An age, and no key.
     await bot.step(step)
     assert len(bot.commands) == len(parsed) == count
 

@@ -60,6 +60,7 @@ class Replay:
                 gate.reopen()
             case "finish":
                 gate.finish()
+                assert gate.late_wait == line["wait"], place
             case step:
                 assert step == "start", place
                 gate.on_identify()

@@ -73,7 +73,8 @@ class Moving(Crew):
         self.fake.control("talk", rate=0)
         time.sleep(DEADLINE_SECONDS + 1)
         events = self.fake.events(self._since)
-        sent = {event["id"]: event["at"] for event in events if event["event"] in ("message", "interaction")}
+        sent = {event["id"]: event["at"] + event["delay"] for event in events
+                if event["event"] in ("message", "interaction")}
         answers = [(int(event.get("id") or event["content"]), event["at"]) for event in events
                    if event["event"] in ("reply", "acknowledged", "acknowledged_again")]
         counts, noted = Counter(number for number, _ in answers), Counter(map(int, self.noted("reaction")))

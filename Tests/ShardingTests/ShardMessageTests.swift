@@ -84,6 +84,19 @@ struct ShardMessageTests {
         }
     }
 
+    @Test("Ages travel as a flag of the beat, and as a step of their own", arguments: [false, true])
+    func ages(hasAges: Bool) {
+        var report = SessionReport()
+        (report.cluster, report.progress, report.hasAges) = (1, .idle, hasAges)
+        let step = SwitchStep.close(attempt: 1, shards: 2, withAges: hasAges)
+        for message in [
+            ShardMessage.question(1, application, .beat(session, report)),
+            .answer(1, .renewed(promise: 1, .step(step))),
+        ] {
+            #expect(ShardMessage(encoded: message.encoded) == message)
+        }
+    }
+
     @Test("The time of a switch makes a full register of slots no larger")
     func switchInSlots() {
         var block = SlotBlock(term: 9)

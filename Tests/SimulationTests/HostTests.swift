@@ -201,6 +201,9 @@ struct HostTests {
         "Holders do not wait long for a hung standby, and a busy one takes over", arguments: HangScene.seeds)
     func hangs(seed: Int) { #expect(ProductStory.hangs.perform(seed: UInt64(seed)).violation == nil) }
 
+    @Test("A switch loses and doubles nothing that Discord delivers late", arguments: DisorderScene.seeds)
+    func disorder(seed: Int) { #expect(ProductStory.disorder.perform(seed: UInt64(seed)).violation == nil) }
+
     @Test("Each event has one handler, however late and mixed up the gates get it")
     func gates() {
         for seed in UInt64(1)...100 {

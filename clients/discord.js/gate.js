@@ -37,6 +37,11 @@ class Gate {
     return this.#paused.size > 0;
   }
 
+  /** The longest `ShardGate.lateWait`. */
+  get lateWait() {
+    return Math.max(...[...this.#shards.values()].map((gate) => gate.lateWait));
+  }
+
   /** @param {number} shard */
   phaseOf(shard) {
     return this.#shards.get(shard)?.phase;

@@ -2,13 +2,14 @@
 
 const { setImmediate: nextTurn, setTimeout: sleep } = require("node:timers/promises");
 const { Heartbeats } = require("./heartbeats.js");
-const { LATE_MS } = require("./marks.js");
 const { Work } = require("./work.js");
 
 const HOOKS_MS = 5000;
 /** Events are held during these two waits, and an interaction has only 3 s. */
 const LAST_HANDLERS_MS = 250;
 const READY_HANDLERS_MS = 500;
+/** For calls that are on their way. */
+const FINISH_MS_MIN = 1000;
 const FINISH_POLL_MS = 100;
 
 /** @returns {Promise<boolean>} whether all have ended in time */
@@ -81,7 +82,7 @@ class Handover {
 
   /** `exec` has the deadline. */
   async #finishWork() {
-    await sleep(LATE_MS); // A message can arrive after one with a later id.
+    await sleep(Math.max(FINISH_MS_MIN, this.#program.gate.lateWait));
     await this.heartbeats.catchUp();
     while (this.#program.gate.hasBacklog || !this.work.isDone) await sleep(FINISH_POLL_MS);
     this.#program.send({ type: "finished" });

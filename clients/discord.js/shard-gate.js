@@ -61,6 +61,11 @@ class ShardGate {
     return this.#phase;
   }
 
+  /** For how long after its close a message may come that it has not left to the standbys. */
+  get lateWait() {
+    return this.#leftFrom > 1 ? LATE_MS - Math.max(this.#own.until - this.#leftFrom, 0) : 0;
+  }
+
   /** @param {number} now */
   onIdentify(now) {
     this.#earliest = now;

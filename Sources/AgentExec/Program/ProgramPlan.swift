@@ -4,6 +4,7 @@ import Console
 import GossipCore
 package import GossipRuntime
 package import Integrations
+import Membership
 package import ShardRunner
 
 /// What `exec` runs, and how.
@@ -112,6 +113,11 @@ package struct ProgramPlan: ExecPlan {
         environment["ROLLCALL_STANDBY"] = grants.contains(where: \.isStandby) ? "1" : nil
         environment["ROLLCALL_PROCESS_NAME"] = name.text
         environment["ROLLCALL_PROCESS_INDEX"] = "\(name.index)"
+        // The adapter answers its library's `GET /gateway/bot` with these. A budget of zero is an unknown one.
+        environment["ROLLCALL_SESSION_START_LIMIT"] = launch.pool.flatMap {
+            $0.identifiesLeft > 0
+                ? #"{"max_concurrency":\#($0.buckets),"remaining":\#($0.identifiesLeft)}"# : nil
+        }
         environment[ProgramSessions.variable] = ProgramSessions(grants, sidecar).json
         // So that the program finds `member-agent identify`.
         environment["PATH"] = [

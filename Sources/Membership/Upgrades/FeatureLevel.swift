@@ -25,12 +25,14 @@ package enum Feature: String, CaseIterable, Sendable {
     case calls
     case standbys
     case clusters
+    case eventAges = "event ages in deploys"
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
         case .sharedProblems, .actionsInTurn, .regions, .calls, .standbys: FeatureLevel(3)
         case .clusters: FeatureLevel(4)
+        case .eventAges: FeatureLevel(5)
         }
     }
 }

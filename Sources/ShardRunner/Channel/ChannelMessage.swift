@@ -6,7 +6,7 @@ package import Sharding
 /// A line from a program to `exec` (docs/channel.md).
 package enum ChannelMessage: Hashable, Sendable {
     /// The sender claims the shards of the program. With a gate it follows `lease`, `begin` and `switchOver`.
-    case hello(hasGate: Bool = false, hasSteps: Bool = false)
+    case hello(hasGate: Bool = false, hasSteps: Bool = false, hasAges: Bool = false)
     /// How many guilds its library has yet to load; zero when that is ready.
     case loading(guilds: UInt32)
     /// It handles no events from this time on, in Discord's milliseconds.
@@ -59,6 +59,7 @@ package enum ChannelMessage: Hashable, Sendable {
         var banned: Bool?
         var gate: Bool?
         var steps: Bool?
+        var ages: Bool?
         var guilds: UInt32?
         var from: UInt64?
     }
@@ -81,7 +82,9 @@ package enum ChannelMessage: Hashable, Sendable {
         guard let fields = isFigures ? Fields(type: "figures") : try? decoder.decode(Fields.self, from: data)
         else { return nil }
         switch (fields.type, fields.shard, fields.state) {
-        case ("hello", _, _): self = .hello(hasGate: fields.gate == true, hasSteps: fields.steps == true)
+        case ("hello", _, _):
+            self = .hello(
+                hasGate: fields.gate == true, hasSteps: fields.steps == true, hasAges: fields.ages == true)
         case ("loading", _, _): self = .loading(guilds: fields.guilds ?? 0)
         case ("switched", _, _):
             guard let time = fields.from, (1...PayloadReader.numberMax).contains(time) else { return nil }
@@ -138,7 +141,7 @@ package enum ChannelNews: Hashable, Sendable {
     /// Its standbys are ready, and it or they know no steps.
     case switchOver
     /// Its standbys are ready, under this number of shards. Each can get `limit` keys.
-    case close(shards: Int, limit: Int)
+    case close(shards: Int, limit: Int, withAges: Bool)
     /// The next parts for this shard, from holders with this number of shards.
     case restore(shard: Int, shards: Int, [HandledEvents])
     /// The holder goes on, so the parts for this shard are out of date.

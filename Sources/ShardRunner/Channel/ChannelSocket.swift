@@ -121,10 +121,11 @@ package final class ChannelSocket {
                 json.field("shard", shard)
                 json.field("from", time)
             }
-        case .close(let shards, let limit):
+        case .close(let shards, let limit, let withAges):
             tell("close", to: index) { json in
                 json.field("shards", shards)
                 json.field("limit", limit)
+                json.field("ages", withAges)
             }
         case .restore(let shard, let shards, let parts):
             tell("restore", to: index) { json in
@@ -152,7 +153,7 @@ package final class ChannelSocket {
 
     private func take(_ item: ChannelReader.Item, from index: Int) -> ChannelMessage? {
         switch item {
-        case .message(.hello(let hasGate, let hasSteps)) where !connections[index].isOwner:
+        case .message(.hello(let hasGate, let hasSteps, let hasAges)) where !connections[index].isOwner:
             guard !connections.contains(where: \.isOwner) else {
                 refuse(
                     index,
@@ -162,7 +163,7 @@ package final class ChannelSocket {
             }
             connections[index].isOwner = true
             tell("welcome", to: index)
-            return .hello(hasGate: hasGate, hasSteps: hasSteps)
+            return .hello(hasGate: hasGate, hasSteps: hasSteps, hasAges: hasAges)
         case .message(let message) where connections[index].isOwner: return message
         case .message(.calls): (connections[index].isClosed, connections[index].isForCalls) = (true, true)
         case .message: refuse(index, "The first message must be hello.")

@@ -137,6 +137,7 @@ struct HostClusters: Sendable {
         intake.grantsClusters = facts.grantsClusters
         if facts.grantsClusters, !fallbacks.keeper.isAlone { outbox.turns = outbox.turns ?? [] }
         hasAdapter = hasAdapter || facts.hasAdapter
+        outbox.facts = facts
         share.take(facts)
         if let text = share.newShortage() { outbox.effects.append(.log(.warning, text)) }
         silentStarts.take(facts)

@@ -1,4 +1,5 @@
 package import GossipCore
+package import Membership
 
 // What passes between a `Host` and its driver.
 extension Host {
@@ -93,5 +94,7 @@ extension Host {
         /// The guard sends SIGTERM this long before `until`, and SIGKILL then.
         package var patience: Instant.Span
         package var until: Instant
+        /// nil without `--processes`.
+        package var pool: HostFacts?
     }
 }

@@ -7,6 +7,8 @@ struct HostOutbox: Sendable {
     var pending = NodeExchange()
     /// Whether the exchange leaves even if it is empty, for the facts in its answer.
     var wantsFacts = false
+    /// The last ones, for `Host.Launch.pool`.
+    var facts: HostFacts?
     /// `NodeCall.peer`.
     var peer: String?
     /// `HostMessage.isGreeting`.

@@ -56,7 +56,9 @@ struct HostedProgram: Sendable {
         if case .exited = input { metrics = nil }
         if case .messages(let messages) = input {
             for message in messages {
-                if case .hello = message { hasSaidHello = true }
+                if case .hello(_, _, let hasAges) = message {
+                    (hasSaidHello, common.hasAges) = (true, hasAges)
+                }
                 if case .bot(let id) = message, loginID == 0 { loginID = id }
                 if case .figures(let figures) = message { metrics?.take(figures) }
             }
@@ -74,7 +76,7 @@ struct HostedProgram: Sendable {
                 loginID = 0
                 let launch = Host.Launch(
                     cluster: cluster, fleet: fleet, index: index, grants: grants, patience: patience,
-                    until: until)
+                    until: until, pool: outbox.facts)
                 outbox.effects.append(.start(id, launch))
             case .allow(let end): outbox.effects.append(.allow(id, until: end))
             case .terminate: outbox.effects.append(.terminate(id))

@@ -18,6 +18,8 @@ package struct PoolConditions: Sendable {
     package var allowsStandbys = true
     /// Whether it has `Feature.clusters`, so that any coordinator can finish a `JointSwitch`.
     package var allowsJointSwitch = true
+    /// Whether it has `Feature.eventAges`.
+    package var allowsAges = true
     /// This node, if no other one votes.
     var onlyVoter: NodeID?
     /// Those of `PoolRecord.keepers` that are members, and not known to run.

@@ -36,6 +36,8 @@ package struct SessionReport: Hashable, Sendable {
     package var isRoomComing = false
     /// Whether it is a standby that only shows that its host's program works.
     package var isTrial = false
+    /// Whether its adapter knows lists of events with ages. An `exec` or a node that does not know them drops this flag.
+    package var hasAges = false
     /// nil unless its adapter switches in steps. It follows the flags.
     package var progress: SwitchProgress?
 

@@ -237,6 +237,7 @@ extension ShardQuestion {
             if report.cluster != 0 {
                 let flags = [
                     report.isKept, report.isStopping, report.isLeaving, report.isRoomComing, report.isTrial,
+                    report.hasAges,
                 ]
                 writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
                 report.progress?.write(to: &writer)
@@ -326,7 +327,7 @@ extension ShardQuestion {
             let flags = report.cluster == 0 ? 0 : reader.byte() ?? 0
             (report.isKept, report.isStopping) = (flags & 1 != 0, flags & 2 != 0)
             (report.isLeaving, report.isRoomComing) = (flags & 4 != 0, flags & 8 != 0)
-            report.isTrial = flags & 16 != 0
+            (report.isTrial, report.hasAges) = (flags & 16 != 0, flags & 32 != 0)
             if report.cluster != 0 { report.progress = SwitchProgress(from: &reader) }
             self = .beat(session, report)
         case 3:

@@ -193,7 +193,7 @@ extension PoolCoordinator {
         if lease.beginsAt > 0 { leases.onBegin(of: shard) }
         guard report.hasGate else { return nil }
         let isRelieved = report.isLeaving && relieve(lease, at: now)
-        return switchOrder(for: lease.session, report.progress, at: now) ?? (isRelieved ? .step(.wait) : nil)
+        return switchOrder(for: lease.session, report, at: now) ?? (isRelieved ? .step(.wait) : nil)
     }
 
     func standbySummary(at now: Instant) -> StandbySummary {

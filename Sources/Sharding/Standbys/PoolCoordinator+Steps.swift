@@ -31,7 +31,19 @@ extension PoolCoordinator {
     }
 
     /// - Returns: nil if the holder is to handle its events, also one that has closed its gate.
-    mutating func switchOrder(for holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
+    mutating func switchOrder(for holder: SessionID, _ report: SessionReport, at now: Instant)
+        -> Switching.Order?
+    {
+        let order = nextOrder(for: holder, report.progress, at: now)
+        guard case .step(.close(let attempt, let count, _)) = order else { return order }
+        let counts = ShardCounts(current: count, former: resize.counts.count(of: holder))
+        let withAges =
+            conditions.allowsAges && report.hasAges
+            && counts.successors(of: holder.shard).allSatisfy { standbys.table[$0]?.report?.hasAges == true }
+        return .step(.close(attempt: attempt, shards: count, withAges: withAges))
+    }
+
+    private mutating func nextOrder(for holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
         -> Switching.Order?
     {
         guard resize.joint == nil else {

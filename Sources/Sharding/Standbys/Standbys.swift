@@ -223,8 +223,11 @@ struct Standbys: Sendable {
         table[shard]?.report = report
         table[shard]?.node = node
         table[shard]?.heardAt = now
-        let hasLoaded = table[shard]?.answeredAt != nil || report.hasGate && report.loadingGuilds == 0
-        if hasLoaded, table[shard]?.isHung == false { table[shard]?.answeredAt = now }
+        // It may hang already when its `exec` first calls it loaded.
+        let isAnswer =
+            table[shard]?.answeredAt == nil
+            ? report.hasGate && report.loadingGuilds == 0 : table[shard]?.isHung == false
+        if isAnswer { table[shard]?.answeredAt = now }
     }
 
     /// The other shards of a process wait, too.

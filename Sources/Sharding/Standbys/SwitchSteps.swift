@@ -18,9 +18,9 @@ package struct HandledEvents: Hashable, Sendable {
 
     /// The other side's: a holder names the standby's shard, and the standby is told the holder's.
     package var shard: Int
-    /// The messages from this time on are the standby's.
+    /// The messages from this time on are the standby's, unless `keys` names them.
     package var from: UInt64
-    /// Of the last events without a time.
+    /// Of the last events. Only adapters read them (docs/channel.md, A part).
     package var keys: [UInt32]
     /// Whether earlier keys were left out.
     package var isPartial: Bool
@@ -74,8 +74,8 @@ package enum SwitchProgress: Hashable, Sendable {
 package enum SwitchStep: Hashable, Sendable {
     /// Its standbys are on their way.
     case wait
-    /// Its standbys are ready, under this number of shards.
-    case close(attempt: UInt64, shards: Int)
+    /// Its standbys are ready, under this number of shards. `withAges` needs `SessionReport.hasAges` of all.
+    case close(attempt: UInt64, shards: Int, withAges: Bool = false)
     /// The next parts from its holders, which have this number of shards.
     case restore(attempt: UInt64, shards: Int, [HandledEvents])
     /// Its standbys have restored.
@@ -155,7 +155,7 @@ extension SwitchStep {
     func write(to writer: inout PayloadWriter) {
         switch self {
         case .wait: writer.byte(0)
-        case .close(let attempt, let shards): writer.head(1, attempt, shards)
+        case .close(let attempt, let shards, let withAges): writer.head(withAges ? 7 : 1, attempt, shards)
         case .restore(let attempt, let shards, let events):
             writer.head(2, attempt, shards)
             writer.list(events) { $1.write(to: &$0) }
@@ -170,9 +170,9 @@ extension SwitchStep {
         let kind = reader.byte()
         switch (kind, kind == 0 ? nil : reader.word64()) {
         case (0, _): self = .wait
-        case (1, let attempt?):
+        case (1, let attempt?), (7, let attempt?):
             guard let shards = reader.smallNumber() else { return nil }
-            self = .close(attempt: attempt, shards: shards)
+            self = .close(attempt: attempt, shards: shards, withAges: kind == 7)
         case (2, let attempt?):
             guard let shards = reader.smallNumber(), shards > 0,
                 let events = HandledEvents.readPage(from: &reader)

@@ -76,6 +76,11 @@ class Gate:
     def has_parts(self) -> bool:
         return bool(self._parts)
 
+    @property
+    def late_wait(self) -> int:
+        """For how long after its close a message may come that it has not left to the standbys."""
+        return LATE_SECONDS * 1000 - max(self._own_until - self._left_from, 0) if self._left_from > 1 else 0
+
     def on_identify(self) -> None:
         self._earliest = self._clock()
 

@@ -14,7 +14,6 @@ from typing import TYPE_CHECKING, Any
 from . import handlers
 from .delivery import Delivery
 from .gate import Phase
-from .marks import LATE_SECONDS
 from .together import Peers
 
 if TYPE_CHECKING:
@@ -28,6 +27,8 @@ HANDLER_SECONDS = 0.25
 """For running handlers, before the hooks save."""
 WAITER_SECONDS = 0.5
 """For tasks that waited to become active. They may never end, and the held interactions expire after 3 s."""
+FINISH_SECONDS_MIN = 1
+"""For calls that are on their way."""
 TICK_SECONDS, TICK_SECONDS_MAX = 0.01, 0.2
 
 log = logging.getLogger("rollcall_adapters")
@@ -110,7 +111,7 @@ class Switching:
         for gate in self._gates.values():
             gate.finish(before)
         self._on_gates_changed()
-        await asyncio.sleep(LATE_SECONDS)  # A message can arrive after one with a later id.
+        await asyncio.sleep(max(FINISH_SECONDS_MIN, *(gate.late_wait / 1000 for gate in self._gates.values())))
         await self._catch_up(*self._gates)
         # `exec` has the deadline.
         await until(lambda: self._is_idle() and all(gate.is_empty for gate in self._gates.values()), math.inf)

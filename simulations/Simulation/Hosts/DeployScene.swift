@@ -114,9 +114,7 @@ enum DeployScene: CaseIterable {
         // The third cluster is in its switch at the failure, and has to complete it.
         if self == .brokenStandby { world.hosted.code.hookSpan = 1_200 }
         let seen = perform(Self.restart, &world) { world in
-            guard isArmed, Self.serving("new", world).count == 2,
-                world.hosted.programs.count(where: { $1.switchedAt != nil }) == 0
-            else { return }
+            guard isArmed, Self.serving("new", world).count == 2 else { return }
             isArmed = false
             world.hosted.ambush = (
                 self == .brokenStandby ? .restoring : .switched,

@@ -6,8 +6,8 @@ struct EventGate {
     struct Event {
         enum Mark {
             /// Of a message or an interaction, from its id.
-            case time(UInt64)
-            case key(UInt32)
+            case time(UInt64, key: UInt32)
+            case key(UInt32, subject: UInt32)
             /// Presences and typing are too many to name.
             case none
         }
@@ -19,73 +19,133 @@ struct EventGate {
 
     private enum Phase { case standby, open, closed, finished }
 
-    private static let holdSpan: UInt64 = 60_000
-    private static let memorySpan: UInt64 = 120_000
-    /// How much later than its holder a standby may read an event: longer than the watchdog lets a loop block.
-    private static let skewSpan: UInt64 = 15_000
+    private struct Held {
+        var event: Event
+        var arrival: Int
+        var sighting: HandledList.Sighting?
+        var isHandled = false
+    }
+
+    private static let holdSpan = 60_000
+    private static let memorySpan = 120_000
+    private static let lateSpan = UInt64(HandledList.lateSpan)
 
     /// Whether a switch may come, so that a standby has to keep its events.
     var isArmed = false
     private var phase: Phase
-    private var held: [(event: Event, at: UInt64, isHandled: Bool)] = []
-    private var passed: [(guild: Int, key: UInt32, at: UInt64)] = []
+    private var held: [Held] = []
+    private var passed: [HandledList.Sighting] = []
+    /// The last ones, among which a late one may still belong.
+    private var messages: ArraySlice<(time: UInt64, guild: Int, key: UInt32)> = []
+    /// What other sessions have received before then will not come here any more.
+    private var earliest = Int.min
     /// The times of its own messages so far.
     private var own = (from: 0 as UInt64, until: 1 as UInt64)
-    /// What its holders have handled, and their number of shards.
-    private var facts: (parts: [HandledEvents], count: Int) = ([], 1)
-    /// The keys that the former holder has handled, and that have not come here yet.
-    private var owed: (keys: [UInt32], until: UInt64) = ([], 0)
+    /// The messages from this time on are left to the standbys.
+    private var leftFrom: UInt64 = 1
+    /// What its holders have handled.
+    private var lists: [HandledList] = []
+    private var holderCount = 1
+    /// Until then, events may come that the former holder has handled.
+    private var matchesUntil = 0
+    /// When it took over from a holder that had died, and may have handled events that are still on their way here.
+    private var orphanedAt: UInt64?
 
     init(isStandby: Bool) { phase = isStandby ? .standby : .open }
 
     var isStandby: Bool { phase == .standby }
     var isOpen: Bool { phase == .open }
+    /// For how long after its close a message may come that it has not left to the standbys.
+    var lateWait: UInt64 {
+        leftFrom > 1 ? Self.lateSpan - min(own.until - min(leftFrom, own.until), Self.lateSpan) : 0
+    }
 
-    mutating func receive(_ event: Event, at now: UInt64) { held.append((event, now, false)) }
+    mutating func onIdentify(at now: UInt64) { earliest = Int(now) }
+
+    /// Discord has answered a heartbeat of that time.
+    mutating func onCaughtUp(askedAt: UInt64) {
+        earliest = max(earliest, Int(askedAt) - HandledList.lateSpan)
+    }
+
+    mutating func receive(_ event: Event, at now: UInt64) {
+        var entry = Held(event: event, arrival: Int(now))
+        if case .key(let key, let subject) = event.mark {
+            entry.sighting = HandledList.Sighting(
+                guild: event.guild, key: key, subject: subject, arrival: entry.arrival,
+                earliest: max(earliest, entry.arrival - Self.holdSpan))
+        }
+        if let orphanedAt, now < orphanedAt + Self.lateSpan {
+            entry.isHandled =
+                if case .time(let time, _) = event.mark { time < orphanedAt } else { entry.sighting != nil }
+        }
+        held.append(entry)
+    }
+
+    mutating func close() { phase = .closed }
 
     /// - Parameter shards: of its standbys, in a pool of `count`.
-    mutating func close(for shards: some Sequence<Int>, count: Int, limit: Int, at now: UInt64)
+    mutating func parts(
+        for shards: some Sequence<Int>, count: Int, limit: Int, withAges: Bool, at now: UInt64
+    )
         -> [HandledEvents]
     {
-        phase = .closed
-        passed.removeAll { now - $0.at > Self.memorySpan }
-        return shards.map { shard in
-            let keys = passed.filter { $0.guild % count == shard }.map(\.key)
-            return HandledEvents(
-                shard: shard, from: own.until, keys: keys.suffix(limit), isPartial: keys.count > limit)
+        forget(at: now)
+        let shares = shards.map { shard in
+            (
+                shard: shard, sightings: passed.filter { $0.guild % count == shard },
+                messages: messages.filter { $0.guild % count == shard }
+            )
+        }
+        guard withAges else {
+            leftFrom = own.until
+            return shares.map {
+                HandledEvents(
+                    shard: $0.shard, from: leftFrom, keys: $0.sightings.suffix(limit).map(\.subject),
+                    isPartial: $0.sightings.count > limit)
+            }
+        }
+        leftFrom = shares.reduce(own.until - min(own.until, Self.lateSpan)) {
+            max(
+                $0,
+                HandledList.listableFrom($1.messages.map(\.time), $1.sightings, limit: limit, at: Int(now)))
+        }
+        return shares.map { share in
+            let named = share.messages.filter { $0.time >= leftFrom }.map(\.key)
+            let (keys, isPartial) = HandledList.write(
+                share.sightings, limit: limit - named.count, at: Int(now))
+            return HandledEvents(shard: share.shard, from: leftFrom, keys: named + keys, isPartial: isPartial)
         }
     }
 
     mutating func reopen() { phase = .open }
 
     /// - Parameter time: its last moment, in a switch without steps.
-    mutating func finish(before time: UInt64? = nil) { (phase, own.until) = (.finished, time ?? own.until) }
+    mutating func finish(before time: UInt64? = nil) { (phase, leftFrom) = (.finished, time ?? leftFrom) }
 
-    mutating func restore(_ parts: [HandledEvents], count: Int) { facts = (facts.parts + parts, count) }
+    mutating func restore(_ parts: [HandledEvents], count: Int, at now: UInt64) {
+        lists += parts.map { HandledList($0, at: Int(now)) }
+        holderCount = count
+    }
 
-    mutating func forgetParts() { facts.parts = [] }
+    mutating func forgetParts() { lists = [] }
 
     /// - Parameter time: zero if the holder has died, so that nobody knows what it has handled.
     mutating func begin(from time: UInt64, at now: UInt64) {
-        if time == 0 { forgetParts() }
-        (phase, own) = (.open, (time, facts.parts.map(\.from).max() ?? max(time, 1)))
-        owed = (facts.parts.flatMap(\.keys), now + Self.skewSpan)
-        for earlier in passed
-        where part(for: earlier.guild)?.isPartial == false && now - earlier.at <= Self.memorySpan {
-            _ = settle(earlier.key)
+        if time == 0 { (lists, orphanedAt) = ([], now) }
+        (phase, own) = (.open, (time, lists.map(\.from).max() ?? max(time, 1)))
+        matchesUntil = Int(now) + HandledList.skewSpan
+        forget(at: now)
+        for index in held.indices {
+            held[index].isHandled = if case .none = held[index].event.mark { true } else { time == 0 }
         }
-        // Only the newer half of a partial list shows where it lies in the stream. The rest allows for another order.
-        var found: [Int?: Int] = [:]
-        for index in held.indices.reversed() {
-            switch held[index].event.mark {
-            case .key(let key):
-                let (isNamed, part) = (settle(key), part(for: held[index].event.guild))
-                let isEarlier =
-                    part.map { $0.isPartial && 2 * found[$0.shard, default: 0] >= $0.keys.count } == true
-                held[index].isHandled = time == 0 || isNamed || isEarlier
-                if isNamed { found[part?.shard, default: 0] += 1 }
-            case .time: held[index].isHandled = time == 0
-            case .none: held[index].isHandled = true
+        for place in lists.indices {
+            let earlier = passed.filter { list(for: $0.guild) == place }
+            let indexes = held.indices.filter {
+                held[$0].sighting != nil && list(for: held[$0].event.guild) == place
+            }
+            let sightings = indexes.compactMap { held[$0].sighting }
+            for (index, isHandled) in zip(indexes, lists[place].matchAll(passed: earlier, held: sightings)) {
+                held[index].isHandled = isHandled
             }
         }
     }
@@ -94,41 +154,54 @@ struct EventGate {
     /// - Returns: the events for the library. Those that are not its own only update the cache.
     mutating func drain(hasLease: Bool, at now: UInt64) -> [(event: Event, isOwn: Bool)] {
         var released: [(event: Event, isOwn: Bool)] = []
-        for (event, arrival, isHandled) in held {
+        for entry in held {
             let isDue =
                 switch phase {
-                case .standby: facts.parts.isEmpty && (!isArmed || now - arrival > Self.holdSpan)
+                case .standby: lists.isEmpty && (!isArmed || Int(now) - entry.arrival > Self.holdSpan)
                 case .open: hasLease
                 case .closed: false
                 case .finished: true
                 }
             guard isDue else { break }
-            released.append((event, !isHandled && owns(event, arrival: arrival)))
-            if case .key(let key) = event.mark { passed.append((event.guild, key, now)) }
+            released.append((entry.event, !entry.isHandled && owns(entry)))
+            if let sighting = entry.sighting { passed.append(sighting) }
         }
         held.removeFirst(released.count)
         return released
     }
 
-    private mutating func owns(_ event: Event, arrival: UInt64) -> Bool {
-        let from = part(for: event.guild)?.from ?? own.from
-        switch (phase, event.mark) {
-        case (.open, .time(let time)):
+    private mutating func owns(_ entry: Held) -> Bool {
+        let guild = entry.event.guild
+        switch (phase, entry.event.mark) {
+        case (.open, .time(let time, let key)):
             own.until = max(own.until, time + 1)
-            return time >= from
-        case (.open, .key(let key)): return arrival >= owed.until || !settle(key)
-        case (.open, .none): return true
-        case (.finished, .time(let time)): return (from..<own.until).contains(time)
+            messages.append((time, guild, key))
+            while let first = messages.first, first.time + Self.lateSpan < own.until {
+                messages.removeFirst()
+            }
+            return inherits(time, key, guild: guild)
+        case (.open, _):
+            guard let sighting = entry.sighting, entry.arrival < matchesUntil else { return true }
+            return !lists.indices.contains { lists[$0].match(sighting) }
+        case (.finished, .time(let time, let key)):
+            return time < leftFrom && inherits(time, key, guild: guild)
         default: return false
         }
     }
 
-    /// An event without a guild can come on any shard.
-    private func part(for guild: Int) -> HandledEvents? {
-        facts.parts.first { $0.shard == guild % facts.count } ?? facts.parts.first
+    /// Whether the former holder has left this message to its successor.
+    private func inherits(_ time: UInt64, _ key: UInt32, guild: Int) -> Bool {
+        guard let place = list(for: guild) else { return time >= own.from }
+        let from = lists[place].from
+        return time >= from && !(time < from + Self.lateSpan && lists[place].messages.contains(key))
     }
 
-    private mutating func settle(_ key: UInt32) -> Bool {
-        owed.keys.firstIndex(of: key).map { owed.keys.remove(at: $0) } != nil
+    /// An event without a guild can come on any shard.
+    private func list(for guild: Int) -> Int? {
+        lists.firstIndex { $0.shard == guild % holderCount } ?? lists.indices.first
+    }
+
+    private mutating func forget(at now: UInt64) {
+        passed.removeAll { Int(now) - $0.arrival > Self.memorySpan }
     }
 }

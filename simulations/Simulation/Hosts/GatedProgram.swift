@@ -22,6 +22,8 @@ struct GatedProgram {
         var stopSpan: UInt64 = 0
         /// The most by which its events are late.
         var lagMax = 500
+        /// The most by which Discord delays the events of a guild for its sessions. Catching up does not bring them.
+        var disorderMax: UInt64 = 0
         /// After this time it ends by itself.
         var life: UInt64?
         var exitCode: Int32 = 1
@@ -29,6 +31,8 @@ struct GatedProgram {
         var bot: UInt64 = 1
         /// False for an adapter of 0.5.0.
         var hasSteps = true
+        /// False for an adapter of 0.6.0, which also does not wait for late messages.
+        var hasAges = true
         /// How long each of its hooks takes, to save and to restore.
         var hookSpan: UInt64 = 0
         /// How long its hook to restore blocks the event loop.
@@ -145,6 +149,7 @@ struct GatedProgram {
         case .turn(let number):
             for index in shards.indices where shards[index].number == number {
                 shards[index].connectedAt = now
+                shards[index].gate.onIdentify(at: now)
             }
             said.append(.state(shard: number, .connected))
         case .begin, .switchOver, .close, .restore, .forget, .reopen, .finish: inbox.append(news)
@@ -160,15 +165,23 @@ struct GatedProgram {
             switch news {
             case .begin(number, let time): shards[index].gate.begin(from: time, at: now)
             case .restore(number, let former, let parts):
-                shards[index].gate.restore(parts, count: former)
+                // An adapter without ages finds none of its own keys in a list with ages.
+                let known = parts.map { part in
+                    code.hasAges || part.keys.allSatisfy { $0 >= HandledList.keyMin }
+                        ? part : HandledEvents(shard: part.shard, from: part.from, keys: [], isPartial: false)
+                }
+                shards[index].gate.restore(known, count: former, at: now)
                 if code.restoreBlock > 0 { blockedUntil = now + code.restoreBlock }
                 promised.append((.restored(shard: number), now + code.hookSpan + code.restoreBlock))
-            case .close(let new, let limit):
+            case .close(let new, let limit, let withAges):
+                shards[index].gate.close()
                 let successors = ShardCounts(current: new, former: count).successors(of: number)
                 said.append(
                     .closed(
                         shard: number,
-                        shards[index].gate.close(for: successors, count: new, limit: limit, at: now)))
+                        shards[index].gate.parts(
+                            for: successors, count: new, limit: limit, withAges: withAges && code.hasAges,
+                            at: now)))
             case .forget(number): shards[index].gate.forgetParts()
             case .reopen: shards[index].gate.reopen()
             case .finish: shards[index].gate.finish()
@@ -182,14 +195,18 @@ struct GatedProgram {
         if news == .switchOver { said.append(.switched(from: now + 1)) }
         guard news == .switchOver || news == .finish else { return }
         switchedAt = now
-        if code.hasSteps { promised.append((.finished, now + lag + 200 + code.workSpan)) }
+        let wait = shards.map { code.hasAges ? $0.gate.lateWait : 0 }.reduce(lag + 200, max)
+        if code.hasSteps { promised.append((.finished, now + wait + code.workSpan)) }
     }
 
     mutating func receive(_ event: Event) {
         for index in shards.indices
         where cutAt == nil && shards[index].connectedAt != nil && event.guild % count == shards[index].number
         {
-            shards[index].events.append((event, event.at + lag))
+            var chance = SeededGenerator(seed: startedAt << 8 + UInt64(event.guild))
+            let arrival = event.at + lag + UInt64(chance.below(Int(code.disorderMax) + 1))
+            let place = shards[index].events.lastIndex { $0.arrival <= arrival }.map { $0 + 1 } ?? 0
+            shards[index].events.insert((event, arrival), at: place)
         }
     }
 
@@ -199,7 +216,7 @@ struct GatedProgram {
         if isStandby, loading == 0, now - blockedUntil >= 1_000 { blockedUntil = now + code.standbyBlock }
         if !exchange(&hasSaidHello, with: true) {
             said +=
-                [.hello(hasGate: true, hasSteps: code.hasSteps), .bot(code.bot)]
+                [.hello(hasGate: true, hasSteps: code.hasSteps, hasAges: code.hasAges), .bot(code.bot)]
                 + shards.map { .identify(shard: $0.number) }
         }
         let hasPulse = code.hasSteps && loading == 0 && shards.contains(where: \.gate.isStandby)
@@ -230,11 +247,13 @@ struct GatedProgram {
         for index in shards.indices {
             shards[index].gate.isArmed = readyAt != nil
             while let (event, arrival) = shards[index].events.first,
-                arrival <= now || isProbing && event.at + Self.transit <= now
+                arrival <= now || isProbing && arrival - lag + Self.transit <= now
             {
                 shards[index].events.removeFirst()
                 gated[event.number] = event
-                let mark: EventGate.Event.Mark = event.hasTime ? .time(event.at) : .key(UInt32(event.number))
+                let key = HandledList.keyMin + UInt32(event.number)
+                let mark: EventGate.Event.Mark =
+                    event.hasTime ? .time(event.at, key: key) : .key(key, subject: ~key)
                 shards[index].gate.receive(
                     EventGate.Event(number: event.number, guild: event.guild, mark: mark), at: now)
             }

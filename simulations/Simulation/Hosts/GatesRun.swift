@@ -22,9 +22,11 @@ struct GatesRun {
     private var events: [(handlers: Int, mayBeLost: Bool)] = []
     /// Events in ten seconds.
     private let rate: Int
+    /// How late Discord delivers an event at most. A list has to reach back twice as far, so it falls with the rate.
+    private let disorderMax: Int
+    /// The events without a time that have not happened a second time.
+    private var originals: [(event: EventGate.Event, at: UInt64)] = []
     private let sink: ((String) -> Void)?
-
-    private static let skewMax = 300
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         var run = GatesRun(seed: seed, sink: sink)
@@ -43,6 +45,7 @@ struct GatesRun {
 
     private init(seed: UInt64, sink: ((String) -> Void)?) {
         (random, rate, self.sink) = (SeededGenerator(seed: seed), [1, 10, 100, 400][Int(seed % 4)], sink)
+        disorderMax = [HandledList.lateSpan, HandledList.lateSpan, 1_000, 300][Int(seed % 4)]
     }
 
     /// - Returns: the processes that have the guilds afterwards, by shard.
@@ -54,6 +57,7 @@ struct GatesRun {
             pass(3_000)
         }
         let counts = ShardCounts(current: old.count + random.below(3), former: old.count)
+        let (began, withAges) = (now, random.below(4) > 0)
         let new = (0..<counts.current).map { start(shard: $0, of: counts.current, isStandby: true) }
         pass(random.below(10_000))
         for id in new {
@@ -61,19 +65,24 @@ struct GatesRun {
             processes[id].gate.isArmed = true
             record(id, "arm")
         }
-        pass(1_000 + random.below([3_000, 80_000][random.below(2)]))
+        pass(HandledList.lateSpan + random.below([3_000, 80_000][random.below(2)]))
         guard random.below(8) > 0 else {
             for id in old { processes[id].hasEnded = true }
             pass(2_000)
             for id in new { begin(id, from: 0) }
             for index in events.indices { events[index].mayBeLost = true }
+            pass(HandledList.lateSpan)
+            for (event, _) in originals { events[event.number].mayBeLost = true }
             return new
         }
-        let facts = old.map { close($0, counts) }
+        for id in old { close(id) }
+        let facts = old.map { parts(of: $0, counts, withAges: withAges) }
+        if withAges { repeatEvent(before: began) }
+        pass(random.below(1_000))
         for (shard, parts) in facts.enumerated() {
             for part in parts {
                 let page = [part.naming(shard)]
-                processes[new[part.shard]].gate.restore(page, count: old.count)
+                processes[new[part.shard]].gate.restore(page, count: old.count, at: now)
                 record(new[part.shard], "restore", #","shards":\#(old.count),"parts":\#(Self.json(page))"#)
             }
         }
@@ -81,14 +90,15 @@ struct GatesRun {
         let isAborted = random.below(5) == 0
         for id in old {
             if isAborted { processes[id].gate.reopen() } else { processes[id].gate.finish() }
-            record(id, isAborted ? "reopen" : "finish")
+            record(id, isAborted ? "reopen" : "finish", #","wait":\#(processes[id].gate.lateWait)"#)
         }
         for id in new where !isAborted { begin(id, from: facts[0][0].from) }
         for id in new where isAborted {
             processes[id].gate.forgetParts()
             record(id, "forget")
         }
-        pass(1_000)
+        if withAges { repeatEvent(before: began) }
+        pass(old.map { Int(processes[$0].gate.lateWait) }.reduce(1_000, max))
         for id in isAborted ? new : old {
             probe(id)
             processes[id].hasEnded = true
@@ -96,13 +106,22 @@ struct GatesRun {
         return isAborted ? old : new
     }
 
-    private mutating func close(_ id: Int, _ counts: ShardCounts) -> [HandledEvents] {
+    private mutating func close(_ id: Int) {
         probe(id)
-        let limit = HandledEvents.limit(counts)
-        let parts = processes[id].gate.close(
-            for: counts.successors(of: processes[id].shard), count: counts.current, limit: limit, at: now)
-        record(id, "close", #","shards":\#(counts.current),"limit":\#(limit),"parts":\#(Self.json(parts))"#)
+        processes[id].gate.close()
+        record(id, "close")
         pass(random.below(2) * random.below(5_000))
+    }
+
+    private mutating func parts(of id: Int, _ counts: ShardCounts, withAges: Bool) -> [HandledEvents] {
+        let limit = HandledEvents.limit(counts)
+        let parts = processes[id].gate.parts(
+            for: counts.successors(of: processes[id].shard), count: counts.current, limit: limit,
+            withAges: withAges, at: now)
+        record(
+            id, "parts",
+            #","shards":\#(counts.current),"limit":\#(limit),"ages":\#(withAges),"parts":\#(Self.json(parts))"#
+        )
         return parts
     }
 
@@ -115,6 +134,7 @@ struct GatesRun {
 
     private mutating func start(shard: Int, of count: Int, isStandby: Bool) -> Int {
         processes.append(Process(shard: shard, count: count, gate: EventGate(isStandby: isStandby)))
+        processes[processes.count - 1].gate.onIdentify(at: now)
         record(
             processes.count - 1, "start", #","shard":\#(shard),"shards":\#(count),"is_standby":\#(isStandby)"#
         )
@@ -128,7 +148,11 @@ struct GatesRun {
     }
 
     /// The answer to a heartbeat follows all that Discord has sent on this connection.
-    private mutating func probe(_ id: Int) { read(id, until: now) }
+    private mutating func probe(_ id: Int) {
+        read(id, until: now)
+        processes[id].gate.onCaughtUp(askedAt: now)
+        record(id, "caught up")
+    }
 
     private mutating func pass(_ milliseconds: Int) {
         for _ in 0..<milliseconds / 20 {
@@ -146,15 +170,31 @@ struct GatesRun {
 
     private mutating func write() {
         let kind = random.below(8)
+        let key = HandledList.keyMin + UInt32(events.count)
         let mark: EventGate.Event.Mark =
-            kind == 0 ? .none : kind < 4 ? .time(now) : .key(UInt32(events.count) &* 2_654_435_761)
+            kind == 0 ? .none : kind < 4 ? .time(now, key: key) : .key(key, subject: ~key)
         // Half of all events are in one guild.
         let event = EventGate.Event(
             number: events.count, guild: random.below(2) * random.below(24), mark: mark)
-        events.append((0, kind == 0))
+        if kind >= 4 { originals.append((event, now)) }
+        send(event, mayBeLost: kind == 0)
+    }
+
+    /// A user does the same again as in the last event that each holder had read by then.
+    private mutating func repeatEvent(before time: UInt64) {
+        guard let place = originals.lastIndex(where: { Int($0.at) + HandledList.skewSpan < time }) else {
+            return
+        }
+        var event = originals.remove(at: place).event
+        event.number = events.count
+        send(event, mayBeLost: false)
+    }
+
+    private mutating func send(_ event: EventGate.Event, mayBeLost: Bool) {
+        events.append((0, mayBeLost))
         for id in processes.indices
         where !processes[id].hasEnded && event.guild % processes[id].count == processes[id].shard {
-            processes[id].socket.append((event, now + UInt64(random.below(Self.skewMax))))
+            processes[id].socket.append((event, now + UInt64(random.below(disorderMax))))
         }
     }
 
@@ -166,8 +206,8 @@ struct GatesRun {
             processes[id].gate.receive(event, at: now)
             let mark =
                 switch event.mark {
-                case .time(let time): #","time":\#(time)"#
-                case .key(let key): #","key":\#(key)"#
+                case .time(let time, let key): #","time":\#(time),"key":\#(key)"#
+                case .key(let key, let subject): #","key":\#(key),"subject":\#(subject)"#
                 case .none: ""
                 }
             record(id, "event", #","number":\#(event.number),"guild":\#(event.guild)\#(mark)"#)

@@ -82,6 +82,9 @@ extension ProductWorld {
         for event in handled where !hosted.discord.onHandled(event, at: time) {
             checker.fail("INV-19: an event of guild \(event.guild) from \(event.at) ms has two handlers", now)
         }
+        if program.switchedAt != nil, !handled.isEmpty {
+            facts.count("handled after the save", handled.count)
+        }
         if messages.contains(.loading(guilds: 0)) { reach(.loaded, address) }
         if !messages.isEmpty { hand(.program(address.id, .messages(messages)), to: address.host) }
         for case .state(let shard?, .connected) in messages where !program.isStandby {

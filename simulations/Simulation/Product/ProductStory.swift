@@ -41,6 +41,8 @@ enum ProductStory: String, CaseIterable {
     case growth
     /// Standbys that hang in a switch, or are only busy.
     case hangs
+    /// Switches while Discord delivers events seconds late, in another order to each session.
+    case disorder
     /// The gates of adapters, without nodes.
     case gates
     /// The grant to a healthy spare comes too late, while a broken one waits.
@@ -72,6 +74,7 @@ enum ProductStory: String, CaseIterable {
             case .cuts: CutRun.run(seed: seed, sink: sink)
             case .growth: GrowthScene.run(seed: seed, sink: sink)
             case .hangs: HangScene.run(seed: seed, sink: sink)
+            case .disorder: DisorderScene.run(seed: seed, sink: sink)
             case .gates: GatesRun.run(seed: seed, sink: sink)
             case .scenes: JudgeScene.run(seed: seed, sink: sink)
             case .brokenSpare: Self.brokenSpare(seed: seed, sink: sink)
