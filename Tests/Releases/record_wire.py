@@ -26,12 +26,12 @@ from waiting import eventually
 
 
 def capture(tap, port, kept):
-    """Keeps the first two datagrams of each length that go to a port."""
+    """Keeps the first five datagrams of each length that go to a port."""
     while True:
         packet = tap.recv(65_536)
         if packet[9] == socket.IPPROTO_UDP and int.from_bytes(packet[22:24], "big") == port:
             alike = kept.setdefault(len(packet), [])
-            if len(alike) < 2:
+            if len(alike) < 5:
                 alike.append(packet[28:])
 
 

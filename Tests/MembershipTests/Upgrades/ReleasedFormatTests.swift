@@ -143,7 +143,7 @@ struct ReleasedFormatTests {
         let application = ShardApplication().id
         let pool = try #require(registers[ShardRegisters.pool(application)])
         let record = try #require(PoolRecord(encoded: pool))
-        // The voter of these recordings took part in the first number, and had given its vote away before the resize.
+        // The voter of these recordings had given its vote away before the resize. Only that of 0.5.0 took part in the first number.
         let isEarly = ["0.5.0", "0.6.0"].contains(release)
         #expect(record.encoded == pool)
         #expect((record.size?.shards, record.formerShards) == (isEarly ? (4, nil) : (8, 4)))
@@ -156,6 +156,6 @@ struct ReleasedFormatTests {
 
         #expect(
             numbers.sorted { $0.first < $1.first }.flatMap(\.items)
-                == ["node-0", "node-1", "node-2"].suffix(isEarly ? 3 : 2).map { Array($0.utf8) })
+                == ["node-0", "node-1", "node-2"].suffix(release == "0.5.0" ? 3 : 2).map { Array($0.utf8) })
     }
 }
