@@ -31,7 +31,7 @@ async def own_message(bot: Bot) -> None:
     if "Date" not in post.headers:
         raise Inconclusive("no Date header")
     offset = abs(((int(id) >> 22) + DISCORD_EPOCH) / 1000 - parsedate_to_datetime(post.headers["Date"]).timestamp())
-    bot.report.record("id-time", offset <= LATE_SECONDS, f"{offset:.0f} s from the Date header")
+    bot.report.record("id-time", offset <= LATE_SECONDS, f"{offset:.0f} s off Discord's clock")
 
 
 async def two_sessions(bot: Bot) -> None:

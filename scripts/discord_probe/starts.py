@@ -26,7 +26,7 @@ async def first_session(bot: Bot) -> None:
     session = await bot.gateway.session()
     await asyncio.sleep(WITNESS_SECONDS)
     fall = await fall_of_count(bot)
-    bot.report.record("prompt-count", fall > 0, f"fell by {fall}")
+    bot.report.record("prompt-count", fall > 0, f"remaining fell by {fall}")
     [ready] = session.find("READY")
     if await until(lambda: len(session.find("GUILD_CREATE")) >= len(ready.data["guilds"])):
         gap = max((later.at - earlier.at for earlier, later in pairwise([ready, *session.find("GUILD_CREATE")])), default=0)
@@ -48,7 +48,7 @@ async def final_count(bot: Bot) -> None:
     fall, identifies = await fall_of_count(bot), bot.gateway.identifies
     if not bot.gateway.sessions:
         raise Inconclusive("no session began")
-    bot.report.record("count", bot.gateway.sessions <= fall <= identifies, f"fell by {fall} for {identifies} identifies")
+    bot.report.record("count", bot.gateway.sessions <= fall <= identifies, f"{fall} of {identifies} identifies counted")
 
 
 async def fall_of_count(bot: Bot) -> int:
