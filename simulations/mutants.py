@@ -941,7 +941,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         RUNNER + "HeldShard.swift",
         "isPulseOverdue && grant.isStandby",
         "isPulseOverdue && isLost && grant.isStandby",
-        "--shards --story hangs --seed 14",
+        "--shards --story hangs --seed 1",
         "INV-19",
     ),
     Mutant(
