@@ -69,7 +69,8 @@ def test_a_subject_is_the_checksum_of_its_fields(name, data, text):
 
 
 def test_keys_do_not_change():
-    assert [keys_of(name, FULL)[0] for name in ("X", "MESSAGE_CREATE", "MESSAGE_DELETE")] == [2515826108, 2212294583, 2097822120]
+    assert [keys_of(name, FULL)[0] for name in ("X", "MESSAGE_CREATE", "MESSAGE_DELETE")] == [
+        2515826108, 2212294583, 2097822120]
 
 
 def test_different_events_have_different_keys():

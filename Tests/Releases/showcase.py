@@ -184,7 +184,7 @@ class Showcase(Stage):
     def _stage_failure(self) -> None:
         """Reads a node whose only cluster runs under `exec`, after one crash."""
         node = self._mesh(max_shards=1, max_concurrency=1).add("supervising")
-        program = ["sh", "-c", 'if mkdir "$0"; then echo broken; exit 3; fi; exec sleep 600', str(self.directory / "crashed")]
+        program = ["sh", "-c", 'if mkdir "$0"; then echo broken; exit 3; fi; exec sleep 600', str(self.directory / "ran")]
         self.add_bot(node, prefix=under_exec("--processes=auto"), command=program, ROLLCALL_VERSION="1")
         failure = "/v1/failure?cluster=shard-0"
         eventually("the cluster is up again", lambda: (it := node.native(failure))["cluster"]["status"] == "up"

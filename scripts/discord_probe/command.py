@@ -27,7 +27,8 @@ class Parser(argparse.ArgumentParser):
 
 def main() -> int:
     parser = Parser(description="Checks Rollcall's assumptions about Discord. DISCORD_TOKEN has the token of a test bot.",
-                    epilog="Exits with 0 if all checks hold, 1 if one differs, 2 if the run is incomplete, and 130 after Ctrl-C.")
+                    epilog="Exits with 0 if all checks hold, 1 if one differs, 2 if the run is incomplete, "
+                           "and 130 after Ctrl-C.")
     parser.add_argument("--channel", required=True, metavar="ID", help="a text channel in a test guild")
     parser.add_argument("--yes", action="store_true", help="begin without asking")
     parser.add_argument("--api", default="https://discord.com/api/v10", metavar="URL", help="default: %(default)s")
