@@ -13,6 +13,7 @@ const STEPS = {
   event: ({ gate }, { number, guild, time, key, subject, at }) => gate.receive({ number, guild, time, key, subject }, at),
   close: ({ gate }) => gate.close(),
   parts: ({ gate, shardCount }, line) => assert.deepEqual(gate.parts(line, shardCount, line.at), line.parts),
+  skip: ({ gate }, line) => gate.skip(line, line.at),
   reopen: ({ gate }) => gate.reopen(),
   finish({ gate }, { wait }) {
     gate.finish();

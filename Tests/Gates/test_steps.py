@@ -6,6 +6,7 @@ import asyncio
 import functools
 import itertools
 import json
+import math
 
 import pytest
 from rollcall_adapters import Peers, handlers, switching
@@ -194,3 +195,41 @@ async def test_a_reply_to_one_session_passes_a_gate_that_is_not_open(new_bot, na
         bot.event("NOT_INVENTED_YET", {"guild_id": "1"})
         bot.event(name, {"guild_id": "1"})
         assert bot.handled == [name]
+
+
+@in_loop
+async def test_voice_waits_while_a_process_stands_aside(new_bot):
+    steps = (bot := new_bot()).program.switching
+    steps.on_lease({"until": 0, "milliseconds": 0}, 0)
+    await bot.command(4, {"guild_id": 1, "channel_id": 2})
+    assert bot.commands == []
+    steps.on_skip({"shard": 0, "from": 1, "until": 2})
+    steps.on_lease({"until": math.inf, "milliseconds": math.inf}, 0)
+    assert await switching.until(lambda: len(bot.commands) == 1, 5)
+    bot.event("VOICE_STATE_UPDATE", OWN_VOICE)
+    assert bot.handled == ["VOICE_STATE_UPDATE"]
+
+
+@in_loop
+async def test_only_the_first_replay_after_a_comeback_loses_its_events_without_a_time(new_bot, monkeypatch):
+    monkeypatch.setattr("rollcall_adapters.gate.LATE_SECONDS", 0)
+    (bot := new_bot()).program.switching.on_skip({"shard": 0, "from": 1, "until": 2})
+    for name in "FIRST", "SECOND":
+        bot.shard.wrap(bot)
+        bot.event(name)
+        bot.event("RESUMED")
+    assert bot.handled == ["RESUMED", "SECOND", "RESUMED"]
+
+
+@pytest.mark.parametrize("is_standby", [False, True])
+@in_loop
+async def test_a_replaced_process_waits_for_its_resume_and_owns_nothing_as_a_standby(new_bot, monkeypatch, is_standby):
+    monkeypatch.setattr("rollcall_adapters.gate.LATE_SECONDS", 0)
+    (bot := new_bot(is_standby)).shard.on_disconnected()
+    bot.program.switching.on_skip({"shard": 0, "from": 1 << 50})
+    assert await still_runs(finishing := bot.step("finish"))
+    bot.socket = bot.shard.wrap(bot)
+    bot.event()
+    bot.shard.on_event("RESUMED")
+    await finishing
+    assert bot.handled == ([] if is_standby else ["MESSAGE_CREATE"])

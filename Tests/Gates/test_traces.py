@@ -56,6 +56,8 @@ class Replay:
                 gate.forget_parts()
             case "begin":
                 gate.begin(line["from"], self.now)
+            case "skip":
+                gate.skip(line["from"], line.get("until"))
             case "reopen":
                 gate.reopen()
             case "finish":
@@ -70,7 +72,7 @@ class Replay:
 def test_the_traces_have_the_rare_steps(traces):
     text = "".join(trace.read_text() for trace in traces)
     wanted = ['"reopen"', '"finish"', '"from":0', '"is_partial":true', '"is_partial":false', '"has_lease":false',
-              '"ages":true', '"ages":false']
+              '"ages":true', '"ages":false', '"skip"', '"until"']
     assert [each for each in wanted if each not in text] == []
 
 

@@ -153,3 +153,25 @@ test("a handler that rejects still causes the client's error event", async () =>
   }
   assert(handover.work.isDone && !handover.work.isSettingUp);
 });
+
+test("a voice command waits while the process stands aside", async () => {
+  const { order, program, voice } = newBot(false);
+  let count = 0;
+  program.prependListener("lease", (lease) => program.gate.renew(lease));
+  await order("lease", null, { until: 0, milliseconds: 0 });
+  assert(voice.interceptCommand(0, { op: 4 }, () => count++));
+  await order("lease", null, { until: Infinity, milliseconds: Infinity });
+  assert.equal(count, 1);
+});
+
+test("only the first replay after a comeback loses its events without a time", async (context) => {
+  const [bot, later] = [newBot(false), performance.now() + 60_000];
+  await bot.order("skip", null, { shard: 0, from: 1, until: 2 });
+  context.mock.method(performance, "now", () => later);
+  for (const label of ["first", "second"]) {
+    bot.program.gate.onHello(0);
+    bot.receive(label, reaction(label));
+    bot.program.gate.onSession(0);
+  }
+  assert.deepEqual(bot.handled, ["second"]);
+});

@@ -26,6 +26,7 @@ class Events {
   #isMuted = false;
   /** discord.js keeps events that come before it is ready. */
   #mutedPackets = new WeakSet();
+  #queuedPackets = new WeakSet();
   /** The guilds that READY has listed: those that have not come, and those without their members. */
   #missing = new Set();
   #withoutMembers = new Set();
@@ -62,12 +63,24 @@ class Events {
       attachEvents();
       this.#watch(ws._ws);
     };
-    ws.handlePacket = (packet, shard) => this.#muting(this.#mutedPackets.has(packet), () => handlePacket(packet, shard));
+    ws.handlePacket = (packet, shard) => this.#handlePacket(handlePacket, packet, shard);
     for (const emitter of [client, ws]) {
       const emit = emitter.emit.bind(emitter);
       emitter.emit = (name, ...args) => (!this.#isMuted || NEVER_MUTED.includes(name)) && emit(name, ...args);
     }
     setInterval(() => this.#report(), LOADING_MS).unref();
+  }
+
+  /** A library that gets ready while the process stands aside empties its queue, so those events pass the gate again. */
+  #handlePacket(handlePacket, packet, shard) {
+    const isOwn = !this.#mutedPackets.has(packet);
+    if (this.#queuedPackets.delete(packet) && isOwn && !this.#program.gate.hasLease) {
+      this.#program.gate.receive(shard.id, packet, (isStillOwn) => this.#muting(!isStillOwn, () => handlePacket(packet, shard)));
+      return handlePacket(); // It goes on with its queue.
+    }
+    const isTaken = this.#muting(!isOwn, () => handlePacket(packet, shard));
+    if (isTaken === false) this.#queuedPackets.add(packet);
+    return isTaken;
   }
 
   #muting(isMuted, work) {
@@ -93,11 +106,15 @@ class Events {
       return send(shard, command);
     };
     manager.emit = (name, ...args) => {
-      if (name === "hello") this.#handover.heartbeats.onHello(args[0]);
+      if (name === "hello") {
+        this.#handover.heartbeats.onHello(args[0]);
+        this.#program.gate.onHello(args[0].shardId);
+      }
       if (name === "heartbeat" && this.#handover.heartbeats.onAnswer(args[0])) return true;
       if (name !== "dispatch") return emit(name, ...args);
       const { data: packet, shardId } = args[0];
       if (packet.t === "READY") this.#program.onBotId(packet.d.user.id);
+      if (packet.t === "READY" || packet.t === "RESUMED") this.#program.gate.onSession(shardId);
       if (packet.t === "RATE_LIMITED" && this.#askAgain(packet.d)) return true;
       if (this.#load(packet, shardId)) return emit(name, ...args);
       const deliver = (isOwn) => {

@@ -8,6 +8,7 @@ const { ShardGate } = require("./shard-gate.js");
 const BATCH_EVENTS = 100;
 /** Without a timer, a quiet standby would hold an event for longer than the old process remembers it. */
 const EXPIRY_MS = 1000;
+const TICK_MS = 250;
 
 class Gate {
   #shards;
@@ -25,6 +26,12 @@ class Gate {
   constructor(shardIds, isStandby) {
     this.#shards = new Map(shardIds.map((id) => [id, new ShardGate(id, isStandby)]));
     if (isStandby) setInterval(() => this.#drainAll(), EXPIRY_MS).unref();
+    setInterval(() => this.#estimates.tick(), TICK_MS).unref();
+  }
+
+  /** Discord's clock, later than all events so far. */
+  get discordNow() {
+    return this.#estimates.end();
   }
 
   /** One clock counts a suspend, and the other cannot be set back. */
@@ -56,6 +63,26 @@ class Gate {
   renew({ until, milliseconds }) {
     this.#lease = [until, performance.now() + milliseconds];
     this.#drainAll();
+  }
+
+  /** @param {{ shard: number, from: number, until?: number }} order */
+  skip(order) {
+    this.#shards.get(order.shard).skip(order, performance.now());
+  }
+
+  /** @param {number} shard */
+  hasHadSession(shard) {
+    return this.#shards.get(shard).hasHadSession;
+  }
+
+  /** @param {number} shard has a new connection */
+  onHello(shard) {
+    this.#shards.get(shard).isReplaying = true;
+  }
+
+  /** @param {number} shard has got READY or RESUMED */
+  onSession(shard) {
+    this.#shards.get(shard).onSession();
   }
 
   /** @param {number} shard */
@@ -141,6 +168,7 @@ class Gate {
    */
   receive(shard, packet, deliver) {
     const [gate, { guild = 0, time, key, subject }] = [this.#shards.get(shard), packet ? markOf(packet) : {}];
+    if (gate.isReplaying) this.#estimates.expectBacklog();
     const estimate = packet && this.#estimates.next(packet.d?.guild_id, time);
     // As in discord.js, a handler that throws causes an unhandled rejection, and the next events go on.
     gate.receive({ guild, time, key, subject, estimate, deliver: async (isOwn) => deliver(isOwn) }, performance.now());

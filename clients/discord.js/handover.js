@@ -1,5 +1,6 @@
-// Carries out the steps of a switch that `exec` orders, in the old process and in the standby (docs/channel.md).
+// Carries out the steps of a switch or a repair that `exec` orders, in the old process and in the standby (docs/channel.md).
 
+const { performance } = require("node:perf_hooks");
 const { setImmediate: nextTurn, setTimeout: sleep } = require("node:timers/promises");
 const { Heartbeats } = require("./heartbeats.js");
 const { Work } = require("./work.js");
@@ -11,6 +12,8 @@ const READY_HANDLERS_MS = 500;
 /** For calls that are on their way. */
 const FINISH_MS_MIN = 1000;
 const FINISH_POLL_MS = 100;
+/** A process that wakes may have to resume before it gets its last messages. */
+const RESUME_MS = 20_000;
 
 /** @returns {Promise<boolean>} whether all have ended in time */
 function within(milliseconds, promises) {
@@ -29,6 +32,8 @@ class Handover {
   #restoring;
   #openings = [];
   #hasHookFailed = false;
+  /** Whether it has lost its shards for good, without a switch. */
+  #isReplaced = false;
 
   /**
    * @param {import("discord.js").Client} client
@@ -41,6 +46,9 @@ class Handover {
     this.#line = line;
     this.work = new Work(client, program.isStandby);
     this.heartbeats = new Heartbeats(client.ws, program.shardIds, program.gate);
+    // Any other lease that is over may have its renewal queued behind it.
+    program.on("lease", ({ milliseconds }) => milliseconds <= 0 && this.#standAside());
+    program.on("skip", (order) => this.#skip(order));
     program.on("close", (order) => this.#close(order));
     program.on("reopen", () => this.#reopen());
     program.on("finish", () => this.#finish());
@@ -57,14 +65,28 @@ class Handover {
     await new Promise((resolve) => this.#waiting.push(resolve));
   }
 
+  #standAside() {
+    this.#line.refresh();
+    this.#program.emit("aside");
+  }
+
+  #skip(order) {
+    this.#program.gate.skip(order);
+    this.#isReplaced ||= order.until === undefined;
+    // A process that has slept through its absence must end its term, and claim its calls anew.
+    this.#standAside();
+  }
+
   async #close(order) {
     // A job must not overlap with the next leader's. Events need not be held for that.
     await Promise.all([...this.#openings, within(HOOKS_MS, this.jobs)]);
     await this.heartbeats.catchUp();
+    if (this.#isReplaced) return;
     this.#program.gate.close();
     this.#line.refresh();
     await within(LAST_HANDLERS_MS, this.work.recent(LAST_HANDLERS_MS));
     await this.#runHooks("beforeSwitch");
+    if (this.#isReplaced) return;
     // Only now, because the standby counts the ages in a part from its arrival.
     for (const part of this.#program.gate.parts(order, this.#program.shardCount)) this.#program.send({ type: "closed", ...part });
     this.#program.send({ type: "saved" });
@@ -83,9 +105,15 @@ class Handover {
   /** `exec` has the deadline. */
   async #finishWork() {
     await sleep(Math.max(FINISH_MS_MIN, this.#program.gate.lateWait));
-    await this.heartbeats.catchUp();
+    await Promise.all(this.#program.shardIds.map((shard) => this.#readLastEvents(shard)));
     while (this.#program.gate.hasBacklog || !this.work.isDone) await sleep(FINISH_POLL_MS);
     this.#program.send({ type: "finished" });
+  }
+
+  async #readLastEvents(shard) {
+    const mayResume = this.#isReplaced && this.#program.gate.hasHadSession(shard);
+    const end = performance.now() + RESUME_MS;
+    while (!(await this.heartbeats.catchUp([shard])) && mayResume && performance.now() < end) await sleep(FINISH_POLL_MS);
   }
 
   async #switchWithoutSteps() {

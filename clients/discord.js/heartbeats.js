@@ -31,7 +31,7 @@ class Heartbeats {
 
   /**
    * @param {number[]} [shards] all by default
-   * @returns {Promise<void>} also resolves at the deadline
+   * @returns {Promise<boolean>} whether Discord has answered on all of them before the deadline
    */
   async catchUp(shards = [...this.#shards.keys()]) {
     const askedAt = performance.now();
@@ -39,6 +39,7 @@ class Heartbeats {
     // In the library, an answer overtakes the events that were read together with it.
     await nextTurn();
     for (const [index, shard] of shards.entries()) if (answered[index]) this.#gate.onCaughtUp(shard, askedAt);
+    return answered.every(Boolean);
   }
 
   /**

@@ -96,11 +96,28 @@ function markOf({ t: name, d }) {
   return TOO_MANY.includes(name) ? { guild } : { guild, ...keysOf(name, data) };
 }
 
+const BLOCKED_MS = 1000;
+/** For so long after a blocked event loop or a resume, the messages that are read may be old. */
+const BACKLOG_MS = 60_000;
+
 /** Gives every event a time, for a switch without steps. Both processes get the events of a guild in the same order. */
 class Estimates {
   #guildTimes = new Map();
   /** Discord's time at the zero of the monotonic clock, and when that was measured. */
   #offset;
+  #hasPromptMessage = false;
+  #tickedAt = Infinity;
+  #backlogUntil = -Infinity;
+
+  /** Call it several times a second, so that a blocked event loop is noticed. */
+  tick() {
+    if (performance.now() - this.#tickedAt > BLOCKED_MS) this.expectBacklog();
+    this.#tickedAt = performance.now();
+  }
+
+  expectBacklog() {
+    this.#backlogUntil = performance.now() + BACKLOG_MS;
+  }
 
   /**
    * @param {string | undefined} guild
@@ -111,8 +128,10 @@ class Estimates {
     const [last, now] = [this.#guildTimes.get(guild) ?? 0, performance.now()];
     if (time === undefined) return Math.max(last, this.#clock() - LATE_MS);
     this.#guildTimes.set(guild, Math.max(time, last));
+    const isPrompt = this.#backlogUntil < now && now <= this.#tickedAt + BLOCKED_MS;
+    this.#hasPromptMessage ||= isPrompt;
     // The event that came fastest in a minute shows Discord's clock best.
-    if (!this.#offset || time - now > this.#offset[0] || now - this.#offset[1] > 60_000) this.#offset = [time - now, now];
+    if (!this.#offset || time - now > this.#offset[0] || (isPrompt && now - this.#offset[1] > 60_000)) this.#offset = [time - now, now];
     return time;
   }
 
@@ -121,11 +140,11 @@ class Estimates {
     return [...this.#guildTimes.values()].reduce((one, other) => Math.max(one, other), Math.round(this.#clock())) + 1;
   }
 
-  /** The host's clock, unless the last events show that it is wrong. */
+  /** The host's clock, unless the last events show that it is wrong. A backlog cannot show that it is ahead. */
   #clock() {
     if (!this.#offset) return Date.now();
     const byEvents = performance.now() + this.#offset[0];
-    return Math.min(Math.max(Date.now(), byEvents), byEvents + 1000);
+    return Math.min(Math.max(Date.now(), byEvents), this.#hasPromptMessage ? byEvents + 1000 : Infinity);
   }
 }
 

@@ -46,6 +46,7 @@ class Peers extends EventEmitter {
       this.#notice();
     });
     program.on("state", () => this.#notice());
+    program.on("aside", () => this.#notice());
     setInterval(() => this.#notice(), WATCH_MS).unref();
   }
 

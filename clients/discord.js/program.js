@@ -5,10 +5,10 @@ const { connect } = require("node:net");
 const { createInterface } = require("node:readline");
 const { Gate } = require("./gate.js");
 
-const EMITTED = ["leader", "rest", "lease", "close", "restore", "forget", "reopen", "finish", "begin", "switch"];
+const EMITTED = ["leader", "rest", "lease", "skip", "close", "restore", "forget", "reopen", "finish", "begin", "switch"];
 const PULSE_MS = 250;
 
-/** Emits the messages in `EMITTED`. The reporter has it emit `state` after each change. */
+/** Emits the messages in `EMITTED`. The reporter has it emit `state` after each change, and the handover `aside`. */
 class Program extends EventEmitter {
   #env = { ...process.env };
   #socket;
@@ -48,6 +48,7 @@ class Program extends EventEmitter {
       const fields = JSON.parse(line);
       const { type, shard, until, message } = fields;
       if (EMITTED.includes(type)) this.emit(type, fields);
+      if (type === "clock") this.send({ type, time: this.gate.discordNow });
       if (type === "turn") this.#waiting.get(shard)?.(until);
       if (type === "welcome") this.#socket.uncork();
       if (type === "refused") fail(message);

@@ -8,6 +8,8 @@ const HOLD_MS = 60_000;
 const MEMORY_MS = 120_000;
 /** Older ones only update the cache. */
 const HELD_EVENTS_MAX = 25_000;
+/** One resume can replay several periods in which the process stood aside. */
+const SKIPS_MAX = 16;
 
 /**
  * @typedef {object} GateEvent
@@ -26,6 +28,9 @@ const commonDivisor = (one, other) => (other === 0 ? one : commonDivisor(other, 
 class ShardGate {
   /** Whether a switch may come, so that a standby has to keep its events. */
   isArmed = false;
+  /** Whether a new connection has yet to get READY or RESUMED. */
+  isReplaying = false;
+  hasHadSession = false;
   #shard;
   /** @type {"standby" | "open" | "closed" | "finished"} */
   #phase;
@@ -47,6 +52,10 @@ class ShardGate {
   /** When it took over from a holder that had died: by its own clock, and by Discord's. */
   #orphanedAt = [-Infinity, 0];
   #usesEstimates = false;
+  /** The times of the messages that other processes have had while this one stood aside, the newest first. */
+  #skipped = [];
+  #skippedAt = -Infinity;
+  #mayReplaySkipped = false;
 
   /**
    * @param {number} shard
@@ -63,12 +72,17 @@ class ShardGate {
 
   /** For how long after its close a message may come that it has not left to the standbys. */
   get lateWait() {
-    return this.#leftFrom > 1 ? LATE_MS - Math.max(this.#own.until - this.#leftFrom, 0) : 0;
+    return this.#leftFrom > 1 ? Math.max(LATE_MS - Math.max(this.#own.until - this.#leftFrom, 0), 0) : 0;
   }
 
   /** @param {number} now */
   onIdentify(now) {
     this.#earliest = now;
+  }
+
+  /** READY or RESUMED has come. */
+  onSession() {
+    [this.hasHadSession, this.isReplaying, this.#mayReplaySkipped] = [true, false, false];
   }
 
   /** @param {number} askedAt the time of a heartbeat that Discord has answered */
@@ -84,7 +98,24 @@ class ShardGate {
     const [{ guild, time, key, subject }, earliest] = [event, Math.max(this.#earliest, now - HOLD_MS)];
     const sighting = key === undefined || time !== undefined ? undefined : { guild, key, subject, arrival: now, earliest };
     const isHandled = key !== undefined && now < this.#orphanedAt[0] + LATE_MS && (time === undefined || time < this.#orphanedAt[1]);
-    this.#held.push({ event, arrival: now, sighting, isHandled });
+    const isSkipped = time === undefined && (now < this.#skippedAt + LATE_MS || (this.isReplaying && this.#mayReplaySkipped));
+    if (this.#mayReplaySkipped && time >= this.#skipped[0].until + LATE_MS) this.#mayReplaySkipped = false;
+    this.#held.push({ event, arrival: now, sighting, isHandled: isHandled || isSkipped });
+  }
+
+  /**
+   * Another process has had the shard.
+   * @param {{ from: number, until?: number }} period without `until`, the shard does not come back, and `finish` follows
+   * @param {number} now
+   */
+  skip({ from, until }, now) {
+    if (until === undefined) {
+      this.#leftFrom = from;
+      return;
+    }
+    this.#skipped = [{ from, until }, ...this.#skipped].slice(0, SKIPS_MAX);
+    [this.#skippedAt, this.#mayReplaySkipped] = [now, true];
+    for (const entry of this.#held) entry.isHandled ||= entry.event.time === undefined;
   }
 
   close() {
@@ -122,6 +153,7 @@ class ShardGate {
 
   /** @param {number} [time] its last moment, in a switch without steps */
   finish(time) {
+    if (this.#phase === "standby") this.#leftFrom = 1; // It has never had the shard.
     [this.#phase, this.#leftFrom, this.#usesEstimates] = ["finished", time ?? this.#leftFrom, time !== undefined];
   }
 
@@ -202,6 +234,7 @@ class ShardGate {
   }
 
   #owns({ guild, time, key, estimate }, sighting) {
+    if (this.#skipped.some(({ from, until }) => from <= time && time < until)) return false;
     const at = time ?? (this.#usesEstimates ? estimate : undefined);
     if (this.#phase === "finished") return at !== undefined && at < this.#leftFrom && this.#inherits(guild, key, at);
     if (this.#phase !== "open") return false;

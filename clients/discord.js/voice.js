@@ -5,7 +5,8 @@ const UPDATE_VOICE_STATE = 4;
 class Voice {
   #client;
   #program;
-  #heldCommands = [];
+  /** The last command in each guild. */
+  #heldCommands = new Map();
 
   /**
    * @param {import("discord.js").Client} client
@@ -15,22 +16,29 @@ class Voice {
     this.#client = client;
     this.#program = program;
     // They go first, because the held events may cause newer ones.
-    program.prependListener("reopen", () => {
-      for (const send of this.#heldCommands.splice(0)) send().catch(console.error);
-    });
+    program.prependListener("reopen", () => this.#sendHeld(() => program.gate.hasLease));
+    program.on("lease", () => this.#sendHeld((shard) => program.gate.isOpen(shard)));
+  }
+
+  #sendHeld(isDue) {
+    for (const [guild, { shard, send }] of this.#heldCommands) {
+      if (isDue(shard) && this.#heldCommands.delete(guild)) send().catch(console.error);
+    }
   }
 
   /**
    * @param {number} shard
-   * @param {{ op: number }} command
+   * @param {{ op: number, d?: any }} command
    * @param {() => unknown} send
    * @returns {boolean} whether the command is held back or dropped
    */
-  interceptCommand(shard, { op }, send) {
+  interceptCommand(shard, { op, d: data }, send) {
     if (op !== UPDATE_VOICE_STATE) return false;
     const phase = this.#program.gate.phaseOf(shard);
-    if (phase === "closed") this.#heldCommands.push(async () => send());
-    return phase === "closed" || phase === "finished";
+    const isHeld = phase === "closed" || (phase === "open" && !this.#program.gate.hasLease);
+    if (isHeld) this.#heldCommands.set(data?.guild_id, { shard, send: async () => send() });
+    else this.#heldCommands.delete(data?.guild_id);
+    return isHeld || phase === "finished";
   }
 
   /**
@@ -46,7 +54,7 @@ class Voice {
     const phase = gate.phaseOf(shard);
     if (phase === "standby" || (phase === "open" && gate.hasLease)) deliver(!isStandby);
     // discord.js tells its voice adapters even of muted events, and they would fight the standby for the channel.
-    else gate.receive(shard, undefined, (isOwn) => isOwn && deliver(true));
+    else gate.receive(shard, undefined, (isOwn) => gate.isOpen(shard) && deliver(isOwn));
     return true;
   }
 }

@@ -35,6 +35,11 @@ class Delivery:
     def is_open(self, shard_id: int) -> bool:
         return self.gates[shard_id].phase is Phase.OPEN and shard_id not in self.restoring and self.has_lease()
 
+    def holds_voice(self, shard_id: int) -> bool:
+        """Whether another process may have the shard's voice connections."""
+        phase = self.gates[shard_id].phase
+        return not self.has_lease() if phase is Phase.OPEN else phase is not Phase.STANDBY
+
     def renew(self, until: float, monotonic: float) -> None:
         self._lease = (until, monotonic)
         self.drain()
@@ -47,6 +52,8 @@ class Delivery:
         """`deliver` hands the event to the library."""
         data = data if isinstance(data, dict) else {"d": data}
         guild, at = guild_of(name, data), time_of(name, data)
+        if self.gates[shard_id].is_replaying:
+            self.guesses.expect_backlog()
         content = (contextvars.copy_context(), name, deliver)
         self.gates[shard_id].receive(Event(content, guild, at, keys_of(name, data), self.guesses.time_for(guild, at)))
         self._drain(shard_id)
@@ -62,7 +69,8 @@ class Delivery:
         if gate.phase is Phase.STANDBY or shard_id in self.restoring:
             context.run(_deliver, name, deliver, shard_id in self.restoring)
         else:
-            gate.receive(Event((context, name, deliver_unless_finished), guild=0, guessed_time=math.inf))
+            gate.receive(event := Event((context, name, deliver_unless_finished), guild=0, guessed_time=math.inf))
+            event.is_handled = False  # A process that has just come back needs the answers to its joins.
             self._drain(shard_id)
 
     def drain(self) -> None:

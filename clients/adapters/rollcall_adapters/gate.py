@@ -19,6 +19,8 @@ HOLD = 60_000
 MEMORY = 120_000
 HELD_EVENTS_MAX = 25_000
 """Older ones only update the cache."""
+SKIPS_MAX = 16
+"""One resume can replay several periods in which the process stood aside."""
 
 
 @dataclass(slots=True)
@@ -50,6 +52,9 @@ class Gate:
         self.phase = Phase.STANDBY if is_standby else Phase.OPEN
         self.is_armed = False
         """Whether a switch may come, so that a standby has to keep its events."""
+        self.is_replaying = False
+        """Whether a new connection has yet to get READY or RESUMED."""
+        self.has_had_session = False
         self._clock = clock
         self._held: deque[Event] = deque()
         self._passed: deque[Sighting] = deque()
@@ -67,6 +72,10 @@ class Gate:
         self._orphaned_at = (-math.inf, 0)
         """When it took over from a holder that had died: by its own clock, and by Discord's."""
         self._is_guessing = False
+        self._skipped: deque[range] = deque(maxlen=SKIPS_MAX)
+        """The times of the messages that other processes have had while this one stood aside."""
+        self._skipped_at = -math.inf
+        self._may_replay_skipped = False
 
     @property
     def is_empty(self) -> bool:
@@ -79,10 +88,14 @@ class Gate:
     @property
     def late_wait(self) -> int:
         """For how long after its close a message may come that it has not left to the standbys."""
-        return LATE_SECONDS * 1000 - max(self._own_until - self._left_from, 0) if self._left_from > 1 else 0
+        return max(LATE_SECONDS * 1000 - max(self._own_until - self._left_from, 0), 0) if self._left_from > 1 else 0
 
     def on_identify(self) -> None:
         self._earliest = self._clock()
+
+    def on_session(self) -> None:
+        """READY or RESUMED has come."""
+        self.has_had_session, self.is_replaying, self._may_replay_skipped = True, False, False
 
     def on_caught_up(self, asked_at: float) -> None:
         """Discord has answered a heartbeat of that time."""
@@ -94,7 +107,22 @@ class Gate:
             event.sighting = Sighting(event.guild, *event.keys, now, max(self._earliest, now - HOLD))
         if event.keys is not None and now < self._orphaned_at[0] + LATE_SECONDS * 1000:
             event.is_handled = event.time is None or event.time < self._orphaned_at[1]
+        if event.time is None:
+            event.is_handled |= now < self._skipped_at + LATE_SECONDS * 1000
+            event.is_handled |= self.is_replaying and self._may_replay_skipped
+        elif self._may_replay_skipped and event.time >= self._skipped[-1].stop + LATE_SECONDS * 1000:
+            self._may_replay_skipped = False
         self._held.append(event)
+
+    def skip(self, start: int, until: int | None) -> None:
+        """Another process has had the shard. Without `until`, the shard does not come back, and `finish` follows."""
+        if until is None:
+            self._left_from = start
+            return
+        self._skipped.append(range(start, until))
+        self._skipped_at, self._may_replay_skipped = self._clock(), True
+        for event in self._held:
+            event.is_handled |= event.time is None
 
     def close(self) -> None:
         self.phase = Phase.CLOSED
@@ -125,6 +153,8 @@ class Gate:
 
     def finish(self, before: int | None = None) -> None:
         """A switch without steps gives the standby's first moment."""
+        if self.phase is Phase.STANDBY:  # It has never had the shard.
+            self._left_from = 1
         self.phase, self._left_from, self._is_guessing = Phase.FINISHED, before or self._left_from, before is not None
 
     def restore(self, parts: list[Part], holder_count: int) -> None:
@@ -181,6 +211,8 @@ class Gate:
         return has_lease if self.phase is Phase.OPEN else self.phase is Phase.FINISHED
 
     def _owns(self, event: Event) -> bool:
+        if event.time is not None and any(event.time in period for period in self._skipped):
+            return False
         time = event.guessed_time if event.time is None and self._is_guessing else event.time
         if self.phase is not Phase.OPEN:
             is_late = self.phase is Phase.FINISHED and time is not None and time < self._left_from

@@ -14,7 +14,6 @@ from collections.abc import Awaitable, Callable
 from contextvars import ContextVar
 from typing import Any
 
-from .gate import Phase
 from .loading import GUILD_SECONDS
 from .ping_backoff import PingBackoff
 from .probe import Probe
@@ -61,6 +60,7 @@ class Shard:
         if self.is_open:  # After a timeout, some libraries drop a socket without closing it.
             self.on_disconnected()
         self._program.open()
+        self._program.delivery.gates[self._id].is_replaying = True
         limit = SendLimit()
         self._socket = GatedSocket(socket, self, limit, Probe(socket, limit, self._backoff, self._report))
         return self._socket
@@ -75,6 +75,8 @@ class Shard:
             note_resume_address(data, self._socket)
             self._user_id = str(data["user"]["id"])
             self._program.on_bot_id(self._user_id)
+        if name in ("READY", "RESUMED"):
+            self._program.delivery.gates[self._id].on_session()
         if self.loading.take(name, data):
             self._start_probe(name, data)
             deliver()
@@ -102,10 +104,14 @@ class Shard:
                 return True
         return False
 
+    @property
+    def has_voice_to_send(self) -> bool:
+        return bool(self._held_voice) and self.handles_events
+
     async def send_held_voice(self) -> None:
         with contextlib.suppress(OSError):
             for guild_id in list(self._held_voice):
-                if (payload := self._held_voice.pop(guild_id, None)) and self._socket is not None:
+                if self._has_session and self._socket is not None and (payload := self._held_voice.pop(guild_id, None)):
                     await self.send(self._socket, payload)
 
     def on_event(self, name: str) -> None:
@@ -172,8 +178,8 @@ class Shard:
             socket.heartbeats.append(_awaited_ack.get())
         elif op == VOICE_STATE:
             self._held_voice.pop(guild := int(command["d"]["guild_id"]), None)
-            if self._program.delivery.gates[self._id].phase in (Phase.CLOSED, Phase.FINISHED):
-                self._held_voice[guild] = payload  # A farewell would disconnect the standby's player.
+            if self._program.delivery.holds_voice(self._id):
+                self._held_voice[guild] = payload  # A farewell would disconnect the successor's player.
                 self.on_voice_held(guild)
                 return
         if self._identify is None or op == HEARTBEAT:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import struct
+import math
 import time
 import zlib
 from typing import Any
@@ -27,6 +28,9 @@ CONTEXT = ("member", "presence", "referenced_message")
 """These fields are no part of what has happened, and may depend on the session's intents."""
 KEY_MIN = 128
 """In a list of keys, smaller numbers are ages."""
+BLOCKED_SECONDS = 1
+BACKLOG_SECONDS = 60
+"""For so long after a blocked event loop or a resume, the messages that are read may be old."""
 LATE_SECONDS = 5
 """How long Discord may take to deliver an event to a session (docs/assumptions.md)."""
 
@@ -92,12 +96,25 @@ class Guesses:
         self._guild_times: dict[int, int] = {}
         self._offset: tuple[float, float] | None = None
         """Discord's time at the zero of the monotonic clock, and when that was measured."""
+        self._has_prompt_message = False
+        self._ticked_at, self._backlog_until = math.inf, -math.inf
+
+    def tick(self) -> None:
+        """Call it several times a second, so that a blocked event loop is noticed."""
+        if (now := time.monotonic()) - self._ticked_at > BLOCKED_SECONDS:
+            self.expect_backlog()
+        self._ticked_at = now
+
+    def expect_backlog(self) -> None:
+        self._backlog_until = time.monotonic() + BACKLOG_SECONDS
 
     def time_for(self, guild: int, at: int | None) -> float:
         if at is not None:
             self._guild_times[guild], now = max(at, self._guild_times.get(guild, 0)), time.monotonic() * 1000
+            is_prompt = self._backlog_until < now / 1000 <= self._ticked_at + BLOCKED_SECONDS
+            self._has_prompt_message |= is_prompt
             # The event that came fastest in a minute shows Discord's clock best.
-            if self._offset is None or at - now > self._offset[0] or now - self._offset[1] > 60_000:
+            if self._offset is None or at - now > self._offset[0] or is_prompt and now - self._offset[1] > 60_000:
                 self._offset = (at - now, now)
         return max(self._guild_times.get(guild, 0), self._clock() - LATE_SECONDS * 1000)
 
@@ -105,8 +122,8 @@ class Guesses:
         return max(round(self._clock()), *self._guild_times.values(), 0) + 1
 
     def _clock(self) -> float:
-        """The host's clock, unless the last events show that it is wrong."""
+        """The host's clock, unless the last events show that it is wrong. A backlog cannot show that it is ahead."""
         if self._offset is None:
             return time.time() * 1000
         by_events = time.monotonic() * 1000 + self._offset[0]
-        return min(max(time.time() * 1000, by_events), by_events + 1000)
+        return min(max(time.time() * 1000, by_events), by_events + 1000 if self._has_prompt_message else math.inf)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import base64
 import contextlib
+import functools
 import json
 import logging
 import math
@@ -13,6 +14,7 @@ import re
 import socket
 import threading
 import time
+from collections import deque
 from collections.abc import Callable, Iterable
 from typing import Any
 
@@ -71,6 +73,8 @@ class Program:
         self.figures = Figures(self.shard_ids, self.shard_count)
         self._socket: socket.socket | None = None
         self._turns: dict[int, asyncio.Queue[float]] = {}
+        self._orders: deque[Callable[[], object]] = deque()
+        """The lines about the lease. They apply in order, and must outlast an event loop that the bot closes."""
         self._loop: asyncio.AbstractEventLoop | None = None
         self._watched: asyncio.AbstractEventLoop | None = None
         self.name = self._environment.get("ROLLCALL_PROCESS_NAME", "")
@@ -111,10 +115,12 @@ class Program:
             self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
             self._repeat(FIGURES_SECONDS, self.send_figures)
             self._repeat(LOADING_SECONDS, self._send_loading)
+            self._repeat(PULSE_SECONDS, self.delivery.guesses.tick)
             self._send_pulse()
             self._rest.watch()
             self._repeat(1, self._rest.end_second)
             self._peers._attach(self)
+            self._apply_orders()
 
     async def connect(self, *, limit: int) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
         """A further connection, which `exec` joins with one to the node."""
@@ -196,6 +202,17 @@ class Program:
             self._told_rest = state
             self.send("rest", demand=state[0], banned=state[1])
 
+    def _send_clock(self) -> None:
+        self.send("clock", time=self.delivery.guesses.after_all())
+
+    def _in_order(self, work: Callable[..., object], *arguments: Any) -> None:
+        self._orders.append(functools.partial(work, *arguments))
+        self._in_loop(self._apply_orders)
+
+    def _apply_orders(self) -> None:
+        while self._orders:
+            self._orders.popleft()()
+
     def _in_loop(self, work: Callable[..., object], *arguments: Any) -> None:
         with contextlib.suppress(RuntimeError):  # The loop is closed.
             if self._loop is not None:
@@ -214,8 +231,11 @@ class Program:
                     self._is_leader = message["is_leader"]
                     self._in_loop(self._peers._notice)
                 elif message["type"] == "lease":
-                    latest = time.monotonic() + message["milliseconds"] / 1000
-                    self._in_loop(self.delivery.renew, message["until"] / 1000, latest)
+                    self._in_order(self.switching.on_lease, message, time.monotonic())
+                elif message["type"] == "skip":
+                    self._in_order(self.switching.on_skip, message)
+                elif message["type"] == "clock":
+                    self._in_order(self._send_clock)
                 elif message["type"] in STEPS:
                     self._in_loop(self._peers._spawn, self.switching.on_step, message)
                 elif message["type"] == "rest":

@@ -1,4 +1,4 @@
-"""This process's steps in a switch, as the old program or as the standby (docs/channel.md, A switch)."""
+"""This process's steps in a switch or a repair (docs/channel.md, A switch and Standing aside)."""
 
 from __future__ import annotations
 
@@ -29,6 +29,8 @@ WAITER_SECONDS = 0.5
 """For tasks that waited to become active. They may never end, and the held interactions expire after 3 s."""
 FINISH_SECONDS_MIN = 1
 """For calls that are on their way."""
+RESUME_SECONDS, RESUME_POLL_SECONDS = 20, 0.25
+"""A process that wakes may have to resume before it gets its last messages."""
 TICK_SECONDS, TICK_SECONDS_MAX = 0.01, 0.2
 
 log = logging.getLogger("rollcall_adapters")
@@ -50,6 +52,8 @@ class Switching:
         self.shards: dict[int, Shard] = {}
         self._arming: asyncio.Task[None] | None = None
         self._restoring: asyncio.Task[None] | None = None
+        self._is_replaced = False
+        """Whether it has lost its shards for good, without a switch."""
 
     def prepare(self, is_loaded: bool) -> bool:
         """Call it regularly. Returns whether the process has loaded and, as a standby, holds its events."""
@@ -62,6 +66,20 @@ class Switching:
             self._arming.cancel()
             self._arming = None
         return False
+
+    def on_lease(self, message: dict[str, Any], read_at: float) -> None:
+        self._delivery.renew(message["until"] / 1000, read_at + message["milliseconds"] / 1000)
+        if message["milliseconds"] <= 0:  # Any other lease that is over may have its renewal queued behind it.
+            self._peers._notice()
+        for shard in self.shards.values():
+            if shard.has_voice_to_send:
+                self._peers._spawn(shard.send_held_voice)
+
+    def on_skip(self, message: dict[str, Any]) -> None:
+        self._gates[message["shard"]].skip(message["from"], message.get("until"))
+        self._is_replaced |= message.get("until") is None
+        # A process that has slept through its absence must end its term, and claim its calls anew.
+        self._peers._notice()
 
     async def on_step(self, message: dict[str, Any]) -> None:
         match message["type"]:
@@ -91,11 +109,15 @@ class Switching:
 
     async def _close(self, count: int, limit: int, with_ages: bool) -> None:
         await self._catch_up(*self._gates)
+        if self._is_replaced:
+            return
         for gate in self._gates.values():
             gate.close()
         self._peers._notice()
         await until(self._is_idle, HANDLER_SECONDS)
         await self._peers._save()
+        if self._is_replaced:
+            return
         # Only now, because the standby counts the ages in a part from its arrival.
         for shard_id, gate in self._gates.items():
             self._send("closed", shard=shard_id, parts=gate.parts(shard_id, self._shard_count, count, limit, with_ages))
@@ -112,10 +134,16 @@ class Switching:
             gate.finish(before)
         self._on_gates_changed()
         await asyncio.sleep(max(FINISH_SECONDS_MIN, *(gate.late_wait / 1000 for gate in self._gates.values())))
-        await self._catch_up(*self._gates)
+        await asyncio.gather(*map(self._read_last_events, self._gates))
         # `exec` has the deadline.
         await until(lambda: self._is_idle() and all(gate.is_empty for gate in self._gates.values()), math.inf)
         self._send("finished")
+
+    async def _read_last_events(self, shard_id: int) -> None:
+        may_resume = self._is_replaced and self._gates[shard_id].has_had_session
+        end = time.monotonic() + RESUME_SECONDS
+        while not await self._catch_up(shard_id) and may_resume and time.monotonic() < end:
+            await asyncio.sleep(RESUME_POLL_SECONDS)
 
     async def _arm(self) -> None:
         if not await until(lambda: handlers.of_start <= self._peers._waiters, math.inf, at_most=READY_SECONDS):
@@ -143,16 +171,21 @@ class Switching:
             self._delivery.restoring.discard(shard_id)
             self._on_gates_changed()
 
-    async def _catch_up(self, *shard_ids: int) -> None:
+    async def _catch_up(self, *shard_ids: int) -> bool:
+        """Returns whether Discord has answered on all of them."""
+        behind = set(shard_ids)
+
         async def catch_up(shard_id: int) -> None:
             asked_at = time.monotonic() * 1000
             if await self.shards[shard_id].catch_up():
                 self._gates[shard_id].on_caught_up(asked_at)
+                behind.remove(shard_id)
 
         answers = [asyncio.create_task(catch_up(shard_id)) for shard_id in shard_ids]
         await until(lambda: all(answer.done() for answer in answers), CATCH_UP_SECONDS, at_most=CATCH_UP_SECONDS_MAX)
         for answer in answers:
             answer.cancel()
+        return not behind
 
     def _is_idle(self) -> bool:
         return not handlers.of_events and not self._peers._served_calls

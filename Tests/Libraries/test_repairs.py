@@ -1,0 +1,109 @@
+"""A hung process gets a standby, and finishes or keeps its cluster when it wakes (docs/repairs.md)."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from crew import Crew
+from library_pool import ADAPTER_VARIABLES, bot_command
+from replies import Replies
+from stage import under_exec
+from waiting import eventually
+
+LIBRARIES = ["discord.py", "discord.js"]
+
+
+class Cluster(Crew):
+    """One host with one process, and room for a standby. Each shard has one guild."""
+
+    def __init__(self, directory: Path, library: str, shards: int) -> None:
+        super().__init__(directory, library, 1, shards, guilds=shards, max_concurrency=1, move_after=3, failover="fast")
+        self.fake.control("set", json={"max_concurrency": 1, "global_limit": 10_000, "resumes_after_timeout": 1})
+        self.shards, self._block = shards, directory / "block"
+        self.add_bot(prefix=under_exec("--processes=auto", f"--shards={shards}", "--watchdog=2", "--instance", "host"),
+                     command=bot_command(library, "sharded"), BLOCK=str(self._block), TOGETHER=str(self.notes),
+                     **ADAPTER_VARIABLES)
+
+    def holder(self) -> int:
+        """The process that takes calls and leads, once no other has a session."""
+        self.wait_pool(self.shards, within=120)
+        pid: int = self.wait_all(1)[0]["pid"]
+        eventually("it handles signals", lambda: f"Process {pid} is ready" in self.bots[0].log.read_text())
+        return pid
+
+    @contextlib.contextmanager
+    def blocked(self, pid: int) -> Iterator[None]:
+        count = self.bots[0].log.read_text().count("Blocked")
+        self._block.touch()
+        os.kill(pid, signal.SIGUSR2)
+        eventually("it is blocked", lambda: self.bots[0].log.read_text().count("Blocked") > count)
+        yield
+        self._block.unlink()
+
+    def replies(self) -> Replies:
+        replies = Replies()
+        for event in self.fake.events():
+            replies.add(event)
+        return replies
+
+    def wait_answers(self, guilds: int) -> None:
+        """Until new messages are answered in so many guilds."""
+        since = time.monotonic()
+
+        def are_answered() -> bool:
+            events = self.fake.events(since)
+            sent = {str(each["id"]) for each in events if each["event"] == "message"}
+            return len({each["guild"] for each in events if each["event"] == "reply" and each["content"] in sent}) >= guilds
+        eventually(f"{guilds} guilds get answers", are_answered, within=150, every=0.2)
+
+
+def has_ended(pid: int) -> bool:
+    try:
+        os.kill(pid, 0)
+    except ProcessLookupError:
+        return True
+    return False
+
+
+@pytest.mark.parametrize(("library", "rounds"),
+                         [("discord.py", 1), *(pytest.param(each, 2, marks=pytest.mark.long) for each in LIBRARIES)])
+def test_a_process_that_wakes_after_its_replacement_finishes(own: Any, tmp_path: Path, library: str, rounds: int) -> None:
+    bots: Cluster = own(Cluster(tmp_path / "bots", library, shards=1))
+    for _ in range(rounds):
+        old = bots.holder()
+        bots.fake.control("talk", rate=2)
+        with bots.blocked(old):
+            bots.wait_answers(1)
+            assert bots.wait_all(1)[0]["pid"] != old and not has_ended(old), "the old process must stand aside"
+        eventually("the old process exits", lambda old=old: has_ended(old), within=45)
+        bots.fake.control("talk", rate=0)
+        eventually("every message is answered", lambda: bots.replies().lost() == 0)
+        assert bots.replies().doubled() == 0
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("library", LIBRARIES)
+def test_a_process_that_wakes_while_its_successor_starts_stays(own: Any, tmp_path: Path, library: str) -> None:
+    # Ten shards need 45 s to identify, which outlasts the lease of a hung process.
+    bots: Cluster = own(Cluster(tmp_path / "bots", library, shards=10))
+    old = bots.holder()
+    bots.fake.control("talk", rate=5)
+    for _ in range(2):
+        since = time.monotonic()
+        with bots.blocked(old):
+            if library == "discord.js":  # It answers nothing until it has all its shards.
+                eventually("the successor has three shards", within=150, every=0.2,
+                           probe=lambda since=since: sum(life.begin > since for life in bots.live()) >= 3)
+            else:
+                bots.wait_answers(1)
+            assert sum(life.begin > since for life in bots.live()) < bots.shards
+        assert bots.holder() == old
+        bots.wait_answers(bots.shards)
+        assert bots.replies().doubled() == 0
