@@ -29,6 +29,8 @@ package struct ActionCheckpoint: Codable, Equatable, Sendable {
     private var done: UInt16
     private var total: UInt16
     private var hasChanged: Bool
+    /// nil in a checkpoint of 0.6.0.
+    private var movedPools: [String]?
     /// nil until a restart has had its turn.
     var scope: Scope?
 
@@ -47,7 +49,7 @@ package struct ActionCheckpoint: Codable, Equatable, Sendable {
         parallel = options.parallel.map(UInt32.init(clamping:))
         started = startedAt.milliseconds
         seen = max(wall.milliseconds / Self.period * Self.period, started)
-        (steps, hasChanged) = (log.steps, log.hasChanged)
+        (steps, hasChanged, movedPools) = (log.steps, log.hasChanged, log.movedPools.sorted())
         (done, total) = (UInt16(clamping: log.done), UInt16(clamping: log.total))
     }
 
@@ -77,6 +79,7 @@ package struct ActionCheckpoint: Codable, Equatable, Sendable {
         (log.steps, log.done, log.total, log.hasChanged) = (
             steps, Int(min(done, total)), Int(total), hasChanged
         )
+        log.movedPools = Set(movedPools ?? [])
         return log
     }
 

@@ -24,6 +24,8 @@ struct ActionLog: Sendable {
     var total = 0
     var timeLeft: Instant.Span?
     var hasChanged = false
+    /// The pools in which it has begun a move, by name.
+    var movedPools: Set<String> = []
     var wait = Wait.turn(after: nil)
     /// Where to look if the action stops now.
     var clues: [Clue] = []
@@ -53,7 +55,9 @@ struct ActionLog: Sendable {
     /// Whether to wait a little longer for room, before the action does without standbys.
     mutating func awaitsRoom(in pool: ShardPool, _ input: ActionInput) -> Bool {
         if pool.health.standbys.isRoomComing { onProgress(at: input.now) }
-        guard waited(at: input.now) < min(Self.roomSpan, input.options.timeout / 2) else { return false }
+        // The standbys of an action that was interrupted keep their room for a while.
+        let span = pool.health.standbys.count > 0 ? Self.roomSpan * 3 : Self.roomSpan
+        guard waited(at: input.now) < min(span, input.options.timeout / 2) else { return false }
         wait = .room(isRequired: false)
         return true
     }

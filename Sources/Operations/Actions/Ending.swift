@@ -28,7 +28,9 @@ enum Ending: Sendable {
         let node = goal == .drain ? "This node gives out no more shards" : "No shard runs at this node"
         switch self {
         case .restarted: return "Restarted \(shards)"
-        case .moved: return "Moved \(shards)"
+        // A move that has ended while the node was away is not counted.
+        case .moved:
+            return log.done > 0 ? "Moved \(shards)" : "Moved the last shards while this node was away"
         case .balanced: return Rollout.balanced
         case .drained: return node + ". Its bots keep running until you stop them"
         case .leaving: return "This node is leaving"

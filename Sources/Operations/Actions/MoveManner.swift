@@ -25,14 +25,13 @@ struct MoveManner: Sendable {
 
     private static let reconnectSpan = Instant.Span.seconds(15)
 
-    func isDecided(for pool: ShardPool) -> Bool { standbys[pool.application] != nil }
     func usesStandbys(in pool: ShardPool) -> Bool { standbys[pool.application] == true }
 
     /// - Returns: false while it waits for room.
     mutating func decide(
         for targets: [ShardPool.Holder], in pool: ShardPool, _ input: ActionInput, _ log: inout ActionLog
     ) -> Bool {
-        if isDecided(for: pool) { return true }
+        if standbys[pool.application] != nil { return true }
         let reason = Rollout.whyNoStandbys(for: targets, in: pool, input.goal, input.options, input.check)
         if reason == .noRoom, log.awaitsRoom(in: pool, input) { return false }
         standbys[pool.application] = reason == nil

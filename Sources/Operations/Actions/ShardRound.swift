@@ -145,6 +145,7 @@ struct ShardRound: Sendable {
         let isFirst = restart != nil && !moves.hasMoved && count > pool.shards(ofProcessOf: holder).count
         let soak = isFirst ? input.options.firstSoak : input.options.soak
         moves.begin(holder, in: pool, way, soak: restart == nil && lack != nil ? nil : soak, input)
+        log.movedPools.insert(pool.name)
         enter(.moving, input, &log)
         return nil
     }
@@ -163,6 +164,7 @@ struct ShardRound: Sendable {
             return nil
         }
         moves.begin(process[0], in: pool, .standby(at: node), soak: input.options.soak, input)
+        log.movedPools.insert(pool.name)
         enter(.moving, input, &log)
         return nil
     }
@@ -170,8 +172,9 @@ struct ShardRound: Sendable {
     /// An action that has moved shards succeeds only when all shards run, whatever has stopped them.
     private func finish(_ input: ActionInput, _ log: inout ActionLog) -> Result? {
         log.timeLeft = nil
-        if restart?.shard == nil, moves.hasMoved || log.done > 0, !input.options.isForced {
-            for pool in input.pools where manner.isDecided(for: pool) || input.goal != .evacuate {
+        let hasMoved = !log.movedPools.isEmpty || log.done > 0
+        if restart?.shard == nil, hasMoved, !input.options.isForced {
+            for pool in input.pools where log.movedPools.contains(pool.name) || input.goal != .evacuate {
                 guard let dark = pool.firstDarkShard ?? input.check.firstUnprovenShard(of: pool) else {
                     continue
                 }
@@ -181,7 +184,7 @@ struct ShardRound: Sendable {
         }
         switch job {
         case .evacuation: return .needsVote
-        case .rebalance: return .ended(moves.hasMoved ? .moved : .balanced)
+        case .rebalance: return .ended(hasMoved ? .moved : .balanced)
         case .restart(let scope):
             log.steps += input.pools.compactMap {
                 Rollout.change(from: scope.targets.formerVersions, to: input.check.versions(in: $0))

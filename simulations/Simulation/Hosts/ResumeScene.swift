@@ -14,6 +14,10 @@ enum ResumeScene: CaseIterable {
     case brokenVersion
     /// The node is away for longer than the timeout.
     case longAbsence
+    /// The node restarts after the last move of an evacuation, and a cluster crashes meanwhile.
+    case darkAfterEvacuation
+    /// It restarts after the last move of a rebalance.
+    case endedRebalance
 
     private static let clusters = 6
 
@@ -25,7 +29,7 @@ enum ResumeScene: CaseIterable {
         (world.sink, world.hosted.hasShortLeases, world.hosted.discord.hasReactions) = (sink, true, true)
         world.note("\(scene)")
         world.run(seconds: 20)
-        for host in 0..<hosts { world.startExec(host) }
+        for host in 0..<hosts where scene != .endedRebalance || host > 0 { world.startExec(host) }
         world.run(seconds: 200, until: \.hosted.isCalm)
         world.run(seconds: 10)
         world.hosted.code.version = "new"
@@ -37,7 +41,7 @@ enum ResumeScene: CaseIterable {
             (handledAt ?? world.milliseconds) - event.at > SimulatedDiscord.deadline
                 && (handledAt == nil || !mayBeLate)
         }
-        if missed > 0, scene != .reboot, scene != .brokenVersion {
+        if missed > 0, ![.reboot, .brokenVersion, .darkAfterEvacuation].contains(scene) {
             world.checker.fail("INV-19: \(missed) events are lost or late", world.now)
         }
         return world.outcome(seed: seed)
@@ -46,8 +50,14 @@ enum ResumeScene: CaseIterable {
     private func play(_ world: inout ProductWorld) -> String? {
         if self == .brokenVersion { world.hosted.code.life = 40_000 }
         let starts = world.facts.counts["starts"] ?? 0
+        if self == .endedRebalance {
+            world.startExec(0)
+            world.run(seconds: 15)
+        }
         guard begin(&world) else { return "the action is refused" }
-        for _ in 0..<([.brokenVersion, .longAbsence].contains(self) ? 1 : 2) {
+        let isAtEnd = self == .darkAfterEvacuation || self == .endedRebalance
+        if isAtEnd { interruptAtEnd(&world) }
+        for _ in 0..<([.brokenVersion, .longAbsence].contains(self) ? 1 : 2) where !isAtEnd {
             world.run(seconds: 100) { $0.hosted.programs.contains { $1.isStandby } }
             world.run(seconds: self == .brokenVersion ? 30 : Double(world.random.below(12)) / 2) {
                 self == .brokenVersion && $0.facts.counts["switches in steps"] != nil
@@ -73,6 +83,11 @@ enum ResumeScene: CaseIterable {
             let switches = world.facts.counts["switches in steps"] ?? 0
             return switches <= Self.clusters && (world.facts.counts["starts"] ?? 0) > starts
                 ? nil : "\(Self.clusters) clusters have switched \(switches) times"
+        case .darkAfterEvacuation:
+            return rollout.state == .done && world.reachableGuilds.count == SimulatedDiscord.guilds
+                ? nil : "the evacuation has ended beside a dark shard: \(rollout.message)"
+        case .endedRebalance:
+            return rollout.state == .done && rollout.message.hasPrefix("Moved") ? nil : rollout.message
         case .evacuation:
             return rollout.state == .done && !serving.contains { $0.at.host == 0 }
                 && world.mesh.picture(0)?.status.isDrained == true
@@ -83,11 +98,28 @@ enum ResumeScene: CaseIterable {
         }
     }
 
+    private func interruptAtEnd(_ world: inout ProductWorld) {
+        world.run(seconds: 200) { $0.facts.counts["switches in steps"] == Self.clusters / 3 }
+        world.run(seconds: 2)
+        world.note("coordinators interrupted")
+        world.killNode(0)
+        if self == .darkAfterEvacuation, let victim = world.hosted.programs.last?.at {
+            world.hosted.code.startSpan = 70_000
+            world.endProgram(victim)
+        }
+        world.run(seconds: 3)
+        world.powerOn(0)
+    }
+
     private func begin(_ world: inout ProductWorld) -> Bool {
         world.mesh.request(at: 0) { .look($0, nil) }
         world.run(seconds: 2)
         let goal: Rollout.Goal =
-            self == .evacuation ? .evacuate : .restart(application: ProductWorld.applicationName, shard: nil)
+            switch self {
+            case .evacuation, .darkAfterEvacuation: .evacuate
+            case .endedRebalance: .rebalance(application: ProductWorld.applicationName)
+            default: .restart(application: ProductWorld.applicationName, shard: nil)
+            }
         guard let assessment = world.mesh.assessment(0),
             let rollout = try? Rollout(goal, Rollout.Options(), assessment, at: world.mesh.monotonic(at: 0))
         else { return false }
