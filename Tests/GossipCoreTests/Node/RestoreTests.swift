@@ -21,7 +21,7 @@ struct RestoreTests {
     private func restore(_ host: Int, to disk: VirtualDisk, in world: inout World) {
         world.crash(host)
         world.hosts[host].disk = disk
-        world.checkers.diskLost(host)
+        world.checkers.diskLost(host, mayLoseNumbers: true)
         world.start(host)
         #expect(world.run(atMost: .seconds(5)) { $0.hosts[host].voting.isResigned })
     }

@@ -35,9 +35,9 @@ struct Checkers {
         tombstones.stopped(host)
     }
 
-    mutating func diskLost(_ host: Int, mayLoseNumbers: Bool = true) {
+    mutating func diskLost(_ host: Int, mayLoseNumbers: Bool) {
         incarnations.diskLost(host)
-        if mayLoseNumbers { numbers.mayLose = true }
+        numbers.diskLost(host, withVotes: mayLoseNumbers)
     }
 
     /// Records a fault after which a healthy member may be called dead.

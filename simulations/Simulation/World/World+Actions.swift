@@ -35,6 +35,14 @@ extension World {
         }
     }
 
+    private mutating func noteLostDisk(of host: Int) {
+        let votes = hosts.map(\.voting).filter(\.isVoter)
+        let hasMajority = votes.contains { vote in
+            votes.count { $0.epoch == vote.epoch } * 2 > vote.voters.count
+        }
+        checkers.diskLost(host, mayLoseNumbers: !hasMajority)
+    }
+
     private mutating func performOnDisk(_ action: Action) {
         switch action {
         case .backUp(let host): hosts[host].disk.takeBackup()
@@ -42,7 +50,7 @@ extension World {
             guard !hosts[host].isUp else { return }
             facts.disksLost += 1
             hosts[host].disk.lose()
-            checkers.diskLost(host)
+            noteLostDisk(of: host)
         case .loseIdentity(let host):
             guard !hosts[host].isUp else { return }
             facts.disksLost += 1
@@ -54,7 +62,7 @@ extension World {
             hosts[host].copiedFrom = nil
             hostOfID[hosts[host].id] = host
             tally.replaced(host)
-            checkers.diskLost(host)
+            noteLostDisk(of: host)
         case .copyState(let from, let to):
             guard !hosts[to].isUp, from != to else { return }
             facts.clones += 1
@@ -63,13 +71,13 @@ extension World {
             hosts[to].key = hosts[from].key
             hosts[to].copiedFrom = from
             tally.replaced(to)
-            checkers.diskLost(to)
+            noteLostDisk(of: to)
             checkers.faulted()
         case .rollBack(let host):
             guard !hosts[host].isUp else { return }
             facts.disksRolledBack += 1
             hosts[host].disk.rollBack()
-            checkers.diskLost(host)
+            noteLostDisk(of: host)
         default: break
         }
     }
