@@ -50,6 +50,8 @@ struct EventGate {
     private var matchesUntil = 0
     /// When it took over from a holder that had died, and may have handled events that are still on their way here.
     private var orphanedAt: UInt64?
+    /// The times of the messages that other processes have had while this one stood aside, and when it learned that.
+    private var skipped: [(from: UInt64, until: UInt64, at: UInt64)] = []
 
     init(isStandby: Bool) { phase = isStandby ? .standby : .open }
 
@@ -78,7 +80,21 @@ struct EventGate {
             entry.isHandled =
                 if case .time(let time, _) = event.mark { time < orphanedAt } else { entry.sighting != nil }
         }
+        if isSkipped(event, at: now) { entry.isHandled = true }
         held.append(entry)
+    }
+
+    /// - Parameter until: nil if the shard does not come back, so that `finish` follows.
+    mutating func skip(from: UInt64, until: UInt64?, at now: UInt64) {
+        guard let until else { return leftFrom = from }
+        skipped = skipped.suffix(15) + [(from, until, now)]
+        for index in held.indices where isSkipped(held[index].event, at: now) { held[index].isHandled = true }
+    }
+
+    private func isSkipped(_ event: Event, at now: UInt64) -> Bool {
+        guard let last = skipped.last else { return false }
+        guard case .time(let time, _) = event.mark else { return now < last.at + Self.lateSpan }
+        return skipped.contains { $0.from <= time && time < $0.until }
     }
 
     mutating func close() { phase = .closed }

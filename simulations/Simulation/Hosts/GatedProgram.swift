@@ -41,11 +41,15 @@ struct GatedProgram {
         var standbyBlock: UInt64 = 0
         /// How long each handler runs.
         var workSpan: UInt64 = 0
+        /// For how long it can resume a session that has lost its connection.
+        var resumeSpan: UInt64 = 0
     }
 
     private struct Shard {
         var number: Int
         var connectedAt: UInt64?
+        /// Since when its packets to Discord vanish, and whether it had a session then.
+        var cut: (at: UInt64, hadSession: Bool)?
         var gate: EventGate
         /// With the time of their arrival, which may lie ahead.
         var events: [(event: Event, arrival: UInt64)] = []
@@ -64,8 +68,6 @@ struct GatedProgram {
     var isHung = false
     /// Its next save takes so much longer.
     var saveDelay: UInt64 = 0
-    /// Since when its packets to Discord vanish.
-    private var cutAt: UInt64?
     private(set) var terminatedAt: UInt64?
     private var aliveAt: UInt64 = 0
     var blockedUntil: UInt64 = 0
@@ -98,6 +100,27 @@ struct GatedProgram {
         (patience, until, self.lag, self.code) = (launch.patience, launch.until, lag, code)
     }
 
+    static let never = Instant(nanoseconds: 1 << 60)
+
+    /// Without `exec`.
+    init(fixedTo numbers: [Int], of count: Int, _ code: Code, at now: UInt64) {
+        shards = numbers.map { Shard(number: $0, gate: EventGate(isStandby: false)) }
+        (self.count, startedAt, identity) = (count, now, "")
+        (patience, until, lag, self.code) = (.zero, Self.never, 0, code)
+    }
+
+    /// The same program without `exec`, and without the events that are on their way.
+    var twin: GatedProgram {
+        var twin = self
+        twin.until = Self.never
+        for index in shards.indices {
+            (twin.shards[index].events, twin.shards[index].gate) = ([], EventGate(isStandby: false))
+        }
+        return twin
+    }
+
+    mutating func block(until end: UInt64) { blockedUntil = max(blockedUntil, end) }
+
     var numbers: [Int] { shards.map(\.number) }
 
     mutating func terminate(at now: UInt64) { terminatedAt = terminatedAt ?? now }
@@ -107,22 +130,26 @@ struct GatedProgram {
     mutating func exit(at now: UInt64, clock: Instant) -> Int32? {
         if until - clock <= patience { terminatedAt = terminatedAt ?? now }
         if clock >= until { return 137 }
-        if let terminatedAt, !isHung, now - terminatedAt >= code.stopSpan { return 143 }
+        if let terminatedAt, !isHung, now >= blockedUntil, now - terminatedAt >= code.stopSpan { return 143 }
         return now - startedAt >= code.life ?? .max ? code.exitCode : nil
     }
 
-    /// A connection that was given up needs a new identify.
-    mutating func setUplink(isSilent: Bool, at now: UInt64) {
-        guard isSilent else {
-            if cutAt.take() != nil, hasSaidHello {
-                said += shards.filter { $0.connectedAt == nil }.map { .identify(shard: $0.number) }
+    /// A connection that was given up needs a new identify, unless it can be resumed.
+    mutating func setUplink(isSilent: Bool, refused: [Int], at now: UInt64) {
+        for index in shards.indices {
+            let (number, isConnected) = (shards[index].number, shards[index].connectedAt != nil)
+            if isSilent || refused.contains(number) {
+                let cut = shards[index].cut ?? (now, isConnected)
+                shards[index].cut = cut
+                guard now - cut.at >= Self.probeSpan, shards[index].connectedAt.take() != nil else {
+                    continue
+                }
+                said.append(.state(shard: number, .disconnected(closeCode: nil)))
+            } else if let cut = shards[index].cut.take(), hasSaidHello, !isConnected {
+                let resumes = cut.hadSession && now - cut.at < code.resumeSpan
+                shards[index].connectedAt = resumes ? now : nil
+                said.append(resumes ? .state(shard: number, .connected) : .identify(shard: number))
             }
-            return
-        }
-        cutAt = cutAt ?? now
-        for index in shards.indices
-        where now - (cutAt ?? now) >= Self.probeSpan && shards[index].connectedAt.take() != nil {
-            said.append(.state(shard: shards[index].number, .disconnected(closeCode: nil)))
         }
     }
 
@@ -130,8 +157,9 @@ struct GatedProgram {
 
     /// The shards whose new events it would handle.
     var served: [Int] {
-        switchedAt != nil || isHung || cutAt != nil
-            ? [] : shards.filter { !$0.gate.isStandby && $0.connectedAt != nil }.map(\.number)
+        switchedAt != nil || isHung
+            ? []
+            : shards.filter { !$0.gate.isStandby && $0.connectedAt != nil && $0.cut == nil }.map(\.number)
     }
 
     /// Whether its gate lets events through, and it has not been told to end.
@@ -144,7 +172,7 @@ struct GatedProgram {
     mutating func take(_ news: ChannelNews, at now: UInt64) {
         guard !isHung else { return }
         switch news {
-        case .turn(let number) where cutAt != nil:
+        case .turn(let number) where shards.contains { $0.number == number && $0.cut != nil }:
             said.append(.state(shard: number, .disconnected(closeCode: nil)))
         case .turn(let number):
             for index in shards.indices where shards[index].number == number {
@@ -201,7 +229,8 @@ struct GatedProgram {
 
     mutating func receive(_ event: Event) {
         for index in shards.indices
-        where cutAt == nil && shards[index].connectedAt != nil && event.guild % count == shards[index].number
+        where shards[index].cut == nil && shards[index].connectedAt != nil
+            && event.guild % count == shards[index].number
         {
             var chance = SeededGenerator(seed: startedAt << 8 + UInt64(event.guild))
             let arrival = event.at + lag + UInt64(chance.below(Int(code.disorderMax) + 1))

@@ -26,12 +26,14 @@ struct GatesRun {
     private let disorderMax: Int
     /// The events without a time that have not happened a second time.
     private var originals: [(event: EventGate.Event, at: UInt64)] = []
+    private var untimed: [Int] = []
     private let sink: ((String) -> Void)?
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         var run = GatesRun(seed: seed, sink: sink)
         var holders = [run.start(shard: 0, of: 1, isStandby: false)]
         for _ in 0..<3 { holders = run.replace(holders) }
+        for comesBack in [true, false] { run.standAside(holders[0], comesBack: comesBack) }
         for id in run.processes.indices { run.read(id, until: .max) }
         var world = ProductWorld(seed: seed, hosts: 1, shards: 1)
         world.facts.count("events", run.events.count)
@@ -52,8 +54,7 @@ struct GatesRun {
     private mutating func replace(_ old: [Int]) -> [Int] {
         pass(random.below(70_000))
         for hasLease in random.below(3) == 0 ? [false, true] : [] {
-            processes[old[0]].hasLease = hasLease
-            record(old[0], "lease", #","has_lease":\#(hasLease)"#)
+            setLease(hasLease, of: old[0])
             pass(3_000)
         }
         let counts = ShardCounts(current: old.count + random.below(3), former: old.count)
@@ -104,6 +105,39 @@ struct GatesRun {
             processes[id].hasEnded = true
         }
         return isAborted ? old : new
+    }
+
+    /// Another process has the shard, for a while or for good. Only events without a time may be lost.
+    private mutating func standAside(_ id: Int, comesBack: Bool) {
+        let first = processes[id].socket.map(\.event.number).min() ?? events.count
+        setLease(false, of: id)
+        pass(1_000 + random.below(10_000))
+        let (other, from) = (
+            start(shard: processes[id].shard, of: processes[id].count, isStandby: false), now + 1
+        )
+        pass(random.below(10_000))
+        if comesBack {
+            processes[other].gate.skip(from: now + 1, until: nil, at: now)
+            record(other, "skip", #","from":\#(now + 1)"#)
+        }
+        processes[id].gate.skip(from: from, until: comesBack ? now + 1 : nil, at: now)
+        record(id, "skip", #","from":\#(from)"# + (comesBack ? #","until":\#(now + 1)"# : ""))
+        let former = comesBack ? other : id
+        processes[former].gate.finish()
+        record(former, "finish", #","wait":\#(processes[former].gate.lateWait)"#)
+        if comesBack { setLease(true, of: id) }
+        for _ in 0..<HandledList.lateSpan / 20 {
+            read(id, until: now + 20)
+            pass(20)
+        }
+        probe(former)
+        processes[former].hasEnded = true
+        for number in untimed where number >= first { events[number].mayBeLost = true }
+    }
+
+    private mutating func setLease(_ hasLease: Bool, of id: Int) {
+        processes[id].hasLease = hasLease
+        record(id, "lease", #","has_lease":\#(hasLease)"#)
     }
 
     private mutating func close(_ id: Int) {
@@ -192,6 +226,7 @@ struct GatesRun {
 
     private mutating func send(_ event: EventGate.Event, mayBeLost: Bool) {
         events.append((0, mayBeLost))
+        if case .key = event.mark { untimed.append(event.number) }
         for id in processes.indices
         where !processes[id].hasEnded && event.guild % processes[id].count == processes[id].shard {
             processes[id].socket.append((event, now + UInt64(random.below(disorderMax))))

@@ -15,10 +15,11 @@ struct OutagesRun {
         case prompt, stop, limited, lagsLittle, lags, stuck, noToken, sticksLater, resetsEarly, resetsLate
 
         var runsOn: Bool { [.prompt, .limited, .lagsLittle, .sticksLater, .resetsLate].contains(self) }
+        /// Whether `doctor` has to say that the witness does not apply.
+        var needsWarning: Bool { [.lags, .stuck, .noToken].contains(self) }
     }
 
     static let doubledMax = 15
-    private static let margin = 15.0
 
     private var world: ProductWorld
     private let fault: Fault
@@ -26,8 +27,12 @@ struct OutagesRun {
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         var run = OutagesRun(seed: seed, sink: sink)
-        run.settle()
-        for _ in 0..<2 where run.world.checker.violation == nil { run.playRound() }
+        run.world.rest(for: 20, within: 400)
+        for _ in 0..<2 where run.world.checker.violation == nil {
+            run.playRound()
+            // A test of the count that meets this fault has an open result, so it strikes once.
+            if run.mode == .sticksLater { break }
+        }
         return run.world.outcome(seed: seed)
     }
 
@@ -48,9 +53,7 @@ struct OutagesRun {
             startSpan: UInt64(draw(1_500, 8_000, 25_000)), stopSpan: UInt64(draw(0, 60_000)))
         world.hosted.discord.count.lag = UInt64(
             mode == .lags ? draw(5_000, 13_000, 60_000) : mode == .lagsLittle ? 2_500 : 0)
-        (world.hosted.discord.count.isLimited, world.hosted.discord.count.stuckAt) = (
-            mode == .limited, mode == .stuck ? 0 : .max
-        )
+        world.hosted.discord.count.stuckAt = mode == .stuck ? 0 : .max
         world.note(
             "seeds with \(mode)",
             "\(hosts) hosts, \(shards) shards in \(world.buckets) buckets, \(size) each, short \(world.hosted.hasShortLeases), loopback \(world.hosted.isLoopbackOnly), \(world.hosted.code)"
@@ -62,31 +65,14 @@ struct OutagesRun {
         }
     }
 
-    private mutating func settle() {
-        var restlessAt = world.now
-        world.run(seconds: 400) {
-            if !$0.hosted.isCalm || $0.reachableGuilds.count < SimulatedDiscord.guilds
-                || $0.coordinator == nil
-            {
-                restlessAt = $0.now
-            }
-            return $0.now - restlessAt >= 20
-        }
-        if world.now - restlessAt < 20 {
-            world.checker.fail("INV-16: the programs do not come to rest", world.now)
-        }
-    }
-
     private mutating func playRound() {
-        let (programs, first) = (world.hosted.programs, world.hosted.discord.events.count)
+        let programs = world.hosted.programs
         guard let victim = programs.randomElement(using: &world.random)?.at else { return }
         let seconds = Double(
             fault == .reboot
                 ? 2 + world.random.below(25) : mode == .resetsLate ? 260 : 15 + world.random.below(100))
-        let isWarned =
-            world.mesh.assessment(world.coordinator ?? 0)?.judgement.problems.contains { $0.kind == .witness }
-            == true
-        checkWarning(isWarned)
+        checkWarning()
+        world.hosted.discord.count.isLimited = mode == .limited
         if mode == .sticksLater {
             world.hosted.discord.count.stuckAt = min(world.milliseconds, world.hosted.discord.count.stuckAt)
         }
@@ -97,41 +83,60 @@ struct OutagesRun {
         }
         world.note("\(fault)", "at host \(victim.host), for \(seconds) s")
         let voters = world.voters
+        world.twin = FixedShards(of: world)
         strike(victim)
         world.hosted.discord.allow(
-            doubled: mode == .stop || isWarned ? 0 : mode == .sticksLater ? .max : Self.doubledMax)
-        let bounds = programs.map {
-            bound(for: $0.at, victim, seconds, runsOn: mode.runsOn && !isWarned, voters: voters)
-        }
+            doubled: mode == .stop || mode.needsWarning ? 0 : mode == .sticksLater ? .max : Self.doubledMax)
+        burdenTwin(programs, voters: voters)
         world.run(seconds: seconds)
         world.sink?("\(world.now) repair")
         world.heal()
         world.freeDisk(victim.host)
         world.powerOn(victim.host)
-        settle()
-        let dark = world.hosted.discord.darkSeconds(from: first, at: world.milliseconds)
-        for ((address, program), bound) in zip(programs, bounds) {
-            let worst =
-                SimulatedDiscord.guilds(of: program.numbers, count: program.count).map { dark[$0] }.max() ?? 0
-            world.facts.count(bound == 0 ? "clusters that had to run on" : "clusters that could go dark")
-            if Double(worst) > bound {
-                world.checker.fail(
-                    "INV-21: \(program.identity) of host \(address.host) was dark for \(worst) s after \(fault), not \(bound) s",
-                    world.now)
-            } else if bound == 0, world.hosted[address] == nil {
-                world.checker.fail(
-                    "INV-21: \(program.identity) of host \(address.host) has lost its process after \(fault)",
-                    world.now)
+        world.hosted.discord.count.isLimited = false
+        for host in world.hosts.indices { world.twin?.handicaps[host] = .none }
+        world.rest(for: 20, within: 400)
+        compare(programs)
+    }
+
+    /// The exceptions of INV-21.
+    private mutating func burdenTwin(
+        _ programs: [(at: HostedBot.Address, program: GatedProgram)], voters: [Int]
+    ) {
+        let hasWitness = mode.runsOn && (mode != .limited || world.hosts.count <= 2 || world.hasMajority)
+        let now = world.milliseconds
+        for (address, program) in programs {
+            let handicap = world.handicap(of: address.host, voters: voters, hasWitness: hasWitness)
+            if handicap == .noStarts, world.hasMajority {
+                world.twin?.crash(program.numbers[0], at: now)
+            } else {
+                world.twin?.handicaps[address.host] = handicap
             }
         }
     }
 
-    /// `doctor` has to say whether the witness applies. A rate limit or a reset can spoil a host's test.
-    private mutating func checkWarning(_ isWarned: Bool) {
-        let expected: [Mode: Bool] = [
-            .prompt: false, .lagsLittle: false, .stop: false, .lags: true, .stuck: true, .noToken: true,
-        ]
-        guard world.hosts.count > 1, expected[mode] ?? isWarned != isWarned else { return }
+    /// A cluster whose twin has run on loses neither a second nor its process.
+    private mutating func compare(_ programs: [(at: HostedBot.Address, program: GatedProgram)]) {
+        let results = world.twin.take()?.compare(with: world.hosted, at: world.milliseconds) ?? []
+        for (address, program) in programs {
+            for (own, fixed, hadHandicap) in program.numbers.map({ results[$0] }) {
+                world.facts.count(fixed == 0 ? "shards that had to run on" : "shards that could go dark")
+                let name = "INV-21: \(program.identity) of host \(address.host)"
+                if own > (fixed == 0 ? 0 : fixed + FixedShards.margin * (hadHandicap ? 2 : 1)) {
+                    world.checker.fail(
+                        "\(name) was dark for \(own) s after \(fault), and its twin for \(fixed) s", world.now
+                    )
+                } else if fixed == 0, world.hosted[address] == nil {
+                    world.checker.fail("\(name) has lost its process after \(fault)", world.now)
+                }
+            }
+        }
+    }
+
+    private mutating func checkWarning() {
+        let problems = world.mesh.assessment(world.coordinator ?? 0)?.judgement.problems ?? []
+        let isWarned = problems.contains { $0.kind == .witness }
+        guard world.hosts.count > 1, isWarned != mode.needsWarning else { return }
         world.checker.fail("INV-17: the witness is \(isWarned ? "not " : "")trusted with \(mode)", world.now)
     }
 
@@ -146,30 +151,9 @@ struct OutagesRun {
         case .networkDown: world.partition(sides: world.hosts.indices.map { UInt8($0) })
         case .hostCut: world.partition(sides: world.hosts.indices.map { $0 == victim.host ? 1 : 0 })
         }
-        if fault == .crashWithoutNode { world.endProgram(victim, code: 1) }
-    }
-
-    /// For how long the guilds of a program may be dark.
-    private func bound(
-        for program: HostedBot.Address, _ victim: HostedBot.Address, _ seconds: Double, runsOn: Bool,
-        voters: [Int]
-    ) -> Double {
-        let turns = (world.shards + world.buckets - 1) / world.buckets - 1
-        let restart = Double(world.hosted.code.startSpan ?? 0) / 1_000 + 6.5 * Double(turns) + Self.margin
-        let (host, hasCrashed) = (program.host, fault == .crashWithoutNode && program == victim)
-        if world.hosted.execs[host].isPoweredOff { return seconds + restart }
-        let isServed = world.hosts.indices.contains {
-            ($0 == host || !world.hosted.isLoopbackOnly) && world.hosts[$0].side == world.hosts[host].side
-                && world.hosts[$0].reachesMajority
-        }
-        if isServed { return hasCrashed ? restart : 0 }
-        // The rest are the exceptions that the manual lists.
-        let untilRepair = seconds + restart + Self.margin
-        if voters == [host] {
-            return !hasCrashed ? 0 : mode == .stop || world.hosts.count == 1 ? restart : untilRepair
-        }
-        guard runsOn, !hasCrashed else { return untilRepair }
-        if world.hasMajority { return restart }
-        return mode == .limited && world.hosts.count > 2 ? untilRepair : 0
+        guard fault == .crashWithoutNode, let shard = world.hosted[victim]?.numbers[0] else { return }
+        let now = world.milliseconds
+        world.endProgram(victim, code: 1)
+        world.twin?.crash(shard, at: now)
     }
 }

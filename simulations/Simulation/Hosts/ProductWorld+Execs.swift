@@ -51,6 +51,7 @@ extension ProductWorld {
     mutating func stepExecs() {
         mesh.run(for: .milliseconds(100))
         let events = hosted.discord.write(at: milliseconds)
+        twin?.step(beside: hosted, at: mesh.time / 1_000_000)
         var leaders = 0
         for host in hosted.execs.indices {
             for event in exchange(&hosted.execs[host].waiting, with: []) { hand(event, to: host) }
@@ -75,7 +76,8 @@ extension ProductWorld {
             if code == 137 { facts.count("stops cut short") }
             return endProgram(address, code: code)
         }
-        program.setUplink(isSilent: hosted.execs[address.host].isUplinkSilent, at: time)
+        program.setUplink(
+            isSilent: hosted.execs[address.host].isUplinkSilent, refused: hosted.refusedShards, at: time)
         for event in events { program.receive(event) }
         let (messages, handled) = program.step(at: time, clock: clock)
         hosted[address] = program

@@ -65,6 +65,8 @@ struct HostedBot {
     /// `--failover fast`.
     var hasShortLeases = false
     var usesArgus = false
+    /// Discord refuses their connections.
+    var refusedShards: [Int] = []
     /// How long the next answer with a permit takes.
     var permitLag = Instant.Span.zero
     /// Whether the nodes bind only loopback.

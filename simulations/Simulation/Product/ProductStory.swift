@@ -27,6 +27,10 @@ enum ProductStory: String, CaseIterable {
     case clusters
     /// Outages of nodes, hosts and their network, compared with fixed shards.
     case outages
+    /// Overlapping faults of all kinds, compared with fixed shards.
+    case twin
+    /// Faults whose repair could cost more than they do.
+    case repairs
     /// Moments of a host that random faults seldom meet.
     case gaps
     /// What users expect of a process manager and of a deploy.
@@ -67,6 +71,9 @@ enum ProductStory: String, CaseIterable {
             case .resumes: ResumeScene.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .outages: OutagesRun.run(seed: seed, sink: sink)
+            case .twin: TwinRun.run(.draw(seed: seed), seed: seed, sink: sink)
+            case .repairs:
+                TwinRun.run(TwinPlan.repairs[Int(seed) % TwinPlan.repairs.count], seed: seed, sink: sink)
             case .gaps: GapScene.run(seed: seed, sink: sink)
             case .care: CareScene.run(seed: seed, sink: sink)
             case .rollouts: RolloutScene.run(seed: seed, sink: sink)

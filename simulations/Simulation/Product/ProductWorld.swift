@@ -21,6 +21,7 @@ struct ProductWorld {
     var calls = BotCalls()
     /// A story has either those bots, which use the routes of single shards, or this one.
     var hosted = HostedBot()
+    var twin: FixedShards?
     /// While set, Discord closes every connection with this code.
     var closeCode: CloseCode?
     /// Those whose requests Discord's REST API refuses.

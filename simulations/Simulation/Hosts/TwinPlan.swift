@@ -1,0 +1,79 @@
+import GossipCore
+
+/// An installation, and the faults that strike it and its twin.
+struct TwinPlan {
+    struct Fault {
+        enum Kind: CaseIterable {
+            case crash, silentUplink, hostOff, hostCut, networkDown, nodeKilled, diskFull
+            /// A command blocks the event loop.
+            case block
+            /// Discord refuses the connections of one shard.
+            case refusedShard
+            /// The code on all disks fails before its login.
+            case brokenCode
+        }
+
+        var kind: Kind
+        /// From the first fault.
+        var delay = 0
+        var seconds: Int
+        /// It strikes this shard, its process, or the host of that.
+        var shard = 0
+    }
+
+    var hosts = 3
+    var shards: Int
+    var shardsEach = 1
+    var buckets = 1
+    var startSeconds = 2
+    var stopSeconds = 60
+    var hasShortLeases = true
+    var asksWitness = false
+    var rounds = 2
+    var faults: [Fault]
+    /// How many messages of a guild may never get an answer; nil for any number.
+    var lostMax: Int?
+
+    /// The situations of docs/repairs.md.
+    static let repairs = [
+        TwinPlan(shards: 16, shardsEach: 16, faults: [Fault(kind: .hostCut, seconds: 25)], lostMax: 3),
+        TwinPlan(shards: 3, startSeconds: 45, faults: [Fault(kind: .hostCut, seconds: 25)], lostMax: 0),
+        TwinPlan(
+            hosts: 1, shards: 8, shardsEach: 8, faults: [Fault(kind: .refusedShard, seconds: 100, shard: 1)]),
+        TwinPlan(hosts: 1, shards: 1, startSeconds: 130, faults: [Fault(kind: .crash, seconds: 0)]),
+        TwinPlan(hosts: 1, shards: 1, faults: [Fault(kind: .block, seconds: 35)], lostMax: 0),
+        TwinPlan(
+            hosts: 2, shards: 2, hasShortLeases: false, faults: [Fault(kind: .block, seconds: 80)], lostMax: 0
+        ),
+        TwinPlan(
+            hosts: 1, shards: 16, shardsEach: 16, faults: [Fault(kind: .block, seconds: 50)], lostMax: 3),
+        TwinPlan(shards: 3, faults: [Fault(kind: .hostCut, seconds: 35)], lostMax: 3),
+        TwinPlan(hosts: 2, shards: 16, shardsEach: 16, faults: [Fault(kind: .silentUplink, seconds: 60)]),
+        TwinPlan(
+            shards: 3, faults: [Fault(kind: .brokenCode, seconds: 120), Fault(kind: .hostCut, seconds: 30)],
+            lostMax: 0),
+    ]
+
+    /// One to three overlapping faults of 5 s to 10 min.
+    static func draw(seed: UInt64) -> TwinPlan {
+        var random = SeededGenerator(seed: ~seed)
+        func draw(_ choices: Int...) -> Int { choices[random.below(choices.count)] }
+        let each = draw(1, 1, 2, 4, 8, 16)
+        var plan = TwinPlan(
+            hosts: draw(1, 2, 3, 3), shards: each * (each > 4 ? draw(1, 1, 2) : draw(1, 2, 3)),
+            shardsEach: each,
+            buckets: draw(1, 16), startSeconds: 1 + random.below(draw(3, 10, 45, 150)),
+            stopSeconds: draw(0, 2, 60),
+            hasShortLeases: draw(0, 1, 1) == 1, asksWitness: draw(0, 1) == 1, rounds: draw(1, 1, 1, 1, 2),
+            faults: [])
+        var delay = 0
+        for _ in 0...random.below(3) {
+            let seconds = 5 + random.below(draw(20, 35, 35, 60, 60, 120, draw(120, 596)))
+            let kind = Fault.Kind.allCases[random.below(Fault.Kind.allCases.count)]
+            plan.faults.append(
+                Fault(kind: kind, delay: delay, seconds: seconds, shard: random.below(plan.shards)))
+            delay += random.below(seconds)
+        }
+        return plan
+    }
+}
