@@ -1,9 +1,10 @@
 import GossipCore
 import Sharding
 
-/// The steps by which a program leaves its shards to standbys (docs/switching.md).
+/// The state of a running program's cluster, and the steps by which it leaves its shards to others (docs/switching.md). Only
+/// a cluster goes through `saving` or `aside`, and it has exactly one grant.
 struct Handover: Sendable {
-    enum State: Equatable {
+    enum State {
         case open
         /// It closes its gate and saves. The counts are the standbys' and its own.
         case saving(ShardCounts, until: Instant)
@@ -13,7 +14,8 @@ struct Handover: Sendable {
         case pledged
         /// It or a standby knows no steps, so it saves and chooses its last moment at once.
         case switching(until: Instant)
-        /// The shards are the standbys', and its running handlers may end.
+        case aside(Aside)
+        /// The shards are others', and its running handlers may end.
         case finishing(since: Instant, until: Instant)
     }
 
@@ -25,30 +27,38 @@ struct Handover: Sendable {
     /// For an adapter that does not say when it has finished: 5 s for late events, and 2 s for their handlers.
     private static let linger = Instant.Span.seconds(7)
 
-    private(set) var state = State.open
+    private var state = State.open
     /// Indexes in `ProgramShards.held`.
-    private let shards: [Int]
+    private let grants: [Int]
     private let finishTimeout: Instant.Span
-    /// For each of `shards`.
+    /// For each shard.
     private var attempts: [UInt64] = []
     /// Whether it and all its standbys know lists with ages.
     private var withAges = false
     /// By its own shards, one part for each standby.
     private var closed: [Int: [HandledEvents]] = [:]
 
-    init(of shards: [Int], finishTimeout: Instant.Span) {
-        (self.shards, self.finishTimeout) = (shards, finishTimeout)
+    init(of grants: [Int], finishTimeout: Instant.Span) {
+        (self.grants, self.finishTimeout) = (grants, finishTimeout)
     }
 
-    /// When a program that has left its shards gets SIGTERM.
-    var lastMoment: Instant? { if case .finishing(_, let time) = state { time } else { nil } }
+    var isOpen: Bool { if case .open = state { true } else { false } }
+
+    /// When the program has left its shards, and when it gets SIGTERM.
+    var departure: (since: Instant, until: Instant)? {
+        switch state {
+        case .aside(let aside): (aside.since, aside.until)
+        case .finishing(let since, let until): (since, until)
+        case .open, .saving, .saved, .pledged, .switching: nil
+        }
+    }
 
     /// Why the program has to be stopped.
     func trouble(at now: Instant) -> String? {
         switch state {
         case .saving(_, let end), .switching(let end):
             now > end ? "The program has not switched to its standby." : nil
-        case .open, .saved, .pledged, .finishing: nil
+        case .open, .saved, .pledged, .aside, .finishing: nil
         }
     }
 
@@ -57,19 +67,20 @@ struct Handover: Sendable {
     ) {
         switch (state, message) {
         case (.saving(let counts, _), .closed(let shard, let parts)):
-            guard all[shards].contains(where: { $0.grant.shard == shard }),
+            guard all[grants].shards.contains(where: { $0.number == shard }),
                 parts.map(\.shard).elementsEqual(counts.successors(of: shard)),
                 parts.allSatisfy({ $0.keys.count <= HandledEvents.limit(counts) })
             else { return }
             closed[shard] = parts
-        case (.saving(let counts, _), .saved) where closed.count == shards.count:
-            for (index, attempt) in zip(shards, attempts) {
-                let page = HandledEvents.page(of: closed[all.held[index].grant.shard] ?? [])
-                all.held[index].report(
-                    counts.isUneven ? .pledged(attempt: attempt, page) : .saved(attempt: attempt, page))
+        case (.saving(let counts, _), .saved) where closed.count == attempts.count:
+            for (index, attempt) in attempts.enumerated() {
+                let page = HandledEvents.page(of: closed[all.held[0].shards[index].number] ?? [])
+                all.held[0].report(
+                    counts.isUneven ? .pledged(attempt: attempt, page) : .saved(attempt: attempt, page),
+                    of: index)
             }
             state = counts.isUneven ? .pledged : .saved(until: now + Self.restoreSpan)
-        case (.switching, .switched(let time)) where !all[shards].isLost:
+        case (.switching, .switched(let time)) where !all[grants].isLost:
             commit(&all, at: now, &outbox) { _ in time }
         case (.finishing(let since, let end), .finished):
             // An adapter of 0.6.0 says so while late messages may still come.
@@ -79,47 +90,86 @@ struct Handover: Sendable {
         }
     }
 
+    /// Sets the program aside when a successor has got its cluster, or is about to. One that cannot do that loses its grant.
+    mutating func yield(
+        _ held: inout HeldGrant, _ gate: inout ProgramGate, at now: Instant, _ outbox: inout RunnerOutbox
+    ) {
+        guard departure == nil else { return }
+        if case .step(.yield(let rival, let hasFailed)) = held.shards[0].order, !held.isLost {
+            // It may have recovered since its last beat.
+            guard held.shards.count(where: { $0.health == .connected }) < rival else { return }
+            outbox.log(
+                hasFailed ? .warning : .notice, "Another process answers on more shards, and takes over.")
+            if !hasFailed { held.dismiss() }
+            held.giveUp()
+        } else if held.standing != .superseded {
+            return
+        }
+        guard isOpen, gate.clock?.isSet == true, !held.standsBy else { return }
+        state = .aside(Aside(at: now))
+        gate.isAside = true
+    }
+
     /// All shards of a program switch together, so each step needs the word for all of them.
     /// - Parameter mayBegin: false for a program that is being stopped.
     /// - Returns: what to tell the program.
     mutating func advance(
-        _ all: inout ProgramShards, mayBegin: Bool, at now: Instant, _ outbox: inout RunnerOutbox
+        _ all: inout ProgramShards, _ gate: inout ProgramGate, _ health: ProgramHealth?, mayBegin: Bool,
+        at now: Instant,
+        _ outbox: inout RunnerOutbox
     ) -> ChannelNews? {
+        let shards = all[grants].shards
         switch state {
-        case .open: return mayBegin ? begin(&all, at: now) : nil
+        case .open where mayBegin: return begin(&all, at: now)
         case .saved(let end):
-            let held = all[shards]
-            if !held.isLost, zip(held, attempts).allSatisfy({ $0.order == .step(.commit(attempt: $1)) }) {
+            if !all[grants].isLost,
+                zip(shards, attempts).allSatisfy({ $0.order == .step(.commit(attempt: $1)) })
+            {
                 return finish(&all, at: now, &outbox)
             }
-            guard now >= end || !mayBegin || held.contains(where: { $0.order == nil }) else { return nil }
-            return reopen(&all, &outbox)
+            if now >= end || !mayBegin || shards.contains(where: { $0.order == nil }) {
+                return reopen(&all, &outbox)
+            }
         case .pledged:
             // The coordinator has decided for all shards at once.
-            for (index, attempt) in zip(shards, attempts) {
-                switch all.held[index].order {
+            for (index, attempt) in attempts.enumerated() {
+                switch shards[index].order {
                 case .step(.commit(attempt)): return finish(&all, at: now, &outbox)
                 case .step(.reopen(attempt)): return reopen(&all, &outbox)
                 case .step(.more(attempt, let count)):
-                    let rest = closed[all.held[index].grant.shard]?.dropFirst(count) ?? []
-                    all.held[index].report(.pledged(attempt: attempt, HandledEvents.page(of: rest)))
+                    let rest = closed[shards[index].number]?.dropFirst(count) ?? []
+                    all.held[0].report(.pledged(attempt: attempt, HandledEvents.page(of: rest)), of: index)
                 default: break
                 }
             }
-            return nil
-        case .saving, .switching, .finishing: return nil
+        case .aside(var aside) where mayBegin:
+            let connected = shards.count { health?.state(of: $0.number) == .connected }
+            switch aside.advance(&all, gate, connected: connected, at: now, &outbox) {
+            case nil: state = .aside(aside)
+            case .stuck: state = .finishing(since: aside.since, until: now)
+            case .back:
+                state = .open
+                gate.isAside = false
+            case .finish:
+                state = .finishing(since: aside.since, until: now + finishTimeout)
+                return .finish
+            }
+        case .open, .saving, .switching, .aside, .finishing: break
         }
+        return nil
     }
 
     private mutating func finish(_ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox)
         -> ChannelNews
     {
-        commit(&all, at: now, &outbox) { [closed] in closed[$0.shard]?.map(\.from).max() ?? 1 }
+        commit(&all, at: now, &outbox) { [closed] in closed[$0.number]?.map(\.from).max() ?? 1 }
         return .finish
     }
 
     private mutating func reopen(_ all: inout ProgramShards, _ outbox: inout RunnerOutbox) -> ChannelNews {
-        for (index, attempt) in zip(shards, attempts) { all.held[index].report(.returned(attempt: attempt)) }
+        for (index, attempt) in attempts.enumerated() {
+            all.held[0].report(.returned(attempt: attempt), of: index)
+        }
         outbox.log(
             .warning, "The standby has not taken over. The program goes on, with the events that it has kept."
         )
@@ -128,37 +178,42 @@ struct Handover: Sendable {
     }
 
     private mutating func begin(_ all: inout ProgramShards, at now: Instant) -> ChannelNews? {
-        let asked = all[shards].count(where: \.isAskedToSwitch)
-        for index in shards { all.held[index].isAwaited = asked > 0 }
-        guard asked == shards.count, let first = all[shards].first, first.hasGate else { return nil }
-        attempts = all[shards].compactMap {
+        let shards = all[grants].shards
+        guard shards.allSatisfy(\.isAskedToSwitch), all[grants].allSatisfy(\.hasGate) else { return nil }
+        attempts = shards.compactMap {
             if case .step(.close(let attempt, _, _)) = $0.order { attempt } else { nil }
         }
-        guard attempts.count == shards.count, case .step(.close(_, let count, _)) = first.order else {
+        guard grants == [0], attempts.count == shards.count,
+            case .step(.close(_, let count, _)) = shards[0].order
+        else {
             state = .switching(until: now + Self.saveSpan)
             return .switchOver
         }
-        let counts = ShardCounts(current: count, former: first.grant.shards)
+        let counts = ShardCounts(current: count, former: shards[0].grant.shards)
         // The end of one attempt would reopen shards that have pledged to another.
         guard !counts.isUneven || Set(attempts).count == 1 else { return nil }
-        let span = count == first.grant.shards ? Self.saveSpan : Self.resizeSaveSpan
+        let span = count == counts.former ? Self.saveSpan : Self.resizeSaveSpan
         (state, closed) = (.saving(counts, until: now + span), [:])
-        withAges = zip(all[shards], attempts).allSatisfy {
+        withAges = zip(shards, attempts).allSatisfy {
             $0.order == .step(.close(attempt: $1, shards: count, withAges: true))
         }
-        for index in shards { all.held[index].report(.idle) }
+        for index in shards.indices { all.held[0].report(.idle, of: index) }
         return .close(shards: count, limit: HandledEvents.limit(counts), withAges: withAges)
     }
 
     private mutating func commit(
         _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox,
-        from time: (ShardGrant) -> UInt64
+        from time: (HeldShard) -> UInt64
     ) {
+        precondition(!isOpen && departure == nil, "INV-19: a program switches with an open gate, or twice")
         state = .finishing(
-            since: now, until: now + (all.held[shards[0]].progress == nil ? Self.linger : finishTimeout))
-        for index in shards { all.held[index].switchOver(from: time(all.held[index].grant), at: now) }
+            since: now, until: now + (all[grants].shards[0].progress == nil ? Self.linger : finishTimeout))
+        for index in grants {
+            all.held[index].dismiss()
+            all.held[index].surrender(from: all.held[index].shards.map(time), at: now)
+        }
         outbox.log(
-            .info, "Left \(all[shards].names) to the standby. The program ends when it has finished its work."
+            .info, "Left \(all[grants].names) to the standby. The program ends when it has finished its work."
         )
     }
 }

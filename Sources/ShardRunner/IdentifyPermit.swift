@@ -25,7 +25,7 @@ struct IdentifyPermit: Sendable {
     private static let tolerance = Instant.Span.seconds(1)
 
     /// Indexes in `ProgramShards.held`.
-    let shards: [Int]
+    let grants: [Int]
     private let request: NodeRequest
     private let delay: Instant.Span
     private var phase = Phase.due(.zero)
@@ -36,12 +36,12 @@ struct IdentifyPermit: Sendable {
     private var earliest: Instant
 
     /// - Parameter delay: the seconds until the program can start.
-    init(for shards: [Int], of all: ProgramShards, startsAfter delay: Int = 0, at now: Instant) {
-        self.shards = shards
+    init(for grants: [Int], of all: ProgramShards, startsAfter delay: Int = 0, at now: Instant) {
+        self.grants = grants
         self.delay = .seconds(delay)
         request = .identify(
-            sessions: all[shards].map(\.grant.session),
-            seconds: delay + Self.startSeconds + (shards.count - 1) * Self.nextShardSeconds)
+            sessions: all[grants].shards.map(\.grant.session),
+            seconds: delay + Self.startSeconds + (all[grants].shards.count - 1) * Self.nextShardSeconds)
         (polledAt, earliest) = (now, now)
     }
 

@@ -13,37 +13,52 @@ struct ProgramGate: Sendable {
     private let startsAsStandby: Bool
     /// nil before the program has said hello.
     private var hasGate: Bool?
-    private var leaseEnd: Instant?
+    /// The last end that it was told, and the latest one.
+    private var lease: (last: Instant?, latest: Instant) = (nil, .zero)
+    /// nil unless the program can stand aside.
+    private(set) var clock: DiscordClock?
+    var isAside = false
+    /// How long the gate of such a program stays open after its last message, so that a standby can take over if it hangs.
+    private let wakeSpan: Instant.Span
+    private var heardAt = Instant.zero
     /// A standby that has loaded is ready only when its holder has received all events that it did not hold.
     private var readyAt: Instant?
 
-    init(_ held: [HeldShard]) {
-        waiting = Set(held.filter(\.grant.isStandby).map(\.grant.shard))
-        startsAsStandby = !waiting.isEmpty
+    init(_ held: [HeldShard], watchdog: Instant.Span) {
+        waiting = Set(held.filter(\.isStandby).map(\.number))
+        (startsAsStandby, wakeSpan) = (!waiting.isEmpty, watchdog + .seconds(15))
+    }
+
+    /// Whether the program has confirmed the end of its lease, or would find it expired if it woke.
+    func isClosed(at now: Instant) -> Bool {
+        isAside
+            && (lease.last == .zero && clock?.isAnswered == true || now - lease.latest > .milliseconds(500))
     }
 
     mutating func take(
-        _ message: ChannelMessage, _ shards: [Int], of all: inout ProgramShards, at now: Instant
+        _ message: ChannelMessage, _ grants: [Int], of all: inout ProgramShards, at now: Instant
     ) {
+        heardAt = now
         switch message {
-        case .hello(let hasGate, let hasSteps, _):
-            (self.hasGate, leaseEnd, readyAt) = (hasGate, nil, nil)
-            if startsAsStandby { waiting = Set(all[shards].map(\.grant.shard)) }
-            for index in shards {
-                (all.held[index].hasGate, all.held[index].loadingGuilds) = (hasGate, hasGate ? 1 : 0)
-                all.held[index].progress = hasGate && hasSteps ? .idle : nil
+        case .hello(let hasGate, let hasSteps, let hasAges):
+            (self.hasGate, lease.last, readyAt) = (hasGate, nil, nil)
+            clock = hasGate && hasSteps && hasAges && all.host != nil ? DiscordClock() : nil
+            if startsAsStandby { waiting = Set(all[grants].shards.map(\.number)) }
+            for index in grants {
+                all.held[index].program = HeldGrant.Program(hasGate: hasGate, loadingGuilds: hasGate ? 1 : 0)
             }
+            all.updateShards(of: grants) { $0.progress = hasGate && hasSteps ? .idle : nil }
+        case .clock(let time): clock?.take(time, at: now)
         case .loading(let guilds):
             let isDelayed =
                 guilds == 0
-                && all[shards].contains { $0.grant.isStandby && !$0.grant.isTrial && $0.loadingGuilds > 0 }
+                && all[grants].contains { $0.standsBy && !$0.terms.isTrial && $0.program?.loadingGuilds != 0 }
             readyAt = isDelayed ? readyAt ?? now + (Self.lateSpan - Self.calmSpan) : nil
-            for index in shards { all.held[index].loadingGuilds = isDelayed ? 1 : guilds }
-        case .restored(let shard):
-            for index in shards where all.held[index].grant.shard == shard {
-                if case .restoring(let attempt, let last) = all.held[index].progress {
-                    all.held[index].report(.restored(attempt: attempt, through: last))
-                }
+            for index in grants { all.held[index].program?.loadingGuilds = isDelayed ? 1 : guilds }
+        case .restored(let number):
+            for (index, shard) in all.held[grants[0]].shards.enumerated() where shard.number == number {
+                guard case .restoring(let attempt, let last) = shard.progress else { continue }
+                all.held[grants[0]].report(.restored(attempt: attempt, through: last), of: index)
             }
         default: break
         }
@@ -58,27 +73,41 @@ struct ProgramGate: Sendable {
     /// Tells the program what has changed.
     /// - Parameter limit: `ProgramStop.gateEnd`.
     mutating func advance(
-        _ shards: [Int], of all: inout ProgramShards, until limit: Instant?, at now: Instant,
+        _ grants: [Int], of all: inout ProgramShards, until limit: Instant?, at now: Instant,
         _ outbox: inout RunnerOutbox
     ) {
         if let time = readyAt, now >= time {
             readyAt = nil
-            for index in shards { all.held[index].loadingGuilds = 0 }
+            for index in grants { all.held[index].program?.loadingGuilds = 0 }
         }
-        guard hasGate == true,
-            let end = all[shards].lazy.map({ min($0.openUntil, limit ?? $0.openUntil) }).min()
-        else { return }
-        if exchange(&leaseEnd, with: end) != end { outbox.actions.append(.tell(.lease(until: end))) }
-        for index in shards where waiting.contains(all.held[index].grant.shard) {
-            let shard = all.held[index]
+        guard hasGate == true, var end = all[grants].lazy.map(\.warrant.end).min() else { return }
+        if clock != nil {
+            end = min(
+                end,
+                all[grants][0].isHung
+                    ? lease.latest : (heardAt + wakeSpan).nextMultiple(of: HeldGrant.beatPeriod))
+        }
+        end = isAside ? .zero : min(end, limit ?? end)
+        if lease.last != end {
+            lease = (end, max(lease.latest, end))
+            outbox.actions.append(.tell(.lease(until: end)))
+            if isAside { clock?.ask(&outbox) }
+        }
+        clock?.askIfDue(at: now, &outbox)
+        for index in grants where !waiting.isEmpty { follow(&all.held[index], &outbox) }
+    }
+
+    /// Passes the steps of a switch to a standby.
+    private mutating func follow(_ held: inout HeldGrant, _ outbox: inout RunnerOutbox) {
+        for (index, shard) in held.shards.enumerated() where waiting.contains(shard.number) {
             if !shard.grant.isStandby {
-                waiting.remove(shard.grant.shard)
-                all.held[index].progress = shard.progress.map { _ in .idle }
-                outbox.actions.append(.tell(.begin(shard: shard.grant.shard, from: shard.beginsAt)))
-                outbox.log(.info, "Took over shard \(shard.grant.shard)")
+                waiting.remove(shard.number)
+                held.shards[index].progress = shard.progress.map { _ in .idle }
+                outbox.actions.append(.tell(.begin(shard: shard.number, from: shard.beginsAt)))
+                outbox.log(.info, "Took over shard \(shard.number)")
             } else if case .step(.reopen) = shard.order, case .restored = shard.progress {
-                all.held[index].report(.idle)
-                outbox.actions.append(.tell(.forget(shard: shard.grant.shard)))
+                held.report(.idle, of: index)
+                outbox.actions.append(.tell(.forget(shard: shard.number)))
             } else if case .step(.restore(let attempt, let count, let parts)) = shard.order,
                 let last = parts.last?.shard
             {
@@ -87,8 +116,8 @@ struct ProgramGate: Sendable {
                 case .restored(attempt, let known) where known < last: break
                 default: continue
                 }
-                all.held[index].report(.restoring(attempt: attempt, through: last))
-                outbox.actions.append(.tell(.restore(shard: shard.grant.shard, shards: count, parts)))
+                held.report(.restoring(attempt: attempt, through: last), of: index)
+                outbox.actions.append(.tell(.restore(shard: shard.number, shards: count, parts)))
             }
         }
     }

@@ -5,7 +5,7 @@ import Sharding
 /// lost or there are more for it.
 struct ProgramRun: Sendable {
     /// Indexes in `ProgramShards.held`.
-    let shards: [Int]
+    let grants: [Int]
     let startedAt: Instant
     /// nil until the program has started.
     var health: ProgramHealth?
@@ -14,8 +14,6 @@ struct ProgramRun: Sendable {
     var turns: ProgramTurns
     private var gate: ProgramGate
     private var handover: Handover
-    /// Whether it was stopped because of its shards.
-    private(set) var isStopped = false
     /// Requests a second; nil until the program has said how many it wants.
     private(set) var restDemand: Int?
     private var restShare: Double?
@@ -30,44 +28,42 @@ struct ProgramRun: Sendable {
     /// Starts the program.
     /// - Parameter permit: its turn, if that has not come yet.
     init(
-        on shards: [Int], of all: inout ProgramShards, _ settings: Runner.Settings,
+        on grants: [Int], of all: inout ProgramShards, _ settings: Runner.Settings,
         awaiting permit: IdentifyPermit? = nil,
         at now: Instant,
         _ outbox: inout RunnerOutbox
     ) {
         turns = ProgramTurns(awaiting: permit, at: now)
-        gate = ProgramGate(all[shards])
-        handover = Handover(of: shards, finishTimeout: settings.finishTimeout)
-        for index in shards {
-            (all.held[index].hasProgram, all.held[index].hasGate, all.held[index].loadingGuilds) = (
-                true, false, 0
-            )
-        }
-        self.shards = shards
+        gate = ProgramGate(all[grants].shards, watchdog: settings.watchdog)
+        handover = Handover(of: grants, finishTimeout: settings.finishTimeout)
+        for index in grants { all.held[index].program = HeldGrant.Program() }
+        self.grants = grants
         startedAt = now
-        patience = all[shards].first?.patience ?? .zero
-        end = all[shards].end
-        outbox.actions.append(.start(all[shards].map(\.grant), patience: patience, until: end))
+        patience = all[grants].first?.patience ?? .zero
+        end = all[grants].end
+        outbox.actions.append(.start(all[grants].shards.map(\.grant), patience: patience, until: end))
     }
 
-    var hasSwitched: Bool { handover.lastMoment != nil }
+    /// When it has left its shards to another process.
+    var leftAt: Instant? { handover.departure?.since }
+    var hasSwitched: Bool { leftAt != nil }
 
     /// Whether it has been told to close its gate. It is not the leader from then on.
-    var isSwitching: Bool { handover.state != .open }
+    var isSwitching: Bool { !handover.isOpen }
 
     mutating func take(
         _ message: ChannelMessage, _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
         health?.take(message)
-        gate.take(message, shards, of: &all, at: now)
+        gate.take(message, grants, of: &all, at: now)
         handover.take(message, &all, at: now, &outbox)
         switch message {
         case .hello: (isLeader, restShare) = (false, nil)
-        case .identify(let shard) where all[shards].contains { $0.grant.shard == shard }: turns.want(shard)
+        case .identify(let shard) where all[grants].shards.contains { $0.number == shard }: turns.want(shard)
         case .rest(let demand, _): restDemand = demand
-        case .restart where !isEnding && !all[shards].isLost && !all[shards].isDismissed:
+        case .restart where !isEnding && !all[grants].isLost && !all[grants].isDismissed:
             outbox.log(.notice, "The program has asked to be started again.")
-            for index in shards { all.held[index].dismiss() }
+            for index in grants { all.held[index].dismiss() }
         default: break
         }
     }
@@ -81,56 +77,64 @@ struct ProgramRun: Sendable {
         _ all: inout ProgramShards, mustEnd: Bool, _ settings: Runner.Settings, at now: Instant,
         _ outbox: inout RunnerOutbox
     ) {
-        if !isStopped,
+        if !isEnding, !hasSwitched,
             let trouble = gate.trouble(hasNotified: health?.hasNotified == true) ?? handover.trouble(at: now)
         {
             outbox.log(.error, trouble)
-            for index in shards { all.held[index].giveUp() }
+            for index in grants { all.held[index].giveUp() }
         }
-        isStopped = isStopped || hasSwitched
-        if !isStopped { stopIfDue(all, at: now, &outbox) }
-        let news = handover.advance(&all, mayBegin: !isStopped && !mustEnd, at: now, &outbox)
-        let mustStop = !isEnding && (mustEnd || isStopped && now >= handover.lastMoment ?? now)
-        if mustStop { stop = ProgramStop(all[shards], timeout: settings.stopTimeout, at: now) }
-        let finishEnd = handover.lastMoment.map { $0 + settings.stopTimeout + patience }
+        if !isEnding { handover.yield(&all.held[grants[0]], &gate, at: now, &outbox) }
+        let mustStop =
+            !isEnding
+            && (handover.departure.map { now >= $0.until } ?? isStopDue(all, at: now, &outbox) || mustEnd)
+        let wasAside = gate.isAside
+        let news = handover.advance(&all, &gate, health, mayBegin: !isEnding && !mustStop, at: now, &outbox)
+        if wasAside { report(to: &all, &outbox) }
+        if mustStop { stop = ProgramStop(all[grants], timeout: settings.stopTimeout, at: now) }
+        let finishEnd = handover.departure.map { $0.until + settings.stopTimeout + patience }
         let needsLease = !hasSwitched
-        let new = stop?.end(all[shards], needsLease: needsLease, at: now) ?? finishEnd ?? all[shards].end
+        let new = stop?.end(all[grants], needsLease: needsLease, at: now) ?? finishEnd ?? all[grants].end
         // Its gate closes on all shards, so beats must not call the others connected.
-        for index in shards where stop?.gateEnd != nil { all.held[index].giveUp() }
+        for index in grants where stop?.gateEnd != nil { all.held[index].giveUp() }
         // An adapter leads for as long as its gate is open, so it has to resign first.
-        if shards.contains(where: { all.held[$0].witnessedUntil > .zero }) { lead(all[shards], &outbox) }
-        gate.advance(shards, of: &all, until: stop?.gateEnd, at: now, &outbox)
-        lead(all[shards], &outbox)
+        if gate.isAside || all[grants].contains(where: { $0.warrant.witnessedUntil > .zero }) {
+            lead(all[grants], &outbox)
+        }
+        gate.advance(grants, of: &all, until: stop?.gateEnd, at: now, &outbox)
+        lead(all[grants], &outbox)
         if let news { outbox.actions.append(.tell(news)) }
-        if !isEnding, !hasSwitched { turns.poll(all[shards], at: now, &outbox) }
+        if !isEnding, !hasSwitched { turns.poll(all[grants].shards, at: now, &outbox) }
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
         if mustStop { outbox.actions.append(.terminate) }
     }
 
     /// The program on shard 0 leads until it is stopped or told to switch. No other program has a shard 0 before this one has
     /// ended or switched (INV-3).
-    private mutating func lead(_ held: [HeldShard], _ outbox: inout RunnerOutbox) {
+    private mutating func lead(_ held: [HeldGrant], _ outbox: inout RunnerOutbox) {
         guard let wasLeader = isLeader else { return }
         let leads =
             !isEnding && !isSwitching
-            && held.contains { $0.grant.shard == 0 && !$0.grant.isStandby && $0.witnessedUntil == .zero }
+            && held.shards.contains { $0.number == 0 && !$0.isStandby }
+            && held[0].warrant.witnessedUntil == .zero
         isLeader = leads
         if leads != wasLeader { outbox.actions.append(.tell(.leader(leads))) }
     }
 
     /// Passes the state of the program to its shards.
     mutating func report(to all: inout ProgramShards, _ outbox: inout RunnerOutbox) {
-        if let first = shards.first, let restDemand, let restShare {
-            all.held[first].wantsMoreRest = Double(restDemand) > restShare
-        }
         guard let health else { return }
+        let wantsMoreRest = Double(restDemand ?? 0) > restShare ?? .infinity
+        let isAsked = grants.count > 1 && all[grants].shards.contains(where: \.isAskedToSwitch)
         // A lost shard keeps the state in which it was lost, whatever the program says while it shuts down.
-        for index in shards where !all.held[index].isLost {
-            all.held[index].isPulseOverdue = health.isPulseOverdue
-            let number = all.held[index].grant.shard
-            let state = health.state(of: number)
-            guard state != all.held[index].health else { continue }
-            switch (exchange(&all.held[index].health, with: state), state) {
+        let kept = grants.filter { !all.held[$0].isLost }
+        for index in kept {
+            all.held[index].program?.isPulseOverdue = health.isPulseOverdue
+            all.held[index].program?.isWaiting = isAsked || wantsMoreRest && index == grants[0]
+        }
+        all.updateShards(of: kept) { shard in
+            let (number, state) = (shard.number, health.state(of: shard.number))
+            guard state != shard.health else { return }
+            switch (exchange(&shard.health, with: state), state) {
             case (_, nil), (_, .starting), (.hung, .hung): break
             case (_, .connected): outbox.log(.info, "Shard \(number) is connected")
             case (_, .disconnected(CloseCode.banned)):
@@ -145,27 +149,32 @@ struct ProgramRun: Sendable {
         }
     }
 
-    private mutating func stopIfDue(_ all: ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox) {
-        if all[shards].isLost || all[shards].isDismissed {
-            isStopped = true
+    private mutating func isStopDue(_ all: ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox)
+        -> Bool
+    {
+        if all[grants].isLost || all[grants].isDismissed {
             // If the node has said why, that is in the log already.
-            if !all[shards].isLost || outbox.isOfCluster && all[shards].end - now > patience * 2 {
-                return outbox.log(.info, "Stopping the program")
+            if !all[grants].isLost || outbox.isOfCluster && all[grants].end - now > patience * 2 {
+                outbox.log(.info, "Stopping the program")
+            } else {
+                outbox.log(
+                    .warning,
+                    "Stopping the program: it has lost a shard, or no beat was accepted for too long")
             }
-            return outbox.log(
-                .warning, "Stopping the program: it has lost a shard, or no beat was accepted for too long")
+            return true
         }
-        if next.map({ all[$0.shards].isLost }) == true { next = nil }
-        if next == nil, !isSwitching, let more = all.settled(at: now), more.count > shards.count {
+        if next.map({ all[$0.grants].isLost }) == true { next = nil }
+        if next == nil, !isSwitching, let more = all.settled(at: now), more.count > grants.count {
             next = IdentifyPermit(
                 for: more, of: all, startsAfter: Int(patience.seconds.rounded(.up)), at: now)
         }
         switch next?.poll(at: now, &outbox) {
         case .valid:
-            isStopped = true
             outbox.log(.warning, "Restarting the program: there is another shard for it")
+            return true
         case .expired: next = nil
         case .waiting, nil: break
         }
+        return false
     }
 }

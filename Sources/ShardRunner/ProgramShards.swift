@@ -1,4 +1,5 @@
 import GossipCore
+import Sharding
 
 /// Gets and keeps the shards for one program. All are asked for at once, so that a resize counts each as a bot that waits.
 struct ProgramShards: Sendable {
@@ -23,7 +24,14 @@ struct ProgramShards: Sendable {
     /// The shards of one process go to its standby within a second.
     private static let standbyPatience = Instant.Span.seconds(2)
     /// In the order of their grants, with those that are lost. Others refer to them by their index.
-    var held: [HeldShard] = []
+    var held: [HeldGrant] = []
+    /// `ClusterClaim.host`; nil without `--processes`.
+    private(set) var host: UInt64?
+    /// Whether an operator's restart has passed its program by, so that it must not come back.
+    var isOutdated = false
+    private var offerID: RequestID?
+    /// It is there for one step.
+    private(set) var offerAnswer: NodeAnswer?
     /// The program has ended, and needs no more shards.
     var isClosed = false
     /// Empty for a cluster, which never asks for a further shard.
@@ -42,24 +50,55 @@ struct ProgramShards: Sendable {
         self.hasFailed = hasFailed
     }
 
-    init(cluster grants: [ShardGrant], _ settings: Runner.Settings) {
-        (places, isShort, hasFailed) = ([], settings.wantsShortLease, false)
-        held = grants.map { HeldShard($0, place: 0, isShort: settings.wantsShortLease, isSurplus: false) }
+    init(cluster grants: [ShardGrant], of host: UInt64, _ settings: Runner.Settings) {
+        (places, isShort, hasFailed, self.host) = ([], settings.wantsShortLease, false, host)
+        held = [HeldGrant(grants, isShort: isShort)]
     }
 
-    subscript(indexes: [Int]) -> [HeldShard] {
+    subscript(indexes: [Int]) -> [HeldGrant] {
         indexes.elementsEqual(held.indices) ? held : indexes.map { held[$0] }
     }
 
+    mutating func updateShards(of indexes: [Int], _ change: (inout HeldShard) -> Void) {
+        for index in indexes {
+            for place in held[index].shards.indices { change(&held[index].shards[place]) }
+        }
+    }
+
     /// Whether one of the shards is still another program's.
-    var standsBy: Bool { held.contains { $0.grant.isStandby && !$0.isLost } }
+    var standsBy: Bool { held.contains { $0.standsBy && !$0.isLost } }
 
     /// A program begins as a standby on all of its shards, or on none.
-    private var canStandBy: Bool { held.allSatisfy { $0.isSurplus || $0.grant.isStandby && !$0.hasProgram } }
+    private var canStandBy: Bool {
+        held.allSatisfy { $0.standing == .surplus || $0.standsBy && $0.program == nil }
+    }
+
+    /// Asks for the cluster of a program that stands aside.
+    /// - Returns: false while the last offer is under way.
+    mutating func offer(connected: Int, _ outbox: inout RunnerOutbox) -> Bool {
+        guard offerID == nil, let host, let former = SessionID(held[0].terms.session) else { return false }
+        var claim = ClusterClaim(host: host, size: held[0].shards.count, room: 1)
+        // A coordinator that knows no offers gives such a claim nothing.
+        claim.abilities = [.shortLease, .returning]
+        claim.offer = ClusterOffer(
+            former: former, shards: held[0].shards.map(\.number), of: held[0].terms.shards,
+            connected: isOutdated ? 0 : connected)
+        offerID = outbox.ask(.claim(claim))
+        return true
+    }
+
+    mutating func comeBack(to grants: [ShardGrant]) {
+        precondition(held[0].isLost, "INV-3: a program has two grants for one cluster")
+        let program = held[0].program
+        (held[0], offerAnswer) = (HeldGrant(grants, isShort: isShort), nil)
+        held[0].program = program
+        updateShards(of: [0]) { $0.progress = .idle }
+    }
 
     /// Whether all shards are given back, and no request can bring another one.
     var areGivenBack: Bool {
-        held.allSatisfy(\.isGivenBack) && !places.contains { if case .asking = $0 { true } else { false } }
+        held.allSatisfy(\.isGivenBack) && offerID == nil && offerAnswer == nil
+            && !places.contains { if case .asking = $0 { true } else { false } }
     }
 
     /// The shards to run on; nil while a further one may come soon.
@@ -72,7 +111,7 @@ struct ProgramShards: Sendable {
         guard let first = kept.first,
             kept.count == places.count || now - lastAt >= (standsBy ? Self.standbyPatience : patience)
         else { return nil }
-        return kept.filter { held[$0].grant.shards == held[first].grant.shards }
+        return kept.filter { held[$0].terms.shards == held[first].terms.shards }
     }
 
     mutating func expire(at now: Instant) { for index in held.indices { held[index].expire(at: now) } }
@@ -81,6 +120,7 @@ struct ProgramShards: Sendable {
     mutating func advance(
         mayAsk: Bool, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
+        if case .claimed(let grants, _) = offerAnswer.take() { held.append(HeldGrant(grants, .surplus)) }
         for index in held.indices { held[index].advance(isUnwanted: isClosed, at: now, &outbox) }
         guard mayAsk, !isClosed, canStandBy || !standsBy else { return }
         for place in places.indices {
@@ -101,12 +141,13 @@ struct ProgramShards: Sendable {
     mutating func take(_ answer: NodeAnswer, to id: RequestID, at now: Instant, _ outbox: inout RunnerOutbox)
     {
         for index in held.indices { held[index].take(answer, to: id, at: now, &outbox) }
+        if id == offerID { (offerID, offerAnswer) = (nil, answer) }
         guard let place = places.firstIndex(of: .asking(id)) else { return }
         switch answer {
         case .granted(let grant):
             places[place] = .holding(held.count)
             let isSurplus = grant.isStandby ? !canStandBy : standsBy
-            held.append(HeldShard(grant, place: place, isShort: isShort, isSurplus: isSurplus))
+            held.append(HeldGrant([grant], place: place, isShort: isShort, isSurplus ? .surplus : .held))
             if !isSurplus { lastAt = now }
             if !isClosed { outbox.endTrouble() }
         case .refused(let refusal):

@@ -6,14 +6,14 @@ struct ProgramStop: Sendable {
     /// When the program has to stop handling events, because it has lost a shard.
     private(set) var gateEnd: Instant?
 
-    init(_ held: [HeldShard], timeout: Instant.Span, at now: Instant) {
+    init(_ held: [HeldGrant], timeout: Instant.Span, at now: Instant) {
         let isBroken = held.contains { $0.isHung || $0.isLost && $0.isOffline }
         deadline = now + (isBroken ? min(held[0].patience, timeout) : timeout)
     }
 
     /// - Parameter needsLease: false once the program has left its events to a standby.
     /// - Returns: until when the program may run.
-    mutating func end(_ held: [HeldShard], needsLease: Bool, at now: Instant) -> Instant {
+    mutating func end(_ held: [HeldGrant], needsLease: Bool, at now: Instant) -> Instant {
         guard needsLease else { return deadline }
         if gateEnd == nil, held.isLost {
             gateEnd = now + held[0].patience

@@ -40,7 +40,9 @@ package struct Runner: Sendable {
     }
 
     enum Outcome {
+        /// It is wanted again.
         case exited(Int32, after: Instant.Span)
+        case finished(Int32)
         /// A shard was lost, or a signal came before the program ran.
         case lost
         /// A shard was lost while the program was not connected on it.
@@ -52,8 +54,6 @@ package struct Runner: Sendable {
 
     /// The exit code after SIGHUP.
     private static let hungUp: Int32 = 129
-    /// The pause after a shard was lost while it was not connected, so that a spare gets it.
-    static let spareHeadStart = Instant.Span.seconds(5)
 
     /// Whether the last run of the program failed or hung. Every request says so, because the node takes a bot that
     /// gives its shards back, or waits as a spare, for one that may stop.
@@ -74,11 +74,11 @@ package struct Runner: Sendable {
     private var exitCode: Int32 = 0
     /// Of the last round; nil during the first.
     private(set) var outcome: Outcome?
-    private var failures = 0
+    private var backoff = RestartPolicy.Backoff()
     /// Why the last program has ended; nil if that was planned.
-    private(set) var failure: (cause: ProgramFailure.Cause, code: Int32, wasStandby: Bool)?
+    private(set) var failure: (cause: ProgramFailure.Cause, at: Instant, wasStandby: Bool)?
     /// Whether its program has got SIGTERM, and still runs.
-    private(set) var isStopping = false
+    var isStopping: Bool { run?.isEnding == true }
     /// Whether a program has been connected, or has lasted without reporting.
     private(set) var hasRun = false
     /// If the previous run notified, a run that hangs before its first notification is detected too.
@@ -95,21 +95,25 @@ package struct Runner: Sendable {
     }
 
     /// - Parameter expectsReports: whether the shards count as starting while the program is silent.
-    init(_ settings: Settings, cluster grants: [ShardGrant], expectsReports: Bool) {
+    init(_ settings: Settings, cluster grants: [ShardGrant], of host: UInt64, expectsReports: Bool) {
         (self.settings, didNotify) = (settings, expectsReports)
-        shards = ProgramShards(cluster: grants, settings)
+        shards = ProgramShards(cluster: grants, of: host, settings)
         outbox.isOfCluster = true
-        for index in shards.held.indices where expectsReports { shards.held[index].health = .starting }
+        if expectsReports { shards.updateShards(of: [0]) { $0.health = .starting } }
     }
 
-    var held: [HeldShard] { shards.held }
+    /// Of a cluster's runner.
+    var held: HeldGrant {
+        get { shards.held[0] }
+        set { shards.held[0] = newValue }
+    }
 
     /// nil unless the program runs.
     var run: ProgramRun? { if case .running(let run) = phase { run } else { nil } }
 
     var hasEnded: Bool { if case .ended = phase { true } else { false } }
 
-    var isLosingOffline: Bool { outcome == nil && shards.held.contains { $0.isLost && $0.isOffline } }
+    var isLosingOffline: Bool { outcome == nil && held.isLost && held.isOffline && run?.hasSwitched != true }
 
     var isUndecided: Bool { if case .undecided = phase { true } else { false } }
 
@@ -120,20 +124,13 @@ package struct Runner: Sendable {
         (phase, self.outcome, notBefore) = (.gathering, nil, time)
     }
 
-    mutating func dismiss() {
-        for index in shards.held.indices { shards.held[index].dismiss() }
-    }
-
-    mutating func beatNow() { for index in shards.held.indices { shards.held[index].beatNow() } }
-
-    mutating func witness(until end: Instant) {
-        for index in shards.held.indices { shards.held[index].witnessedUntil = end }
-    }
+    /// An operator is replacing the programs.
+    mutating func onRestart() { if run?.hasSwitched == true { shards.isOutdated = true } }
 
     /// The shards on which the program is connected.
     package var connected: [Int] {
         guard case .running(let run) = phase else { return [] }
-        return shards[run.shards].filter {
+        return shards[run.grants].shards.filter {
             $0.health == .connected && !$0.grant.isStandby && !run.hasSwitched
         }.map(\.grant.shard)
     }
@@ -141,7 +138,7 @@ package struct Runner: Sendable {
     /// The shards that the program has loaded, and whose events another one handles.
     package var idle: [Int] {
         guard case .running(let run) = phase else { return [] }
-        return shards[run.shards].filter { $0.grant.isStandby || run.hasSwitched }.map(\.grant.shard)
+        return shards[run.grants].shards.filter { $0.grant.isStandby || run.hasSwitched }.map(\.grant.shard)
     }
 
     /// How many requests a second the program wants to send to Discord; nil unless it says so.
@@ -172,16 +169,17 @@ package struct Runner: Sendable {
     private var awaitsStandby: Bool {
         guard let run else { return false }
         return run.isSwitching
-            || shards.held.allSatisfy { $0.hasGate && !$0.grant.isStandby && $0.order != nil }
-                && shards.held.contains { $0.health == .connected }
+            || held.hasGate && held.shards.allSatisfy { !$0.isStandby && $0.order != nil }
+                && held.shards.contains { $0.health == .connected }
     }
 
     private mutating func take(_ input: Input, at now: Instant) {
         if case .end = input { mustEnd = true }
         if case .leave = input, leavesBy == nil {
             leavesBy = now + settings.stopTimeout
-            for index in shards.held.indices where run?.isSwitching == false {
-                shards.held[index].report(shards.held[index].progress)
+            onRestart()
+            for (index, shard) in held.shards.enumerated() where run?.isSwitching == false {
+                held.report(shard.progress, of: index)
             }
         }
         if case .answer(let id, let answer) = input { shards.take(answer, to: id, at: now, &outbox) }
@@ -205,7 +203,7 @@ package struct Runner: Sendable {
         switch input {
         case .started(let canNotify):
             hasCrashed = false
-            let held = shards[run.shards]
+            let held = shards[run.grants].shards
             run.health = ProgramHealth(
                 shards: held.map(\.grant.shard), watchdog: settings.watchdog,
                 hasCheck: settings.hasHealthCheck,
@@ -235,10 +233,12 @@ package struct Runner: Sendable {
         switch phase {
         case .gathering:
             guard let settled = shards.settled(at: now) else {
-                return shards.held.filter { !$0.isSurplus }.isLost || mustEnd ? giveBack(.lost) : nil
+                return shards.held.filter { $0.standing != .surplus }.isLost || mustEnd
+                    ? giveBack(.lost) : nil
             }
             if mustEnd { return giveBack(.lost) }
-            guard now >= notBefore, now >= standsByFrom || !shards.held.allSatisfy(\.grant.isStandby) else {
+            guard now >= notBefore, now >= standsByFrom || !shards.held.shards.allSatisfy(\.grant.isStandby)
+            else {
                 return nil
             }
             if mayStartEarly || shards.standsBy {
@@ -248,22 +248,21 @@ package struct Runner: Sendable {
                 .info, "Got \(shards[settled].names). The program starts when it may identify with Discord.")
             return .awaitingTurn(IdentifyPermit(for: settled, of: shards, at: now))
         case .awaitingTurn(var permit):
-            if shards[permit.shards].isLost || mustEnd { return giveBack(.lost) }
+            if shards[permit.grants].isLost || mustEnd { return giveBack(.lost) }
             switch permit.poll(at: now, &outbox) {
             case .valid:
-                return .running(ProgramRun(on: permit.shards, of: &shards, settings, at: now, &outbox))
-            case .expired: return .awaitingTurn(IdentifyPermit(for: permit.shards, of: shards, at: now))
+                return .running(ProgramRun(on: permit.grants, of: &shards, settings, at: now, &outbox))
+            case .expired: return .awaitingTurn(IdentifyPermit(for: permit.grants, of: shards, at: now))
             case .waiting where mayStartEarly:
                 return .running(
-                    ProgramRun(on: permit.shards, of: &shards, settings, awaiting: permit, at: now, &outbox))
+                    ProgramRun(on: permit.grants, of: &shards, settings, awaiting: permit, at: now, &outbox))
             case .waiting: phase = .awaitingTurn(permit)
             }
         case .running(var run):
             run.advance(&shards, mustEnd: mustEnd, settings, at: now, &outbox)
-            isStopping = run.isEnding
             hasRun =
                 hasRun
-                || shards.held.contains {
+                || shards.held.shards.contains {
                     $0.health == .connected || $0.health == nil && now - run.startedAt > Self.minute
                 }
             phase = .running(run)
@@ -283,22 +282,22 @@ package struct Runner: Sendable {
     private mutating func phase(after run: ProgramRun, _ code: Int32, at now: Instant) -> Phase {
         outbox.actions.append(.status("Waiting for a shard"))
         didNotify = run.health?.hasNotified ?? didNotify
-        let held = shards[run.shards]
+        let held = shards[run.grants]
         let broken = held.first { $0.isLost && $0.isOffline && !$0.isDismissed }
-        let isOwnEnd = !run.isStopped && !run.isEnding && !run.hasSwitched
-        (failure, isStopping) = (nil, false)
-        if isOwnEnd || broken != nil && !run.hasSwitched {
-            failure = (
-                isOwnEnd ? .exit : broken?.isHung == true ? .hang : .offline, code,
-                held.allSatisfy(\.grant.isStandby)
-            )
-        }
+        let (isOwnEnd, wasStandby) = (!run.isEnding && !run.hasSwitched, held.shards.allSatisfy(\.isStandby))
+        // A standby that is called off has not failed.
+        failure =
+            isOwnEnd
+                || broken != nil
+                    && (!wasStandby || held.shards.contains { $0.isHung || $0.health?.closeCode != nil })
+            ? (isOwnEnd ? .exit : broken?.isHung == true ? .hang : .offline, run.leftAt ?? now, wasStandby)
+            : nil
         // No shard was harmed. Whoever has asked for the standby reports its failure.
-        if run.hasSwitched || held.allSatisfy(\.grant.isStandby) {
-            if !run.isStopped, !run.hasSwitched, !mustEnd {
+        if run.hasSwitched || wasStandby {
+            if isOwnEnd, !mustEnd {
                 outbox.log(
                     .error,
-                    held.contains(where: \.grant.isTrial)
+                    held[0].terms.isTrial
                         ? "The trial has failed: the program ended with \(code)."
                         : "The standby ended with \(code) before it took over.")
             }
@@ -306,20 +305,21 @@ package struct Runner: Sendable {
         }
         hasCrashed =
             held.isLost || held.isDismissed
-            ? held.contains { ($0.isLost || $0.isDismissed) && $0.isHung } : !run.isStopped && isFailure(code)
+            ? held.contains { ($0.isLost || $0.isDismissed) && $0.isHung } : !run.isEnding && isFailure(code)
         if held.contains(where: { $0.isLost && $0.isOffline }) { return giveBack(.lostOffline) }
         if held.isLost || held.isDismissed { return giveBack(.lost) }
-        guard run.isStopped, let permit = run.next, !mustEnd else {
-            let outcome = Outcome.exited(code, after: now - run.startedAt)
+        guard run.isEnding, let permit = run.next, !mustEnd else {
+            let outcome =
+                restarts(after: code) ? Outcome.exited(code, after: now - run.startedAt) : .finished(code)
             guard isKept else { return giveBack(outcome) }
-            for index in run.shards where shards.held[index].health?.closeCode == nil {
-                shards.held[index].health = shards.held[index].health.map { _ in .starting }
+            shards.updateShards(of: run.grants) {
+                if $0.health != nil, $0.health?.closeCode == nil { $0.health = .starting }
             }
-            beatNow()
+            self.held.beatNow()
             self.outcome = outcome
             return .undecided(outcome)
         }
-        for index in run.shards { shards.held[index].health = nil }
+        shards.updateShards(of: run.grants) { $0.health = nil }
         return .awaitingTurn(permit)
     }
 
@@ -329,7 +329,7 @@ package struct Runner: Sendable {
     }
 
     /// Whether a program that has ended with this code is wanted again.
-    func restarts(after code: Int32) -> Bool {
+    private func restarts(after code: Int32) -> Bool {
         let isHungUp = settings.hasTerminal && code == Self.hungUp
         return isFailure(code) || settings.restartsAlways && !mustEnd && !isHungUp
     }
@@ -340,21 +340,19 @@ package struct Runner: Sendable {
     }
 
     private mutating func phase(after outcome: Outcome, at now: Instant) -> Phase {
+        var hasFailed = if case .lostOffline = outcome { true } else { false }
         exitCode = 0
-        switch outcome {
-        case .lost:
-            return .pausing(until: now + .seconds(1), hasFailed: false)
-        case .lostOffline: return .pausing(until: now + Self.spareHeadStart, hasFailed: true)
-        case .exited(let code, let span):
-            exitCode = code
-            guard restarts(after: code) else { return exit() }
-            failures = span > Self.minute ? 1 : failures + 1
-            let policy = RestartPolicy(isAlways: settings.restartsAlways, hasRun: hasRun)
-            if policy.givesUp(after: failures, code: code, &outbox) { return exit() }
-            let seconds = RestartPolicy.pauseSeconds(after: failures)
-            outbox.logRestart(after: code, inSeconds: seconds)
-            return .pausing(until: now + .seconds(seconds), hasFailed: span <= Self.minute)
+        if case .exited(let code, let span) = outcome {
+            (exitCode, hasFailed) = (code, span <= Self.minute)
+            if mustEnd { return exit() }
+            if !hasFailed { backoff.failures = 0 }
         }
+        let policy = RestartPolicy(isAlways: settings.restartsAlways, hasRun: hasRun, firstPause: .seconds(2))
+        guard let code = policy.onEnd(outcome, &backoff, mayGiveUp: true, at: now, &outbox) else {
+            return .pausing(until: max(backoff.notBefore, now + .seconds(1)), hasFailed: hasFailed)
+        }
+        exitCode = code
+        return exit()
     }
 
     private mutating func exit() -> Phase {

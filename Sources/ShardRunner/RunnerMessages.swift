@@ -87,7 +87,7 @@ package enum NodeRequest: Hashable, Sendable {
 
 package enum NodeAnswer: Hashable, Sendable {
     case granted(ShardGrant)
-    case claimed([ShardGrant])
+    case claimed([ShardGrant], Absence? = nil)
     /// `until` counts from the sending of the beat, because the answer may be read much later than it was given.
     case renewed(
         until: Instant, isAskedToLeave: Bool, restShare: Double? = nil, order: Switching.Order? = nil)

@@ -9,16 +9,16 @@ struct HandoverRoomTests {
         "A host that has used its last room counts until its next claim is due, if its room can grow",
         arguments: [true, false])
     func betweenClaims(isElastic: Bool) {
-        var (failover, claim) = (Failover(), ClusterClaim(host: 1 << 30, size: 1, room: 1))
+        var (spares, claim) = (Spares(), ClusterClaim(host: 1 << 30, size: 1, room: 1))
         claim.abilities = isElastic ? [.succeed, .multiply] : .succeed
-        let host = Failover.Spare(
+        let host = Spare(
             place: BotPlace(node: NodeID(high: 1, low: 1), instance: claim.host), abilities: claim.abilities,
             claim: claim)
         let now = Instant.zero + .seconds(100)
-        failover.onSpare(host, at: now)
-        #expect(failover.hasRoom(besides: 7, at: now) && !failover.hasRoom(besides: claim.host, at: now))
-        failover.onClaimServed(host, at: now)
-        #expect(failover.hasRoom(besides: 7, at: now) == isElastic)
-        #expect(!failover.hasRoom(besides: 7, at: now + .seconds(2)))
+        spares.onSpare(host, at: now)
+        #expect(spares.hasRoom(besides: 7, at: now) && !spares.hasRoom(besides: claim.host, at: now))
+        spares.onClaimServed(host, at: now)
+        #expect(spares.hasRoom(besides: 7, at: now) == isElastic)
+        #expect(!spares.hasRoom(besides: 7, at: now + .seconds(2)))
     }
 }

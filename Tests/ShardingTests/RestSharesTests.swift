@@ -17,7 +17,7 @@ struct RestSharesTests {
             now = now + .milliseconds(200)
             let (wish, count) = (try #require(RestDemand(limit: 50, demand: demands[process])), demands.count)
             told[process] = shares.share(
-                of: SessionID(high: 0, low: UInt64(process)), on: process, wish, at: now
+                of: .name(UInt32(process)), on: process, wish, at: now
             ) { $1 < count }
         }
 

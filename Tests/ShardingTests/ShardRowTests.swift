@@ -11,10 +11,13 @@ struct ShardRowTests {
         let now = heardAt + .seconds(4)
         let coordinators = WallTime(milliseconds: 1_790_000_000_000)
         let own = WallTime(milliseconds: coordinators.milliseconds + 600_000)
-        let lease = Lease(
-            session: SessionID(high: 1 << 40, low: 3), instance: 0, cluster: 0, phase: .held, isTold: true,
-            deadline: now + .seconds(70), promisedUntil: now + .seconds(60), node: NodeID(high: 1, low: 2),
-            heardAt: heardAt)
+        let session = SessionID(high: 1 << 40, low: 3)
+        var grant = Grant(
+            of: session, to: .init(instance: 0, cluster: 0, node: NodeID(high: 1, low: 2)), isShort: false,
+            isTold: true,
+            until: now + .seconds(60))
+        grant.outlast(now + .seconds(70))
+        let lease = Lease(grant: grant, seat: Seat(session: session, stage: .written, heardAt: heardAt))
         let row = ShardRow.held(ShardHolding(lease, at: Moment(now: now, wall: coordinators)))
         guard case .held(let holding) = ShardRow(encoded: row.encoded(at: coordinators), at: own) else {
             throw Unreadable()

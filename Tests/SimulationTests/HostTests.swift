@@ -191,6 +191,12 @@ struct HostTests {
         arguments: RolloutScene.allCases.indices)
     func rollouts(seed: Int) { #expect(ProductStory.rollouts.perform(seed: UInt64(seed)).violation == nil) }
 
+    @Test("A repair costs no more than its fault", arguments: TwinPlan.repairs.indices)
+    func repairs(seed: Int) { #expect(ProductStory.repairs.perform(seed: UInt64(seed)).violation == nil) }
+
+    @Test("A resumed deploy waits for the room of its former standby")
+    func formerStandby() { #expect(ProductStory.clusters.perform(seed: 880_123).violation == nil) }
+
     @Test("An action outlasts a restart of its node", arguments: ResumeScene.allCases.indices)
     func resumes(seed: Int) { #expect(ProductStory.resumes.perform(seed: UInt64(seed)).violation == nil) }
 

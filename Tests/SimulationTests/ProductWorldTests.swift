@@ -23,7 +23,7 @@ struct ProductWorldTests {
     @Test("Random faults violate no invariant", arguments: 1...4 as ClosedRange<UInt64>)
     func holds(seed: UInt64) { #expect(ProductStory.product.perform(seed: seed).violation == nil) }
 
-    @Test("The judge errs in no scene", arguments: 1...40 as ClosedRange<UInt64>)
+    @Test("The judge errs in no scene", arguments: 1...48 as ClosedRange<UInt64>)
     func scenes(seed: UInt64) { #expect(ProductStory.scenes.perform(seed: seed).violation == nil) }
 
     @Test("Shards leave a host that Discord's REST API bans, unless most hosts are banned", arguments: 1...6)

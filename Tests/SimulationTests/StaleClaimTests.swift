@@ -10,13 +10,15 @@ struct StaleClaimTests {
         let hosts = [UInt64(1), 2].map { host in
             var claim = ClusterClaim(host: host, size: 1, room: 2)
             claim.load = 2
-            return Failover.Spare(
+            return Spare(
                 place: BotPlace(node: NodeID(high: 1, low: host), instance: host), abilities: [], claim: claim
             )
         }
-        var failover = Failover()
-        for host in hosts { failover.onSpare(host, at: .zero) }
-        let waits = hosts.map { failover.prefersAnother(to: $0, for: [0], leased: [1: 1, 2: 2], at: .zero) }
+        var spares = Spares()
+        for host in hosts { spares.onSpare(host, at: .zero) }
+        let waits = hosts.map {
+            spares.prefersAnother(to: $0, for: .cluster([0], leased: [1: 1, 2: 2]), at: .zero)
+        }
         #expect(waits == [false, true])
     }
 }

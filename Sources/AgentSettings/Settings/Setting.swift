@@ -331,7 +331,7 @@ package enum Setting: String, CaseIterable, Sendable {
         case .moveAfter:
             .init(
                 .shards, .seconds(\.roster.moveAfter, 0...86_400),
-                "Move a shard to a spare when its bot has been disconnected or hung for this long. 0 for never."
+                "Start a replacement for a bot that has been disconnected or hung for this long. 0 for never."
             )
         case .identifiesPerDay:
             .init(

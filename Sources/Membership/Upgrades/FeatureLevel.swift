@@ -26,13 +26,14 @@ package enum Feature: String, CaseIterable, Sendable {
     case standbys
     case clusters
     case eventAges = "event ages in deploys"
+    case comebacks
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
         case .sharedProblems, .actionsInTurn, .regions, .calls, .standbys: FeatureLevel(3)
         case .clusters: FeatureLevel(4)
-        case .eventAges: FeatureLevel(5)
+        case .eventAges, .comebacks: FeatureLevel(5)
         }
     }
 }

@@ -54,10 +54,10 @@ struct ActionLog: Sendable {
 
     /// Whether to wait a little longer for room, before the action does without standbys.
     mutating func awaitsRoom(in pool: ShardPool, _ input: ActionInput) -> Bool {
-        if pool.health.standbys.isRoomComing { onProgress(at: input.now) }
         // The standbys of an action that was interrupted keep their room for a while.
-        let span = pool.health.standbys.count > 0 ? Self.roomSpan * 3 : Self.roomSpan
-        guard waited(at: input.now) < min(span, input.options.timeout / 2) else { return false }
+        let summary = pool.health.standbys
+        if summary.isRoomComing || summary.count > 0 { onProgress(at: input.now) }
+        guard waited(at: input.now) < min(Self.roomSpan, input.options.timeout / 2) else { return false }
         wait = .room(isRequired: false)
         return true
     }

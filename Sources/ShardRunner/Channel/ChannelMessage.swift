@@ -14,6 +14,8 @@ package enum ChannelMessage: Hashable, Sendable {
     /// It has closed the gate of this shard. There is one part for each standby that shares guilds with it.
     case closed(shard: Int, [HandledEvents])
     case saved
+    /// Answers `ChannelNews.clock`, in Discord's milliseconds.
+    case clock(UInt64)
     case restored(shard: Int)
     /// No handler runs any more.
     case finished
@@ -48,6 +50,10 @@ package enum ChannelMessage: Hashable, Sendable {
 
     private struct Bot: Decodable {
         var id: String
+    }
+
+    private struct Clock: Decodable {
+        var time: UInt64
     }
 
     private struct Fields: Decodable {
@@ -104,6 +110,11 @@ package enum ChannelMessage: Hashable, Sendable {
                     HandledEvents(
                         shard: $0.shard, from: $0.from, keys: $0.keys, isPartial: $0.isPartial == true)
                 })
+        case ("clock", _, _):
+            guard let time = (try? decoder.decode(Clock.self, from: data))?.time,
+                time < HandledEvents.timeMax / 2
+            else { return nil }
+            self = .clock(time)
         case ("saved", _, _): self = .saved
         case ("restored", let shard?, _): self = .restored(shard: shard)
         case ("finished", _, _): self = .finished
@@ -150,6 +161,10 @@ package enum ChannelNews: Hashable, Sendable {
     case reopen
     /// They are the standbys'.
     case finish
+    /// It has to tell Discord's time.
+    case clock
+    /// Other processes have had the events of this period. Without an end, `finish` follows.
+    case skip(shard: Int, from: UInt64, until: UInt64?)
 }
 
 /// What a program knows of itself. Counters count from its start, and a figure that it lacks is nil.

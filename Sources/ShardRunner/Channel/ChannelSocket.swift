@@ -144,6 +144,13 @@ package final class ChannelSocket {
                 }
             }
         case .forget(let shard): tell("forget", to: index) { $0.field("shard", shard) }
+        case .skip(let shard, let from, let until):
+            tell("skip", to: index) { json in
+                json.field("shard", shard)
+                json.field("from", from)
+                if let until { json.field("until", until) }
+            }
+        case .clock: tell("clock", to: index)
         case .reopen: tell("reopen", to: index)
         case .finish: tell("finish", to: index)
         case .switchOver: tell("switch", to: index)

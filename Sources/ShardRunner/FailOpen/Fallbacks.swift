@@ -7,7 +7,7 @@ struct Fallbacks: Sendable {
     var witness: Witness
     private(set) var keeper = LeaseKeeper()
     private var routes = NodeRoutes()
-    private var turns = OwnTurns()
+    var turns = OwnTurns()
     private let learnsNodes: Bool
     /// Whether an identify of this host would look like a takeover to the witnesses of others.
     private var isWatched = false
@@ -42,11 +42,13 @@ struct Fallbacks: Sendable {
         outbox.peer = routes.peer
     }
 
-    /// - Returns: the answer that the program's runner is to get.
-    mutating func answer(
-        _ reply: NodeReply, for program: HostedProgram, at now: Instant, _ outbox: inout HostOutbox
-    ) -> NodeAnswer {
-        let (wasAlone, answer) = (keeper.isAlone, keeper.answer(reply, program.runner.held, at: now))
+    /// Extends the warrant of a program whose beat the only voter has not answered.
+    /// - Returns: whether the reply has renewed it in either way.
+    mutating func take(
+        _ reply: NodeReply, for program: inout HostedProgram, at now: Instant, _ outbox: inout HostOutbox
+    ) -> Bool {
+        let (wasAlone, end) = (keeper.isAlone, keeper.renewal(after: reply, of: program, at: now))
+        if let end { program.runner.held.warrant.keptUntil = end }
         if keeper.isAlone != wasAlone {
             let text =
                 wasAlone
@@ -54,7 +56,7 @@ struct Fallbacks: Sendable {
                 : "The node renews no leases. The programs run on, since no other node can give out their shards."
             outbox.effects.append(.log(wasAlone ? .info : .warning, text))
         }
-        return turns.answer(answer, to: reply.call, at: now)
+        return if case .renewed = reply.answer { true } else { end != nil }
     }
 
     /// Call it before the program gets an input.
@@ -62,12 +64,10 @@ struct Fallbacks: Sendable {
         (program.common.isKept, program.runner.isKept) = (
             keeper.isOffered, keeper.keeps(program) && !isWatched
         )
-        if witness.ofPool != nil || program.runner.held.first?.witnessedUntil != .zero {
-            program.runner.witness(until: witness.end(for: program.runner.held, at: now))
+        if witness.ofPool != nil || program.runner.held.warrant.witnessedUntil != .zero {
+            program.runner.held.warrant.witnessedUntil = witness.end(for: program.runner.held, at: now)
         }
     }
-
-    mutating func onExit(of process: Host.ProcessID) { turns.forget(process) }
 
     mutating func forget(_ process: Host.ProcessID) { keeper.forget(process) }
 

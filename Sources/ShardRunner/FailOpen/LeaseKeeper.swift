@@ -26,12 +26,14 @@ struct LeaseKeeper: Sendable {
         if kept.isEmpty { isAlone = false }
     }
 
-    func keeps(_ program: HostedProgram) -> Bool { kept[program.id]?.count == program.runner.held.count }
+    func keeps(_ program: HostedProgram) -> Bool {
+        kept[program.id]?.isSuperset(of: program.runner.held.shards.lazy.map(\.grant.session)) == true
+    }
 
-    /// - Returns: the answer to a beat, or a renewal of its own instead.
-    mutating func answer(_ reply: NodeReply, _ held: [HeldShard], at now: Instant) -> NodeAnswer {
+    /// - Returns: `Warrant.keptUntil`, if this is the reply to a beat that has failed.
+    mutating func renewal(after reply: NodeReply, of program: HostedProgram, at now: Instant) -> Instant? {
         guard isOffered, case .beat(let session, _, _, let gate) = reply.call.request, reply.call.peer == nil
-        else { return reply.answer }
+        else { return nil }
         let process = reply.call.id.process
         switch reply.answer {
         case .renewed:
@@ -39,14 +41,11 @@ struct LeaseKeeper: Sendable {
             if reply.call.report.isKept, gate.standby == nil { kept[process, default: []].insert(session) }
         case .refused(let refusal) where refusal.isSilence || refusal.status == 503:
             // After a gap, a coordinator may have served for a whole lease.
-            guard kept[process]?.contains(session) == true,
-                let grant = held.first(where: { $0.grant.session == session })?.grant, now < grant.end
-            else { break }
+            guard keeps(program), program.runner.held.warrant.isExclusive(at: now) else { break }
             isAlone = true
-            return .renewed(
-                until: min(now, reply.call.madeAt + NodeExchange.timeout) + grant.span, isAskedToLeave: false)
+            return min(now, reply.call.madeAt + NodeExchange.timeout) + program.runner.held.terms.span
         default: break
         }
-        return reply.answer
+        return nil
     }
 }

@@ -61,22 +61,18 @@ struct Witness: Sendable {
     /// Another process has answered one of this host's interactions.
     mutating func onDoubled(at now: Instant) { calm?.since = now }
 
-    /// - Returns: `HeldShard.witnessedUntil` for the shards of one program.
-    func end(for held: [HeldShard], at now: Instant) -> Instant {
-        guard let first = held.min(by: { $0.grant.end < $1.grant.end }),
-            first.harmedAt - now < Self.lead.effect
-        else { return .zero }
-        guard isTrusted, Self.mayRunOn(held), let calm, calm.since <= first.grant.end,
+    /// - Returns: `Warrant.witnessedUntil`.
+    func end(for held: HeldGrant, at now: Instant) -> Instant {
+        guard held.harmedAt - now < Self.lead.effect else { return .zero }
+        guard isTrusted, Self.mayRunOn(held), let calm, calm.since <= held.warrant.exclusiveUntil,
             calm.askedAt + Self.span > now
         else {
-            return min(first.witnessedUntil, now)
+            return min(held.warrant.witnessedUntil, now)
         }
         return calm.askedAt + Self.span
     }
 
-    private static func mayRunOn(_ held: [HeldShard]) -> Bool {
-        held.allSatisfy { $0.hasGate && !$0.isLost && !$0.grant.isStandby }
-    }
+    private static func mayRunOn(_ held: HeldGrant) -> Bool { held.hasGate && !held.isLost && !held.standsBy }
 
     /// Asks Discord if that is due. Call it last, since it learns of starts and turns from the outbox.
     mutating func advance(_ processes: [ClusterProcess], at now: Instant, _ outbox: inout HostOutbox) {
@@ -86,16 +82,14 @@ struct Witness: Sendable {
             if case .tell(let id, .turn(let shard)) = effect { trial.onTurn((id, shard), at: now) }
         }
         trial.review(at: now) { identify in
-            processes.first { $0.program.id == identify.process && $0.takesRoom }?.program.runner.held
+            processes.first { $0.program.id == identify.process && $0.takesRoom }?.program.runner.held.shards
                 .contains {
                     $0.grant.shard == identify.shard && $0.health == .connected
                 }
         }
-        let overdue = processes.indices.flatMap { place in
-            let held = processes[place].program.runner.held
-            return Self.mayRunOn(held) ? held.filter { $0.harmedAt - now < Self.lead.reading } : []
-        }
-        let isNeeded = isTrusted && overdue.contains { calm?.since ?? now <= $0.grant.end }
+        let overdue = processes.indices.map { processes[$0].program.runner.held }
+            .filter { Self.mayRunOn($0) && $0.harmedAt - now < Self.lead.reading }.map(\.warrant)
+        let isNeeded = isTrusted && overdue.contains { calm?.since ?? now <= $0.exclusiveUntil }
         neededSince = isNeeded ? neededSince ?? now : nil
         log(overdue, at: now, &outbox)
         guard askedAt == nil, now >= notBefore, isNeeded || isAsked || trial.wantsReading(at: now) else {
@@ -105,9 +99,9 @@ struct Witness: Sendable {
         outbox.effects.append(.count)
     }
 
-    private mutating func log(_ overdue: [HeldShard], at now: Instant, _ outbox: inout HostOutbox) {
-        let lapsed = overdue.filter { $0.grant.end <= now }
-        guard exchange(&isRunningOn, with: lapsed.contains { now < $0.witnessedUntil }) != isRunningOn,
+    private mutating func log(_ overdue: [Warrant], at now: Instant, _ outbox: inout HostOutbox) {
+        let lapsed = overdue.filter { !$0.isExclusive(at: now) }
+        guard exchange(&isRunningOn, with: lapsed.contains { $0.reason(at: now) == .witness }) != isRunningOn,
             !lapsed.isEmpty
         else { return }
         let text =

@@ -55,7 +55,7 @@ struct ClusterIntake: Sendable {
         defer { slots[place] = .due(now.nextMultiple(of: pause)) }
         let since = refusedSince.take() ?? now
         switch answer {
-        case .claimed(let grants):
+        case .claimed(let grants, _):
             outbox.endTrouble()
             hurry()
             return grants

@@ -18,7 +18,7 @@ struct ClusterProcess: Sendable {
     var lastLines = ""
     /// Whether it is up, and nothing is about to change.
     var isSteady: Bool {
-        isUp && !program.runner.isStopping && !program.runner.held.contains { $0.order != nil }
+        isUp && !program.runner.isStopping && !program.runner.held.shards.contains { $0.order != nil }
     }
     /// Whether its program runs, or is about to.
     var takesRoom: Bool { program.runner.outcome == nil }
@@ -47,12 +47,12 @@ struct ClusterProcess: Sendable {
         let hasFigures = program.metrics?.figures != nil
         let isChange = told?.state != state || state == .up && told?.hasFigures != hasFigures
         // Other hosts start their programs ahead of their turns as soon as they hear of an adapter.
-        let hasAdapter = state == .down && program.runner.held.first?.hasGate == true
+        let hasAdapter = state == .down && program.runner.held.hasGate
         guard
             exchange(&toldOfAdapter, with: hasAdapter) != hasAdapter || isChange
                 || holdsCluster && now >= min(due.state, due.figures)
         else { return }
-        if state == .lost, program.runner.held.allSatisfy({ !$0.isLost && $0.witnessedUntil == .zero }) {
+        if state == .lost, !program.runner.held.isLost, program.runner.held.warrant.reason(at: now) == nil {
             program.carryOut(
                 [
                     .log(
@@ -61,11 +61,11 @@ struct ClusterProcess: Sendable {
                 ], at: now, &outbox)
         }
         told = (state, told?.state == state ? told?.since ?? now : now, hasFigures)
-        due.state = now.nextMultiple(of: HeldShard.beatPeriod)
+        due.state = now.nextMultiple(of: HeldGrant.beatPeriod)
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
         cluster.hasAdapter = hasAdapter
         cluster.witness =
-            (state == .up || isMute) && program.runner.held.first?.hasGate != true ? .noGate : proof
+            (state == .up || isMute) && !program.runner.held.hasGate ? .noGate : proof
         (cluster.version, cluster.bot) = (
             program.metrics == nil ? "" : program.spec.version,
             program.loginID == 0 ? program.spec.bot : program.loginID
@@ -81,11 +81,11 @@ struct ClusterProcess: Sendable {
     private func state(at now: Instant) -> HostedCluster.State? {
         let (held, run) = (program.runner.held, program.runner.run)
         if run?.hasSwitched == true { return nil }
-        if held.contains(where: \.grant.isStandby) { return .standby }
-        if held.contains(where: { $0.isLost || $0.grant.end <= now }) { return told == nil ? nil : .lost }
+        if held.standsBy { return .standby }
+        if held.isLost || !held.warrant.isExclusive(at: now) { return told == nil ? nil : .lost }
         guard let run else { return .down }
-        if held.allSatisfy({ $0.health == .connected }) { return .up }
-        return held.allSatisfy { $0.health == nil } && now - run.startedAt >= Self.trustSpan
+        if held.shards.allSatisfy({ $0.health == .connected }) { return .up }
+        return held.shards.allSatisfy { $0.health == nil } && now - run.startedAt >= Self.trustSpan
             ? .unreported : .down
     }
 

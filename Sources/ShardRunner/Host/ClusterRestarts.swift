@@ -8,20 +8,11 @@ struct ClusterRestarts: Sendable {
         var index: Int
         /// All of its failures at this host.
         var crashes: Int
-        /// In a row, without a minute of being up.
-        var failures = 0
-        var notBefore = Instant.zero
+        var backoff = RestartPolicy.Backoff()
         /// Whether its last program ended without a hello, so that the next one may lack the adapter too.
         var wasSilent = false
         /// Whether a program was stopped for never reporting. It may have lost its adapter, so the next one is left running.
         var isMute = false
-    }
-
-    enum Verdict: Equatable {
-        case goOn
-        /// The program has ended with 0, and is not replaced.
-        case finished
-        case giveUp(Int32)
     }
 
     /// After this time without an attempt here, the cluster has run elsewhere.
@@ -32,7 +23,7 @@ struct ClusterRestarts: Sendable {
 
     init(restartsAlways: Bool) { policy = RestartPolicy(isAlways: restartsAlways, hasRun: false) }
 
-    var hasOnlyFailed: Bool { !policy.hasRun && records.values.contains { $0.failures > 0 } }
+    var hasOnlyFailed: Bool { !policy.hasRun && records.values.contains { $0.backoff.failures > 0 } }
 
     subscript(identity: String) -> Record? { records[identity] }
 
@@ -44,45 +35,34 @@ struct ClusterRestarts: Sendable {
     /// An operator's restart may bring a repair.
     mutating func onRepair() {
         for identity in records.keys {
-            records[identity]?.failures = 0
-            records[identity]?.notBefore = .zero
+            records[identity]?.backoff = RestartPolicy.Backoff()
         }
     }
 
     /// The shards of the clusters that this host does not want now.
     func avoided(at now: Instant) -> [Int] {
-        records.values.filter { now < $0.notBefore }.flatMap(\.shards).sorted()
+        records.values.filter { now < $0.backoff.notBefore }.flatMap(\.shards).sorted()
     }
 
-    /// - Parameter mayGiveUp: false while other clusters run the same program well, so that one does not end them all.
+    /// As `RestartPolicy.onEnd`.
     mutating func onEnd(
         of process: ClusterProcess, mayGiveUp: Bool, at now: Instant, _ log: inout RunnerOutbox
-    ) -> Verdict {
+    ) -> Int32? {
         let (program, former) = (process.program, records[process.identity])
         var record = Record(
-            shards: process.shards, index: program.index, crashes: program.crashes, notBefore: now)
+            shards: process.shards, index: program.index, crashes: program.crashes)
         record.wasSilent =
             program.starts > 0 ? !program.hasSaidHello : former?.wasSilent == true
-        if let former, !process.hasRunWell, now - former.notBefore < Self.memory {
-            record.failures = former.failures
+        if let former, !process.hasRunWell, now - former.backoff.notBefore < Self.memory {
+            record.backoff.failures = former.backoff.failures
         }
         defer { records[process.identity] = record }
-        switch program.runner.outcome {
-        case .lost where process.isOtherBot:
-            if !policy.hasRun { return .giveUp(1) }
-            record.notBefore = now + .seconds(RestartPolicy.pauseSeconds(after: .max))
-        case .lost, nil: break
-        case .lostOffline: (record.notBefore, record.isMute) = (now + Runner.spareHeadStart, process.isMute)
-        case .exited(let code, let span):
-            guard program.runner.restarts(after: code) else { return code == 0 ? .finished : .giveUp(code) }
-            record.failures += 1
-            if mayGiveUp, span <= Runner.minute, policy.givesUp(after: record.failures, code: code, &log) {
-                return .giveUp(code)
-            }
-            let seconds = record.failures == 1 ? 0 : RestartPolicy.pauseSeconds(after: record.failures)
-            record.notBefore = now + .seconds(seconds)
-            log.logRestart(after: code, inSeconds: seconds)
+        let outcome = program.runner.outcome ?? .lost
+        if case .lostOffline = outcome { record.isMute = process.isMute && program.runner.failure != nil }
+        guard case .lost = outcome, process.isOtherBot else {
+            return policy.onEnd(outcome, &record.backoff, mayGiveUp: mayGiveUp, at: now, &log)
         }
-        return .goOn
+        record.backoff.notBefore = now + RestartPolicy.pauseMax
+        return policy.hasRun ? nil : 1
     }
 }

@@ -21,11 +21,11 @@ struct FailureReports: Sendable {
             serial: serial, identity: process.identity, cause: cause,
             exitCode: UInt8(truncatingIfNeeded: code))
         (failure.version, failure.output) = (process.program.spec.version, process.lastLines)
-        failure.wasStandby = runner.held.allSatisfy(\.grant.isStandby)
+        failure.wasStandby = runner.held.shards.allSatisfy(\.isStandby)
         if kept.count == Self.keptMax {
             kept.remove(at: kept.firstIndex { $0.failure.identity == failure.identity } ?? 0)
         }
-        kept.append((failure, now))
+        kept.append((failure, runner.failure?.at ?? now))
         dueAt = now
     }
 
@@ -33,7 +33,7 @@ struct FailureReports: Sendable {
 
     mutating func send(at now: Instant, _ outbox: inout HostOutbox) {
         guard !kept.isEmpty, now >= dueAt else { return }
-        (dueAt, outbox.wantsFacts) = (now.nextMultiple(of: HeldShard.beatPeriod), true)
+        (dueAt, outbox.wantsFacts) = (now.nextMultiple(of: HeldGrant.beatPeriod), true)
         outbox.pending.message.failures = kept.map { failure, time in
             var failure = failure
             failure.ageMilliseconds = UInt64((now - time).nanoseconds / 1_000_000)

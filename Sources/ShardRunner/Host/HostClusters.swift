@@ -100,7 +100,7 @@ struct HostClusters: Sendable {
             let peer = outbox.peer
             fallbacks.take(replies, news, running: running, at: now, &outbox)
             for place in processes.indices where peer != nil && outbox.peer == nil {
-                processes[place].program.runner.beatNow()
+                processes[place].program.runner.held.beatNow()
             }
             if let news { take(news, &outbox) }
             if phase == .running, lastID == Self.own, let text = objection(toBot: settings.bot) {
@@ -130,6 +130,9 @@ struct HostClusters: Sendable {
         }
         if self.facts == nil { intake.hurry() }
         if facts.isRestarting, self.facts?.isRestarting == false { restarts.onRepair() }
+        for place in processes.indices where facts.isRestarting {
+            processes[place].program.runner.onRestart()
+        }
         (self.facts, fleet) = (facts, fleet ?? (facts.fleet.isEmpty ? nil : facts.fleet))
         for place in processes.indices where processes[place].program.fleet == nil {
             processes[place].program.fleet = fleet
@@ -164,9 +167,10 @@ struct HostClusters: Sendable {
             if !reply.lifelines.isEmpty, processes[place].takesRoom {
                 outbox.effects.append(.tie(id.process, lifelines: reply.lifelines))
             }
-            let answer = fallbacks.answer(reply, for: processes[place].program, at: now, &outbox)
-            if case .renewed = answer { decide(place) }
-            hand(.answer(id.request, answer), to: place, at: now, &outbox)
+            if fallbacks.take(reply, for: &processes[place].program, at: now, &outbox) { decide(place) }
+            hand(
+                .answer(id.request, fallbacks.turns.answer(reply.answer, to: reply.call, at: now)), to: place,
+                at: now, &outbox)
         } else if id.process == Self.own, let cluster = intake.take(reply.answer, to: id.request, at: now) {
             outbox.effects.append(.tie(lastID + 1, lifelines: reply.lifelines))
             begin(cluster, at: now, &outbox)
@@ -233,9 +237,8 @@ struct HostClusters: Sendable {
         var (holding, load) = (0, 0)
         for place in processes.indices where processes[place].takesRoom {
             // A claim would take the lapsed lease from the process that is about to renew it.
-            if processes[place].program.runner.held.contains(where: { !$0.isLost && $0.grant.end <= now }) {
-                return nil
-            }
+            let held = processes[place].program.runner.held
+            if !held.isLost, !held.warrant.isExclusive(at: now) { return nil }
             if processes[place].holdsCluster, !processes[place].program.runner.isStopping {
                 (holding, load) = (holding + 1, load + processes[place].shards.count)
             }
@@ -252,6 +255,7 @@ struct HostClusters: Sendable {
         claim.laterRoom = max(share.capacityMax - running - finished.count - room, 0) + ending.count
         claim.wantsTrial = needsTrial && processes.isEmpty && proof.wantsTrial(at: now)
         claim.hasFailedTrial = needsTrial && proof.hasFailed
+        claim.hasAdapter = hasAdapter
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],
@@ -272,9 +276,9 @@ struct HostClusters: Sendable {
         let (record, isWanted) = (restarts[identity], phase == .running && room > 0)
         let expectsReports = (hasReports || hasAdapter || facts?.hasProof == true) && record?.isMute != true
         var runner = Runner(
-            settings.runner, cluster: grants, expectsReports: expectsReports
+            settings.runner, cluster: grants, of: host, expectsReports: expectsReports
         )
-        if let record, !first.isStandby { runner.notBefore = record.notBefore }
+        if let record, !first.isStandby { runner.notBefore = record.backoff.notBefore }
         if first.isStandby { runner.standsByFrom = standbyStart(of: shards, at: now) }
         let taken = finished.union(processes.filter(\.takesRoom).map(\.program.index))
         let index = ([record?.index ?? 0] + (0...taken.count)).first { !taken.contains($0) } ?? 0
@@ -327,10 +331,11 @@ struct HostClusters: Sendable {
         hasAdapter = hasAdapter || processes[place].program.hasSaidHello
         hasReports = hasReports || processes[place].program.runner.run?.health?.hasNotified == true
         processes[place].report(
-            figuresEvery: facts?.figurePeriod ?? HeldShard.beatPeriod, fallbacks.witness.proof, at: now,
+            figuresEvery: facts?.figurePeriod ?? HeldGrant.beatPeriod, fallbacks.witness.proof, at: now,
             &outbox)
         if processes[place].isSteady {
             restless.remove(processes[place].program.id)
+            ending.remove(processes[place].program.id)
         } else {
             restless.insert(processes[place].program.id)
             let (id, run) = (processes[place].program.id, processes[place].program.runner.run)
@@ -362,7 +367,7 @@ struct HostClusters: Sendable {
         }
         processes[place].isOtherBot = true
         processes[place].program.carryOut([.log(.error, text)], at: now, &outbox)
-        processes[place].program.runner.dismiss()
+        processes[place].program.runner.held.dismiss()
         processes[place].program.handle(.tick, at: now, &outbox)
     }
 
@@ -373,8 +378,8 @@ struct HostClusters: Sendable {
             now - ($0.program.metrics?.startedAt ?? now) > Runner.minute
                 || $0.program.metrics != nil && $0.program.crashes == 0
         }
-        let verdict = restarts.onEnd(of: processes[place], mayGiveUp: mayGiveUp, at: now, &log)
-        if verdict == .finished {
+        let code = restarts.onEnd(of: processes[place], mayGiveUp: mayGiveUp, at: now, &log)
+        if code == 0 {
             finished.insert(processes[place].program.index)
             log.log(
                 .notice,
@@ -383,17 +388,17 @@ struct HostClusters: Sendable {
         }
         processes[place].program.carryOut(log.actions, at: now, &outbox)
         proof.onEnd(of: processes[place].program, at: now)
-        fallbacks.onExit(of: processes[place].program.id)
+        fallbacks.turns.forget(processes[place].program.id)
         line.forget(processes[place].program.id)
-        if verdict != .goOn { processes[place].program.runner.decide(restartAt: nil) }
+        if code != nil { processes[place].program.runner.decide(restartAt: nil) }
         if fallbacks.keeper.isAlone { decide(place) }
-        if case .giveUp(let code) = verdict { end(code: code, at: now, &outbox) }
+        if let code, code != 0 { end(code: code, at: now, &outbox) }
     }
 
     /// An ended program starts again on its former leases only if no coordinator could grant new ones.
     private mutating func decide(_ place: Int) {
         guard processes[place].program.runner.isUndecided else { return }
-        let time = fallbacks.keeper.isAlone ? restarts[processes[place].identity]?.notBefore : nil
+        let time = fallbacks.keeper.isAlone ? restarts[processes[place].identity]?.backoff.notBefore : nil
         processes[place].program.runner.decide(restartAt: time)
         processes[place].hasRunWell = false
     }

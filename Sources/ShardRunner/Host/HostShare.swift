@@ -57,7 +57,7 @@ package struct HostShare: Sendable {
     mutating func take(_ answer: NodeAnswer, at now: Instant) {
         switch answer {
         case .granted(let grant): (shards, answeredAt) = (grant.shards, answeredAt ?? now)
-        case .claimed(let grants): (shards, answeredAt) = (grants.first?.shards, answeredAt ?? now)
+        case .claimed(let grants, _): (shards, answeredAt) = (grants.first?.shards, answeredAt ?? now)
         case .refused(let refusal) where refusal.status == 401: answeredAt = answeredAt ?? now
         case .refused(let refusal)
         where refusal.status == 404 || refusal.status == 503 && !refusal.isHostDrained:

@@ -38,8 +38,9 @@ struct HostedProgram: Sendable {
         )
         sender.wantsShortLease = settings.runner.wantsShortLease || cluster != nil
         (common.cluster, common.isTrial) = (
-            Shards.hash(cluster), runner.held.contains(where: \.grant.isTrial)
+            Shards.hash(cluster), cluster != nil && runner.held.terms.isTrial
         )
+        common.canYield = cluster != nil
         beginRound()
     }
 
@@ -47,8 +48,8 @@ struct HostedProgram: Sendable {
         rounds += 1
         // Two runs of `exec` in one boot are the same host.
         let name =
-            cluster.flatMap { _ in runner.held.first.map { String(Shards.hash($0.grant.session), radix: 36) }
-            } ?? "\(String(host, radix: 36))-\(id)-\(rounds)"
+            cluster.map { _ in String(Shards.hash(runner.held.terms.session), radix: 36) }
+            ?? "\(String(host, radix: 36))-\(id)-\(rounds)"
         (sender.process, common.process) = (name, Shards.tag(name))
     }
 

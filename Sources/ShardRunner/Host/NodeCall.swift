@@ -161,7 +161,7 @@ extension NodeAnswer {
                 grant($0, of: cluster.shards, promise, isShort: cluster.isShort, isStandby: cluster.isStandby)
             }
             for index in grants.indices { grants[index].isTrial = cluster.isTrial }
-            self = .claimed(grants)
+            self = .claimed(grants, cluster.absence)
         case .renewed(let promise, let order, let share):
             let mustLeave = if case .leave = order { true } else { false }
             self = .renewed(

@@ -47,8 +47,10 @@ struct ProgramMetrics: Sendable {
     }
 
     func fill(_ report: inout SessionReport, of session: String) {
-        guard let grant = grants.first(where: { $0.session == session }) else { return }
-        let shard = figures?.shards?.first { $0.id == grant.shard }
+        guard let number = SessionID(session)?.shard, grants.contains(where: { $0.shard == number }) else {
+            return
+        }
+        let shard = figures?.shards?.first { $0.id == number }
         (report.guilds, report.latency) = (
             shard?.guilds.map { UInt64($0) }, shard?.latency.map { UInt64(($0 * 1e6).rounded()) }
         )

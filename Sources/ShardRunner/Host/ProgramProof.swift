@@ -37,7 +37,7 @@ struct ProgramProof: Sendable {
         guard let run = program.runner.run, !held.isLost, !held.isDismissed else {
             return connectedAt[program.id] = nil
         }
-        let isConnected = held.allSatisfy { $0.health == .connected }
+        let isConnected = held.shards.allSatisfy { $0.health == .connected }
         connectedAt[program.id] = isConnected ? connectedAt[program.id] ?? now : nil
         if now - (connectedAt[program.id] ?? now) >= Self.soak { state = .proven }
         guard program.common.isTrial, isProven || !isConnected && now - run.startedAt > Self.timeout else {
@@ -50,7 +50,7 @@ struct ProgramProof: Sendable {
             ? .log(.info, "The trial has succeeded: the program works on this host.")
             : .log(.error, "The trial has not connected within \(Int(Self.timeout.seconds)) s.")
         program.carryOut([result], at: now, &outbox)
-        program.runner.dismiss()
+        program.runner.held.dismiss()
     }
 
     mutating func onEnd(of program: HostedProgram, at now: Instant) {

@@ -31,7 +31,7 @@ struct SingleProgram: Sendable {
             if sent != nil || program.metrics?.figures != nil { program.metrics?.measure(usage, at: now) }
         case .replies(let replies, let news) where replies.isEmpty:
             let facts = news?.facts
-            (isAsking, period) = (false, facts?.figurePeriod ?? HeldShard.beatPeriod)
+            (isAsking, period) = (false, facts?.figurePeriod ?? HeldGrant.beatPeriod)
             program.fleet = program.fleet ?? facts?.fleet
         case .replies(let replies, _):
             for reply in replies {

@@ -5,7 +5,7 @@ import GossipRuntime
 final class RunningProgram {
     let spec: ProgramSpec
     let program: GuardedProgram
-    let channel: ChannelSocket?
+    private let channel: ChannelSocket?
     private let directory: SocketDirectory?
     private let socket: NotifySocket?
     private let check: HealthCheck?
@@ -49,6 +49,12 @@ final class RunningProgram {
         program = try GuardedProgram(
             spec.command, environment, patience: launch.patience, until: launch.until, lifelines: lifelines,
             name: launch.cluster, among: children)
+    }
+
+    func tell(_ news: ChannelNews) {
+        // A program that stands aside gets no calls, also if it hangs and cannot say so.
+        if news == .lease(until: .zero) { relays = [] }
+        channel?.tellOwner(news)
     }
 
     /// What has happened since the last call. An exit comes last, after all that the program said.

@@ -152,7 +152,7 @@ package final class Supervisor {
         case .allow(let id, let end): programs[id]?.program.run(until: end)
         case .terminate(let id): programs[id]?.program.terminate()
         case .signal(let id, let number): programs[id]?.program.send(number)
-        case .tell(let id, let news): programs[id]?.channel?.tellOwner(news)
+        case .tell(let id, let news): programs[id]?.tell(news)
         case .tie(let id, let offers): for offer in offers { lifelines(of: id)?.tie(offer) }
         case .cutLifelines(let id): lifelines.removeValue(forKey: id)?.cut()
         case .log(.info, let text): log.info("\(text)")

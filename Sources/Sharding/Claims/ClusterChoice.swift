@@ -73,7 +73,7 @@ struct ClusterChoice {
     /// Whether a living process has the shard. The leases of a dead one end some moments apart.
     private func isKept(_ shard: Int, _ generation: UInt8) -> Bool {
         guard let lease = leases[shard], lease.phase == .held else { return false }
-        return lease.hasBeaten && now < lease.promisedUntil
+        return lease.seat.hasBeaten && now < lease.grant.promisedUntil
             && (!resize.isUnderWay || lease.session.generation == generation)
     }
 

@@ -22,6 +22,10 @@ package struct ClusterClaim: Hashable, Sendable {
     package var wantsTrial = false
     /// Whether its program has failed in a trial, and has not worked since. Such a host is no spare, and goes last.
     package var hasFailedTrial = false
+    /// Whether a program of the pool has said hello, so that one can stand by.
+    package var hasAdapter = false
+    /// nil unless it wants only the cluster of a process that stands aside.
+    package var offer: ClusterOffer?
 
     private static let runMask: UInt64 = 0xF_FFFF
 
@@ -36,7 +40,8 @@ package struct ClusterClaim: Hashable, Sendable {
 
     /// Whether a lease is this host's, and no program can run on it. No two running hosts have one `--instance`.
     func mayReplace(_ lease: Lease) -> Bool {
-        lease.instance == host ? lease.phase == .over && !lease.isTold : lease.instance ^ host <= Self.runMask
+        lease.holder.instance == host
+            ? lease.phase == .over && !lease.grant.isTold : lease.holder.instance ^ host <= Self.runMask
     }
 
     func accepts(_ shards: [Int]) -> Bool { !avoided.contains(where: shards.contains) }
@@ -65,17 +70,20 @@ package struct ClusterGrant: Hashable, Sendable {
     package var isShort = false
     package var isStandby = false
     package var isTrial = false
+    /// nil unless it answers an offer.
+    package var absence: Absence?
 }
 
-/// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | trial 1`
-/// The trial's flags are 1 wanted and 2 failed.
+/// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | flags 1 | offer`
+/// The flags are 1 wants a trial, 2 has failed one, and 4 has an adapter.
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
         writer.word64(host)
         for number in [size, room, load, min(laterRoom, PoolSize.shardsMax)] { writer.varint(UInt64(number)) }
         writer.byte(abilities.rawValue)
         writer.shards(Array(avoided.prefix(Self.avoidedMax)))
-        writer.byte((wantsTrial ? 1 : 0) | (hasFailedTrial ? 2 : 0))
+        writer.byte((wantsTrial ? 1 : 0) | (hasFailedTrial ? 2 : 0) | (hasAdapter ? 4 : 0))
+        offer?.write(to: &writer)
     }
 
     init?(from reader: inout PayloadReader) {
@@ -87,19 +95,21 @@ extension ClusterClaim {
             let avoided = reader.shards(max: Self.avoidedMax)
         else { return nil }
         self.init(host: host, size: Int(size), room: Int(room))
-        let trial = reader.byte() ?? 0
-        (laterRoom, wantsTrial, hasFailedTrial) = (Int(later), trial & 1 != 0, trial & 2 != 0)
+        let flags = reader.byte() ?? 0
+        (laterRoom, wantsTrial, hasFailedTrial) = (Int(later), flags & 1 != 0, flags & 2 != 0)
+        (hasAdapter, offer) = (flags & 4 != 0, ClusterOffer(from: &reader))
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }
 }
 
-/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby, 4 trial)`
+/// `sessions: count varint, then 16 each | shards, promise varint | flags 1 (1 short, 2 standby, 4 trial) | absence`
 extension ClusterGrant {
     func write(to writer: inout PayloadWriter) {
         writer.list(sessions) { $0.session($1) }
         writer.varint(UInt64(shards))
         writer.varint(promiseMilliseconds)
         writer.byte((isShort ? 1 : 0) | (isStandby ? 2 : 0) | (isTrial ? 4 : 0))
+        absence?.write(to: &writer)
     }
 
     init?(from reader: inout PayloadReader) {
@@ -110,6 +120,6 @@ extension ClusterGrant {
         else { return nil }
         self.init(
             sessions: sessions, shards: Int(shards), promiseMilliseconds: promise, isShort: flags & 1 != 0,
-            isStandby: flags & 2 != 0, isTrial: flags & 4 != 0)
+            isStandby: flags & 2 != 0, isTrial: flags & 4 != 0, absence: Absence(from: &reader))
     }
 }

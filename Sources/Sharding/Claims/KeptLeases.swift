@@ -30,10 +30,10 @@ struct KeptLeases: Sendable {
     func prolong(_ leases: inout LeaseTable, _ terms: ShardTerms, at now: Instant) {
         guard !keepers.isEmpty else { return }
         let deadline = now + (terms.promise + terms.grace + Self.margin).withClockMargin
-        for shard in Self.shards(leases) { leases.update(shard) { $0.keptUntil = deadline } }
+        for shard in Self.shards(leases) { leases.updateGrant(on: shard) { $0.keptUntil = deadline } }
     }
 
     private static func shards(_ leases: LeaseTable) -> [Int] {
-        (0..<leases.reach).filter { leases[$0]?.keptUntil != nil && !leases.isFree($0) }
+        (0..<leases.reach).filter { leases[$0]?.grant.keptUntil != nil && !leases.isFree($0) }
     }
 }

@@ -1,21 +1,23 @@
 import GossipCore
 
-/// How hosts get their clusters (docs/clusters.md). Each shard still has a lease and a slot of its own.
+/// How hosts get their clusters (docs/clusters.md).
 extension PoolCoordinator {
     /// - Returns: nil while the host has to wait.
     mutating func serve(
         _ claim: ClusterClaim, _ request: SessionID, _ connect: Connect, _ size: PoolSize, at now: Instant
     ) -> CoordinatorAnswer? {
-        let granted = leases.cluster(of: request).compactMap { leases[$0] }
-        if !granted.isEmpty { return answer(granted, to: connect, size, at: now) }
+        if let grant = leases.grant(of: request) {
+            return answer(leases[grant.shards], to: connect, size, at: now)
+        }
         if let standing = standbyGrant(of: request) { return standing }
         guard now >= grantsFrom else { return .later(5_000) }
         if claim.abilities.contains(.shortLease), conditions.isLevelSettling { return nil }
         if leases.hasEnded(request) { return .later(1_000) }
+        if let offer = claim.offer { return serve(offer, request, connect, at: now) }
         if pacer.permits == 0 { return waitForPermits() }
         let isReturning = claim.abilities.contains(.returning)
         if isReturning, resize.isUnderWay { return .noShards }
-        if !isReturning { supervisor.failover.onSpare(connect.spare, at: now) }
+        if !isReturning { spares.onSpare(connect.spare, at: now) }
         guard !resize.isUnderWay || resize.isInPass else { return nil }
         guard let cluster = choose(for: claim, connect, at: now) else {
             if isReturning { return .noShards }
@@ -27,8 +29,17 @@ extension PoolCoordinator {
             return offerStandbys(to: request, claim, connect, at: now)
                 ?? offerTrial(to: request, claim, connect, at: now) ?? (isNeededSoon ? nil : .noShards)
         }
+        grant(cluster, to: request, connect, at: now)
+        resize.onGrant(ofShards: claim.size)
+        if !isReturning { spares.onClaimServed(connect.spare, at: now) }
+        return nil
+    }
+
+    mutating func grant(
+        _ cluster: ClusterChoice.Cluster, to request: SessionID, _ connect: Connect, at now: Instant
+    ) {
         let isShort =
-            claim.abilities.contains(.shortLease) && conditions.mayExtendRegisters
+            connect.abilities.contains(.shortLease) && conditions.mayExtendRegisters
             && cluster.shards.allSatisfy(leases.allowsShortLease)
         for (index, shard) in cluster.shards.enumerated() {
 
@@ -40,9 +51,6 @@ extension PoolCoordinator {
                 leases.update(shard) { $0.health.retry(since: since) }
             }
         }
-        resize.onGrant(ofShards: claim.size)
-        if !isReturning { supervisor.failover.onClaimServed(connect.spare, at: now) }
-        return nil
     }
 
     private mutating func choose(for claim: ClusterClaim, _ connect: Connect, at now: Instant)
@@ -54,11 +62,11 @@ extension PoolCoordinator {
         }
         // A program that ends in the instant of its SIGTERM frees its shards before its host can tell its new load.
         let leased = clusters.contains { released.contains($0.shards[0]) } ? leasedByHost : nil
-        let wanted = clusters.lazy.filter { [leases, failover = supervisor.failover] cluster in
+        let wanted = clusters.lazy.filter { [leases, spares] cluster in
             claim.accepts(cluster.shards)
                 && !(cluster.shards.allSatisfy(leases.isFree)
-                    && failover.prefersAnother(
-                        to: connect.spare, for: cluster.shards, leased: leased, at: now))
+                    && spares.prefersAnother(
+                        to: connect.spare, for: .cluster(cluster.shards, leased: leased), at: now))
         }
         // A cluster whose identifies are slowed down must not keep the others from starting.
         func rank(_ cluster: ClusterChoice.Cluster) -> Int {
@@ -67,8 +75,7 @@ extension PoolCoordinator {
             return supervisor.backoff.delay(of: shard, for: connect.bot, at: now) == nil ? 1 : 2
         }
         if let best = wanted.min(by: { rank($0) < rank($1) }) { return best }
-        if let lapsed = leases.reclaim(at: now) {
-            changed.formUnion([lapsed] + leases.expire(at: now))
+        if leases.reclaim(at: now) {
             promoteStandbys(at: now)
             return choose(for: claim, connect, at: now)
         }
@@ -79,7 +86,7 @@ extension PoolCoordinator {
     private var leasedByHost: [UInt64: Int] {
         (0..<leases.reach).reduce(into: [:]) {
             if let lease = leases[$1], lease.phase == .held || lease.phase == .granting {
-                $0[lease.instance, default: 0] += 1
+                $0[lease.holder.instance, default: 0] += 1
             }
         }
     }
@@ -88,16 +95,19 @@ extension PoolCoordinator {
         -> CoordinatorAnswer?
     {
         // A former coordinator may have written only some of the slots.
-        if granted.contains(where: { $0.phase == .over || $0.phase == .freeing || $0.node == nil }) {
+        if granted.contains(where: { $0.phase == .over || $0.phase == .freeing || $0.holder.node == nil }) {
             return .later(1_000)
         }
         guard granted.allSatisfy({ $0.phase == .held }) else { return nil }
         for lease in granted { _ = answer(lease, to: connect, size, at: now) }
         let first = granted[0]
+        var absence = connect.claim?.offer.map { receivers.absence(of: $0, first.session, at: now) }
+        absence?.endedAt = first.seat.beginsAt
         return .claimed(
             ClusterGrant(
                 sessions: granted.map(\.session), shards: resize.counts.count(of: first.session),
-                promiseMilliseconds: promiseMilliseconds(of: first), isShort: first.isShort))
+                promiseMilliseconds: promiseMilliseconds(of: first), isShort: first.grant.isShort,
+                absence: absence))
     }
 
     private mutating func offerStandbys(
@@ -109,18 +119,23 @@ extension PoolCoordinator {
             let choice = ClusterChoice(claim: claim, leases: leases, resize: resize, now: now)
             shards = choice.straddling(standbys)
         }
-        let isRepair = !shards.isEmpty
-        guard conditions.allowsStandbys, isRepair || !standbys.open.isEmpty else { return nil }
-        let (node, room) = (connect.asker.node, supervisor.failover.spareCounts(ableTo: .succeed, at: now))
-        if !isRepair { shards = standbys.take(for: claim, at: node, room: room, leases, resize, now) }
+        let isStraddling = !shards.isEmpty
+        guard conditions.allowsStandbys, isStraddling || !standbys.open.isEmpty else { return nil }
+        if !isStraddling {
+            shards = standbys.take(for: claim, connect.spare, among: spares, leases, resize, now)
+        }
         guard !shards.isEmpty else { return nil }
-        if isRepair || standbys.isLeaving(shards[0]),
-            supervisor.failover.prefersAnother(to: connect.spare, for: shards, at: now)
+        let transfer = standbys.transfers[shards[0]]
+        let repaired = transfer?.cause == .repair ? transfer?.grant.id : nil
+        let need = Placement.Need.cluster(shards, suspects: repaired.flatMap { repairs[$0]?.suspects } ?? [])
+        if isStraddling || repaired != nil || transfer?.cause == .leaving,
+            spares.prefersAnother(to: connect.spare, for: need, at: now)
         {
             return nil
         }
+        if let repaired { repairs[repaired]?.onStandby(at: claim.host) }
         addStandbys(on: shards, for: request, claim, connect, at: now)
-        for shard in shards where isRepair && leases.isFree(shard % resize.counts.groups) {
+        for shard in shards where isStraddling && leases.isFree(shard % resize.counts.groups) {
             standbys.onVacancy(of: shard)
         }
         return standbyGrant(of: request)
@@ -144,7 +159,7 @@ extension PoolCoordinator {
             let session = request.member(index).granted(shard, resize.counts.generation, in: term)
             standbys.add(session, terms, isTrial: isTrial, at: connect.asker.node, now)
         }
-        supervisor.failover.onClaimServed(connect.spare, at: now)
+        spares.onClaimServed(connect.spare, at: now)
     }
 
     private func standbyGrant(of request: SessionID) -> CoordinatorAnswer? {

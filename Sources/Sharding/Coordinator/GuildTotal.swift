@@ -18,7 +18,8 @@ package struct GuildTotal: Hashable, Sendable {
         var (sum, counted) = (UInt64(0), 0)
         for shard in 0..<(shards ?? 0) {
             guard let lease = leases[shard], lease.phase == .held, !lease.health.isDark,
-                let guilds = lease.report.guilds, let heardAt = lease.heardAt, now - heardAt < Self.reportLife
+                let guilds = lease.report.guilds, let heardAt = lease.seat.heardAt,
+                now - heardAt < Self.reportLife
             else { continue }
             (sum, counted) = (sum + min(guilds, UInt64(UInt32.max)), counted + 1)
         }

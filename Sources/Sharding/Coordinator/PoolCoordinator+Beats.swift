@@ -26,61 +26,48 @@ extension PoolCoordinator {
         }
         changed.insert(session.shard)
         // A renewal tells this bot that nobody else had its shard, which is unknown if grants were lost.
-        let isUncertain = lease.isShort && now < grantsFrom && !terms.runsWithoutMajority
-        if isUncertain || lease.leave.map({ $0.until <= now && !report.isStopping }) == true {
-            leases.end(session.shard, deadline: lease.deadline)
+        let isUncertain = lease.grant.isShort && now < grantsFrom && !terms.runsWithoutMajority
+        if isUncertain || lease.grant.leave.map({ $0.until <= now && !report.isStopping }) == true {
+            leases.end(session.shard)
             return .notFound
         }
-        let terms = terms
-        leases.update(session.shard) { lease in
-            lease.promise(terms, at: now)
-            lease.node = node
-            lease.heardAt = now
-            lease.hasBeaten = true
+        leases.renew(session.shard, by: report, terms, at: node, now)
+        leases.update(session.shard) { seat in
+            seat.take(report, at: now)
+            seat.hasBeaten = true
             // A standby answers nobody before it has heard of its promotion.
-            let isIdle = report.standby != nil && lease.health.failedSince != nil
-            lease.health.onBeat(isIdle ? .starting : report.gateway, at: now)
-            let known = lease.report.switching
-            lease.report = report
-            (lease.report.rest, lease.report.standby, lease.report.isKept) = (nil, nil, false)
-            (lease.report.progress, lease.hasSteps) = (nil, report.progress != nil)
-            // An old beat that comes late does not undo what the bot said since.
-            if let known, report.switching.map({ $0.since < known.since }) ?? false {
-                lease.report.switching = known
-            }
+            let isIdle = report.standby != nil && seat.health.failedSince != nil
+            seat.health.onBeat(isIdle ? .starting : report.gateway, at: now)
         }
-        leases.classify(session.shard, by: report)
-        if report.cluster != 0 {
-            clocks.onBeat(report, of: session, at: now)
-            if report.cluster != lease.cluster { leases.name(session.shard, cluster: report.cluster) }
-        }
+        if report.cluster != 0 { clocks.onBeat(report, of: session, at: now) }
+        if report.gateway ?? .connected == .connected { receivers.note(session, since: nil) }
         supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
         supervisor.backoff.onBeat(report.gateway, of: session.shard)
         switch resize.step(on: session.shard, leases, at: now) {
         case .goOn(let order):
             let order = order ?? standbyOrder(for: lease, report, at: now)
             return .renewed(
-                promise: promiseMilliseconds(of: lease), order ?? lease.leave.map { .leave($0.reason) },
+                promise: promiseMilliseconds(of: lease), order ?? lease.grant.leave.map { .leave($0.reason) },
                 restShare: report.rest.flatMap { restShare(on: session.shard, $0, at: now) })
         case .hasMoved:
             leases.move(session.shard, to: resize.counts.generation)
             resize.noteChange(at: now)
             return .renewed(promise: promiseMilliseconds(of: lease))
         case .stop:
-            leases.end(session.shard, deadline: leases[session.shard]?.deadline ?? now)
+            leases.end(session.shard)
             return .notFound
         }
     }
 
     private mutating func restShare(on shard: Int, _ wish: RestDemand, at now: Instant) -> Int? {
-        guard let process = leases[shard]?.process else { return nil }
+        guard let process = leases[shard]?.grant.process else { return nil }
         return restShares.share(of: process, on: shard, wish, at: now) { [leases] process, shard in
-            leases[shard].map { $0.process == process && $0.phase == .held } ?? false
+            leases[shard].map { $0.grant.process == process && $0.phase == .held } ?? false
         }
     }
 
     mutating func onSnapshot(_ shards: [(shard: Int, isUp: Bool)], of cluster: UInt64, at now: Instant) {
-        for (shard, isUp) in shards where shard >= 0 && leases[shard]?.cluster == cluster {
+        for (shard, isUp) in shards where shard >= 0 && leases[shard]?.holder.cluster == cluster {
             leases.update(shard) { $0.health.onSnapshot(isUp: isUp, at: now) }
             supervisor.failover.onBeat(leases[shard]?.health.gateway, of: shard, at: now)
             changed.insert(shard)
@@ -90,28 +77,25 @@ extension PoolCoordinator {
     /// Nodes renewed the leases of their bots themselves while this coordinator could not act. So each session
     /// goes on until its bot had time to beat again.
     mutating func renewAll(at now: Instant) {
-        for shard in 0..<leases.reach where leases[shard]?.phase == .held {
-            leases.update(shard) { lease in
-                lease.promise(terms, at: now)
-                lease.heardAt = now
-            }
+        for shard in leases.held {
+            leases.updateGrant(on: shard) { [terms] in $0.promise(terms, at: now) }
+            leases.update(shard) { $0.heardAt = now }
             changed.insert(shard)
         }
     }
 
     func lease(of session: SessionID) -> Lease? {
-        guard case .held(let shard) = leases.place(of: session) else { return nil }
-        return leases[shard]
+        leases[session.shard].flatMap { $0.session.isSame(as: session) ? $0 : nil }
     }
 
     /// The answer about a session without a lease: not found, or nil while its slot was not read yet.
     mutating func missing(_ session: SessionID) -> CoordinatorAnswer? {
-        guard case .unread = leases.place(of: session) else { return .notFound }
+        guard lease(of: session) == nil, leases.isUnread(session.shard) else { return .notFound }
         leases.hurry(session.shard)
         return nil
     }
 
-    func promiseMilliseconds(of lease: Lease) -> UInt64 { promiseMilliseconds(isShort: lease.isShort) }
+    func promiseMilliseconds(of lease: Lease) -> UInt64 { promiseMilliseconds(isShort: lease.grant.isShort) }
 
     func promiseMilliseconds(isShort: Bool) -> UInt64 {
         UInt64(max((isShort ? terms.shortened : terms).promise.nanoseconds, 0) / 1_000_000)
@@ -134,26 +118,25 @@ extension PoolCoordinator {
         case .over where lease.switchedAt != nil: return .ended
         case .held, .over: break
         }
-        pacer.end(session, at: now)
         handovers.leave(handover, on: session.shard, of: resize.counts.count(of: lease.session), at: now)
-        onSurrender(of: session.shard)
+        let seats = leases[lease.grant.shards]
+        for each in seats { onSurrender(each.session, at: now) }
         if resize.isUnderWay, !resize.isGrowing, lease.phase == .over, !lease.health.isDark {
-            supervisor.failover.onStopToShrink(at: now)
-        }
-        // The other shards of its cluster end now, before their own word comes.
-        for other in leases.cluster(of: session) where other != session.shard && lease.phase == .held {
-            leases.update(other) { $0.hasBeaten = true }
+            spares.onStopToShrink(at: now)
         }
         // A bot that has sent a beat has shown that the session before it is gone.
-        let mayHaveFormer = lease.phase == .over && !lease.hasBeaten
-        leases.end(session.shard, deadline: mayHaveFormer ? max(now, lease.formerDeadline) : now)
-        changed.insert(session.shard)
+        let mayHaveFormer = lease.phase == .over && !seats.contains(where: \.seat.hasBeaten)
+        let end = mayHaveFormer ? leases.formerDeadline(of: lease.grant, at: now) : now
+        leases.end(session.shard, by: min(end, lease.deadline))
         return .ended
     }
 
-    mutating func onSurrender(of shard: Int) {
-        surrendered.insert(shard)
-        leases.update(shard) { $0.keptUntil = nil }
+    /// Its process handles no more events, and does not identify.
+    mutating func onSurrender(_ session: SessionID, at now: Instant) {
+        pacer.end(session, at: now)
+        surrendered.insert(session.shard)
+        receivers.onSurrender(session)
+        leases.updateGrant(on: session.shard) { $0.keptUntil = nil }
     }
 
     /// An operator wants the bot whose session began at `since` to give its shard back.
@@ -161,18 +144,22 @@ extension PoolCoordinator {
         -> CoordinatorAnswer
     {
         // No session began then. A rolling restart announces a repair in this way.
-        if since.milliseconds == 0 { supervisor.backoff = IdentifyBackoff() }
+        if since.milliseconds == 0 {
+            supervisor.backoff = IdentifyBackoff()
+            for transfer in standbys.transfers.all { callOffRepair(on: transfer.grant.shards[0], at: now) }
+        }
         guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
             return .notFound
         }
-        if lease.leave == nil {
-            leases.update(shard) { $0.leave = (reason, now + Lease.leaveSpan) }
+        if lease.grant.leave == nil {
+            callOffRepair(on: shard, at: now)
+            leases.updateGrant(on: shard) { $0.leave = (reason, now + Grant.leaveSpan) }
             let process = leases.shards(ofProcessOn: shard)
             let isWhole = !process.contains { leases[$0]?.health.isDark == true }
             for shard in process {
                 supervisor.backoff.onRelease(of: shard)
                 released.insert(shard)
-                if let lease = leases[shard], isWhole, now - (lease.heardAt ?? .zero) < .seconds(6) {
+                if let lease = leases[shard], isWhole, now - (lease.seat.heardAt ?? .zero) < .seconds(6) {
                     clocks.onRelease(of: shard)
                 }
             }
@@ -186,10 +173,11 @@ extension PoolCoordinator {
     mutating func giveBack(_ request: SessionID, at now: Instant) -> CoordinatorAnswer? {
         connects[request.request]?.isGivenUp = true
         leases.refuse(request)
-        if let standby = standbys.standby(of: request), standby.report == nil {
+        if let standby = standbys.cluster(of: request).first, standby.report == nil {
             standbys.drop(standby.session.shard, hasFailed: false, &leases, at: now)
         }
-        guard let shard = leases.cluster(of: request).first, let lease = leases[shard], !lease.hasBeaten
+        guard let shard = leases.grant(of: request)?.shards.first, let lease = leases[shard],
+            !leases[lease.grant.shards].contains(where: \.seat.hasBeaten)
         else {
             return leases.isRead ? .ended : nil
         }
@@ -197,9 +185,8 @@ extension PoolCoordinator {
         case .granting, .held:
             pacer.end(lease.session, at: now)
             handovers.giveBack(lease.session)
-            leases.giveBack(shard, at: now)
-            supervisor.failover.onGiveBack(of: shard, at: now)
-            changed.insert(shard)
+            leases.giveBack(lease.grant, at: now)
+            supervisor.failover.onGiveBack(of: shard, &spares, at: now)
         case .over, .freeing: break
         }
         return .ended

@@ -19,7 +19,7 @@ extension PoolCoordinator {
         let answer = serve(request, connect, at: now)
         connects[request] = answer == nil ? connect : nil
         // Tells the node to keep this request for the bot's next one.
-        if answer == nil, conditions.decisionTime > .milliseconds(500), leases.shard(of: request) != nil {
+        if answer == nil, conditions.decisionTime > .milliseconds(500), leases.grant(of: request) != nil {
             return .turn(1)
         }
         return answer
@@ -28,9 +28,13 @@ extension PoolCoordinator {
     /// This coordinator could not act for a while, so it heard neither beats nor the repetitions of requests that it is granting.
     mutating func excuseSilence(at now: Instant) {
         kept.prolong(&leases, terms, at: now)
+        // A host that keeps its leases may have given turns itself.
+        for lease in leases[leases.held] where lease.grant.keptUntil != nil {
+            receivers.note(lease.session, since: nil)
+        }
         leases.excuseLapses(at: now)
         standbys.excuseSilence(at: now)
-        for request in connects.keys where leases.shard(of: request) != nil {
+        for request in connects.keys where leases.grant(of: request) != nil {
             connects[request]?.askedAt = now
         }
     }
@@ -50,10 +54,12 @@ extension PoolCoordinator {
         guard let size else { return .later(5_000) }
         guard leases.isRead else { return nil }
         if let claim = connect.claim { return serve(claim, request, connect, size, at: now) }
-        if let shard = leases.shard(of: request), let lease = leases[shard] {
+        if let shard = leases.grant(of: request)?.shards.first, let lease = leases[shard] {
             return answer(lease, to: connect, size, at: now)
         }
-        if let standby = standbys.standby(of: request) { return welcome(standby.session, standby.terms) }
+        if let standby = standbys.cluster(of: request).first {
+            return welcome(standby.session, standby.terms)
+        }
         guard now >= grantsFrom else { return .later(5_000) }
         // The bot would keep a long lease for as long as it runs.
         if connect.abilities.contains(.shortLease), conditions.isLevelSettling { return nil }
@@ -67,11 +73,11 @@ extension PoolCoordinator {
         case .place(let place): (shard, generation) = place
         case .none:
             if let answer = offerStandby(to: request, connect, at: now) { return answer }
-            supervisor.failover.onSpare(connect.spare, at: now)
+            spares.onSpare(connect.spare, at: now)
             return .noShards
         case .later:
             if let answer = offerStandby(to: request, connect, at: now) { return answer }
-            supervisor.failover.onSpare(connect.spare, at: now)
+            spares.onSpare(connect.spare, at: now)
             return nil
         }
         let session = request.granted(shard, generation, in: term)
@@ -87,18 +93,18 @@ extension PoolCoordinator {
             connect.abilities.contains(.shortLease) && conditions.mayExtendRegisters
             && leases.allowsShortLease(on: shard)
         grant(session, to: connect, isShort: isShort, at: now)
+        receivers.note(session, since: nil)
         return nil
     }
 
     mutating func grant(_ session: SessionID, to connect: Connect, isShort: Bool, at now: Instant) {
         let shard = session.shard
-        var lease = Lease(
-            session: session, instance: connect.instance, cluster: connect.cluster, phase: .granting,
-            isTold: false, deadline: now, promisedUntil: now)
-        lease.isShort = isShort
-        lease.promise(terms, at: now)
-        lease.node = connect.asker.node
-        leases.grant(lease)
+        let holder = Grant.Holder(
+            instance: connect.instance, cluster: connect.cluster, node: connect.asker.node)
+        var grant = Grant(of: session, to: holder, isShort: isShort, isTold: false, until: now)
+        grant.promise(terms, at: now)
+        leases.add(Seat(session: session), to: grant)
+        spares.onGrant(to: connect.spare)
         expectTurn(at: now)
         released.remove(shard)
         surrendered.remove(shard)
@@ -115,12 +121,14 @@ extension PoolCoordinator {
 
     /// Chooses a shard for a bot: that of its instance, else one that was released, else the lowest free one.
     private mutating func choose(for connect: Connect, _ size: PoolSize, at now: Instant) -> Resize.Choice {
-        let yields = supervisor.failover.prefersAnother(
-            to: connect.spare, needing: resize.isLive ? .standBy : [], leases, at: now)
+        let (spare, needed): (Spare, BotAbilities) = (connect.spare, resize.isLive ? .standBy : [])
+        let yields =
+            (spare.abilities.contains(.lastResort) || supervisor.failover.hasVacancy(leases))
+            && (spares.expectsBetter(than: spare, ableTo: needed, at: now)
+                || spares.prefersAnother(to: spare, for: .shard(needed, isFree: leases.isFree), at: now))
         let needsShard =
             leases.shard(ofInstance: connect.instance) == nil && leases.lowestFree(below: size.shards) == nil
-        if !yields, needsShard || resize.isUnderWay, let lapsed = leases.reclaim(at: now) {
-            changed.insert(lapsed)
+        if !yields, needsShard || resize.isUnderWay, leases.reclaim(at: now) {
             promoteStandbys(at: now)
         }
         if resize.isUnderWay {
@@ -166,16 +174,16 @@ extension PoolCoordinator {
                 return nil
             }
             turnAt = turn.begin
-            if !lease.isTold { countIdentify(of: shard, at: turnAt) }
+            if !lease.grant.isTold { countIdentify(of: shard, at: turnAt) }
         }
         handovers.take(lease.session)
-        let terms = terms
-        leases.update(shard) { lease in
-            lease.promise(terms, at: now)
-            lease.isTold = true
-            lease.heardAt = now
-            lease.turnAt = turnAt
-            lease.health.onWait(until: turnAt)
+        leases.updateGrant(on: shard) { [terms] grant in
+            grant.promise(terms, at: now)
+            grant.isTold = true
+        }
+        leases.update(shard) { seat in
+            (seat.heardAt, seat.turnAt) = (now, turnAt)
+            seat.health.onWait(until: turnAt)
         }
         changed.insert(shard)
         return .connected(
@@ -188,7 +196,7 @@ extension PoolCoordinator {
     /// The expected turn of a bot that will ask for it: after all bots that wait in its bucket. This way, new bots log in
     /// to Discord one after the other.
     private func expectedTurn(of lease: Lease, in bucket: Int, of buckets: Int, at now: Instant) -> Instant {
-        if let turnAt = lease.turnAt { return turnAt }
+        if let turnAt = lease.seat.turnAt { return turnAt }
         let last = leases.lastTurn(in: bucket, of: buckets) ?? .zero
         return max(pacer.opening(of: bucket, at: now), last + IdentifyTurn().span + IdentifyPacer.window)
     }

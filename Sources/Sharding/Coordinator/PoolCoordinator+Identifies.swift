@@ -17,7 +17,7 @@ extension PoolCoordinator {
         }
         guard let size else { return .notFound }
         if !turn.others.isEmpty {
-            for member in sessions { leases.update(member.shard) { $0.turnLeader = session } }
+            for member in sessions { leases.updateGrant(on: member.shard) { $0.learn(.turn(session)) } }
         }
         let companions = turn.isFirst ? pacer.companions(of: session, in: session.shard % size.buckets) : []
         if turn.isFirst, turn.others.isEmpty, leases[session.shard]?.health.mayBeBeforeIdentify == true,
@@ -30,8 +30,8 @@ extension PoolCoordinator {
             for other in companions { supervisor.backoff.onUnusedTurn(of: other.shard) }
             return .permit
         }
-        let bot = leases[session.shard]?.bot ?? BotPlace(node: asker.node, instance: 0)
-        let isPermitLost = leases[session.shard]?.permitted == asker.request
+        let bot = leases[session.shard]?.holder.place ?? BotPlace(node: asker.node, instance: 0)
+        let isPermitLost = leases[session.shard]?.seat.permitted == asker.request
         if !isPermitLost, !pacer.hasTurn(session, in: session.shard % size.buckets, at: now),
             let delay = supervisor.backoff.delay(of: session.shard, for: bot, at: now)
         {
@@ -73,7 +73,8 @@ extension PoolCoordinator {
         guard let end = mayOpenUntil, leases.isRead else { return }
         let hasSurvivor = (0..<leases.reach).contains { shard in
             guard let lease = leases[shard], !leases.isFree(shard) else { return false }
-            return !lease.session.wasGranted(in: term) && (!lease.hasBeaten || lease.keptUntil != nil)
+            return !lease.session.wasGranted(in: term)
+                && (!lease.seat.hasBeaten || lease.grant.keptUntil != nil)
         }
         guard !hasSurvivor || now >= end else { return }
         pacer.open(at: now)
@@ -89,9 +90,16 @@ extension PoolCoordinator {
         _ session: SessionID, _ turn: IdentifyTurn, age: UInt64, for asker: Asker, at now: Instant
     ) -> CoordinatorAnswer {
         guard let size, turn.others.isEmpty else { return .notFound }
+        var rank = IdentifyPacer.Rank(isPreparing: true)
+        // A repair must not hold up its holder's own tries, unless that answers nothing.
+        if let transfer = standbys.transfers[session.shard], transfer.cause == .repair {
+            let isDark = leases[transfer.grant.shards].allSatisfy(\.health.isDark)
+            rank = IdentifyPacer.Rank(
+                isPreparing: !isDark, isRetry: !isDark, round: session.shard / size.buckets)
+        }
         let waiting = IdentifyPacer.Waiting(
             session: session, buckets: [session.shard % size.buckets], span: turn.span, asker: asker,
-            since: Self.time(age, before: now), askedAt: now, rank: IdentifyPacer.Rank(isPreparing: true))
+            since: Self.time(age, before: now), askedAt: now, rank: rank)
         switch pacer.ask(waiting, at: now) {
         case .permit: return .permit
         case .begun:
@@ -117,11 +125,15 @@ extension PoolCoordinator {
     /// Counts the identifies of a turn that has begun, unless it only replaces one whose permit was lost.
     mutating func onTurn(of waiting: IdentifyPacer.Waiting, at now: Instant) {
         let (request, standby) = (waiting.request.key, standbys[waiting.session])
-        let former = standby == nil ? leases[waiting.session.shard]?.permitted : standby?.permitted
+        let former = standby == nil ? leases[waiting.session.shard]?.seat.permitted : standby?.permitted
         if waiting.asker.isPolling, former == request { pacer.refund(waiting.shards) }
-        guard standby == nil else { return standbys.onPermit(for: waiting.session.shard, request: request) }
-        for session in [waiting.session] + waiting.others where leases[session.shard]?.permitted != request {
+        guard standby == nil else {
+            return standbys.onPermit(for: waiting.session.shard, request: request, at: now)
+        }
+        for session in [waiting.session] + waiting.others
+        where leases[session.shard]?.seat.permitted != request {
             leases.update(session.shard) { $0.permitted = request }
+            receivers.note(session, since: now)
             // A turn for several shards lasts for minutes, and is usually cut short.
             countIdentify(
                 of: session.shard, at: now + waiting.span, pausingFrom: waiting.others.isEmpty ? nil : now)
@@ -130,7 +142,7 @@ extension PoolCoordinator {
 
     mutating func countIdentify(of shard: Int, at turn: Instant, pausingFrom start: Instant? = nil) {
         leases.update(shard) { $0.health.onTurn(at: turn) }
-        if let bot = leases[shard]?.bot {
+        if let bot = leases[shard]?.holder.place {
             supervisor.backoff.onIdentify(of: shard, by: bot, at: start ?? turn)
         }
     }

@@ -36,7 +36,7 @@ extension PoolCoordinator {
                     health: health, lastRelease: lastRelease))
         }
         guard key < leases.reach, let lease = leases[key],
-            lease.phase != .granting || lease.beginsAt > 0
+            lease.phase != .granting || lease.seat.beginsAt > 0
         else {
             return .free(shard: key)
         }

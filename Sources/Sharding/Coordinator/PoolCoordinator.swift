@@ -36,8 +36,8 @@ struct PoolCoordinator: Sendable {
         var isGivenUp = false
 
         var bot: BotPlace { BotPlace(node: asker.node, instance: instance) }
-        var spare: Failover.Spare {
-            Failover.Spare(place: bot, abilities: abilities, waiter: instance == 0 ? waiter : 0, claim: claim)
+        var spare: Spare {
+            Spare(place: bot, abilities: abilities, waiter: instance == 0 ? waiter : 0, claim: claim)
         }
     }
 
@@ -51,7 +51,11 @@ struct PoolCoordinator: Sendable {
     var pacer: IdentifyPacer
     var connects: OrderedDictionary<SessionID, Connect> = [:]
     var handovers = Handovers()
+    var spares = Spares()
     var standbys = Standbys()
+    /// By grant.
+    var repairs: [SessionID: Repair] = [:]
+    var receivers = Receivers()
     var clocks = ShardClocks()
     var kept = KeptLeases()
     /// The shards whose last process has said that it handles no more events.
@@ -66,7 +70,7 @@ struct PoolCoordinator: Sendable {
     private(set) var hasReadAll = false
     /// Whether the register must say something new before a bot can be answered.
     var needsRenewal = false
-    private var budget = DailyBudget()
+    private(set) var budget = DailyBudget()
     var supervisor = PoolSupervisor()
     var restShares: RestShares
     private(set) var guildTotal: GuildTotal?
@@ -127,7 +131,7 @@ struct PoolCoordinator: Sendable {
             let isJoint = mode == .live && shards % size.shards != 0
             // A new coordinator learns the guilds and the adapters from the next beats.
             if shards < size.shards || isJoint,
-                !leases.isRead || leases.held.contains(where: { leases[$0]?.heardAt == nil })
+                !leases.isRead || leases.held.contains(where: { leases[$0]?.seat.heardAt == nil })
             {
                 return nil
             }
@@ -160,9 +164,10 @@ struct PoolCoordinator: Sendable {
         if !hasReadAll || kept.keepers.contains(where: conditions.absentKeepers.contains) {
             kept.prolong(&leases, terms, at: now)
         }
-        changed.formUnion(leases.expire(at: now))
+        leases.expire(at: now)
         if !hasReadAll {
-            for lease in leases.held.compactMap({ leases[$0] }) where lease.cluster != 0 {
+            for lease in leases[Array(0..<leases.reach)] { receivers.note(lease.session, since: nil) }
+            for lease in leases[leases.held] where lease.holder.cluster != 0 {
                 clocks.start(lease.session, at: now)
             }
             leases.excuseLapses(at: now)
@@ -173,7 +178,7 @@ struct PoolCoordinator: Sendable {
         promoteStandbys(at: now)
         if resize.isUnderWay {
             let waiting = connects.filter { request, connect in
-                leases.shard(of: request) == nil && (!resize.isLive || connect.abilities.contains(.standBy))
+                leases.grant(of: request) == nil && (!resize.isLive || connect.abilities.contains(.standBy))
             }
             resize.beginPass(waiting: waiting.reduce(0) { $0 + $1.value.spare.shards }, at: now)
         }
@@ -182,9 +187,9 @@ struct PoolCoordinator: Sendable {
             if now - connect.askedAt > Self.connectPatience {
                 connects[request] = nil
                 // Its node gave up. If no answer was ever sent, no bot can know of the shard.
-                if let shard = leases.shard(of: request), let lease = leases[shard], !lease.isTold {
-                    pacer.end(lease.session, at: now)
-                    leases.giveBack(shard, at: now)
+                if let grant = leases.grant(of: request), !grant.isTold {
+                    for lease in leases[grant.shards] { pacer.end(lease.session, at: now) }
+                    leases.giveBack(grant, at: now)
                 }
             } else if !connect.isGivenUp, let answer = serve(request, connect, at: now) {
                 connects[request] = nil
@@ -199,15 +204,17 @@ struct PoolCoordinator: Sendable {
         if supervisor.isDue(at: now) {
             standbys.review(&leases, resize, at: now)
             standbys.yieldRoom(&leases, resize, hasRoom: supervisor.health.spares > 0, at: now)
-            changed.formUnion(
-                supervisor.review(
-                    &leases, resize, pacer, budget, discord, standbySummary(at: now), terms: terms,
-                    moveAfter: conditions.moveAfter,
-                    at: now))
+            let former = supervisor.health
+            let failing = supervisor.review(
+                &leases, &spares, resize, pacer, budget, discord, standbySummary(at: now), terms: terms,
+                moveAfter: conditions.moveAfter, at: now)
+            if supervisor.health != former { changed.insert(ShardRow.poolKey) }
+            repair(failing, at: now)
             countGuilds(at: now)
         }
         if resize.isUnderWay { moveShards(at: now) }
         watchUse(at: now)
+        changed.formUnion(leases.takeChanges())
     }
 
     private mutating func countGuilds(at now: Instant) {
@@ -243,7 +250,7 @@ struct PoolCoordinator: Sendable {
         let room = conditions.allowsJointSwitch ? supervisor.health.standbys.hosts : nil
         if let next = growth.next(record, limit: wish.growsTo, leases, room, at: now), standbys.table.isEmpty
         {
-            let sizes = Dictionary(grouping: leases.held) { leases[$0]?.process }.values.map(\.count)
+            let sizes = Dictionary(grouping: leases.held) { leases[$0]?.grant.process }.values.map(\.count)
             let hasRoom = supervisor.health.standbys.hasRoom(
                 toGrowBy: next - resize.counts.current, largestProcess: sizes.max() ?? 0)
             let isLive =
@@ -277,7 +284,7 @@ struct PoolCoordinator: Sendable {
         if size?.buckets != record.size?.buckets { pacer.emptyQueues() }
         // Under another count, a shard's number stands for other guilds.
         if size?.shards != record.size?.shards {
-            supervisor.forgetShards()
+            (supervisor, receivers) = (PoolSupervisor(), Receivers())
             clocks.onResize(record)
         }
         size = record.size
@@ -290,7 +297,7 @@ struct PoolCoordinator: Sendable {
     func farewells(at now: Instant) -> [Farewell] {
         // With `runsWithoutMajority`, nodes may have renewed leases themselves.
         let silent = (0..<(terms.runsWithoutMajority ? 0 : leases.reach)).compactMap { leases[$0] }
-            .filter { $0.heardAt.map { now - $0 > Self.beatPause } ?? true }
+            .filter { $0.seat.heardAt.map { now - $0 > Self.beatPause } ?? true }
             .map {
                 Farewell.Lease(
                     session: $0.session,

@@ -14,7 +14,7 @@ struct PoolSupervisor: Sendable {
 
     func isDue(at now: Instant) -> Bool { now - reviewedAt >= Self.period }
 
-    mutating func onGrant(of shard: Int, to bot: Failover.Spare) {
+    mutating func onGrant(of shard: Int, to bot: Spare) {
         if failover.wasVacated(shard), !bot.abilities.contains(.lastResort) {
             backoff.onReplacement(of: shard)
         }
@@ -31,16 +31,10 @@ struct PoolSupervisor: Sendable {
         return true
     }
 
-    /// Keeps only what is known about bots, so that a broken spare still goes last.
-    mutating func forgetShards() {
-        let bots = failover.withoutShards
-        self = PoolSupervisor()
-        failover = bots
-    }
-
-    /// - Returns: the keys of the rows that changed.
+    /// - Returns: the shards that need a repair.
     mutating func review(
-        _ leases: inout LeaseTable, _ resize: Resize, _ pacer: IdentifyPacer, _ budget: DailyBudget,
+        _ leases: inout LeaseTable, _ bots: inout Spares, _ resize: Resize, _ pacer: IdentifyPacer,
+        _ budget: DailyBudget,
         _ discord: DiscordSchedule, _ standbys: StandbySummary,
         terms: ShardTerms, moveAfter: Instant.Span, at now: Instant
     ) -> [Int] {
@@ -61,14 +55,14 @@ struct PoolSupervisor: Sendable {
         backoff.review(
             leases, shards: resize.counts.current, budget: budget.total.map { ($0, pacer.available ?? $0) },
             at: now)
-        let ended = failover.review(
-            &leases, backoff, patience: moveAfter > .zero && !pacer.isSpent ? moveAfter : nil, at: now)
+        let failing = failover.review(
+            &leases, &bots, backoff, patience: moveAfter > .zero && !pacer.isSpent ? moveAfter : nil, at: now)
         resizeWatch.review(
             resize, leases, standbys, identifies: pacer.available,
             patience: terms.promise + terms.grace + .seconds(50),
             at: now)
-        let (former, spares) = (health, failover.spareCounts(at: now))
-        let room = standbys.room == 0 ? [:] : failover.spareCounts(ableTo: .succeed, at: now)
+        let spares = bots.counts(at: now)
+        let room = standbys.room == 0 ? [:] : bots.counts(ableTo: .succeed, at: now)
         // An earlier release sees only the first ones.
         let places = spares.sorted { (room[$1.key] ?? 0, $0.key) < (room[$0.key] ?? 0, $1.key) }
         health = PoolHealth(
@@ -79,6 +73,6 @@ struct PoolSupervisor: Sendable {
             sparePlaces: places.map {
                 PoolHealth.SparePlace(node: $0.key, count: $0.value, room: room[$0.key] ?? 0)
             }, standbys: standbys)
-        return health == former ? ended : ended + [ShardRow.poolKey]
+        return failing
     }
 }

@@ -26,7 +26,7 @@ struct RestShares: Sendable {
         var share = 0
     }
 
-    private var processes: [SessionID: Process] = [:]
+    private var processes: [ProcessID: Process] = [:]
     private var given = 0
     private var limit = 0
     /// What an idle process gets even if nothing is left.
@@ -42,8 +42,8 @@ struct RestShares: Sendable {
     /// - Parameter holds: whether a process still has a shard.
     /// - Returns: nil if the process is to keep its share.
     mutating func share(
-        of key: SessionID, on shard: Int, _ wish: RestDemand, at now: Instant,
-        holds: (SessionID, Int) -> Bool
+        of key: ProcessID, on shard: Int, _ wish: RestDemand, at now: Instant,
+        holds: (ProcessID, Int) -> Bool
     ) -> Int? {
         var process = processes[key] ?? Process(shard: shard, wish: wish)
         (process.shard, process.wish) = (shard, wish)
@@ -68,7 +68,7 @@ struct RestShares: Sendable {
         limit = (processes.values.map(\.wish.limit).min() ?? 0) * Self.whole
         floor = max(min(Self.whole, limit / 2 / processes.count), 1)
         let wishes = processes.map { (want: $0.value.wish.demand * Self.whole + floor, key: $0.key) }
-            .sorted { ($0.want, $0.key.high, $0.key.low) < ($1.want, $1.key.high, $1.key.low) }
+            .sorted { $0 < $1 }
         let bonus = max(limit - wishes.reduce(0) { $0 + $1.want }, 0) / 2 / wishes.count
         var left = limit
         for (place, (want, key)) in wishes.enumerated() {

@@ -74,17 +74,18 @@ package struct ShardHolding: Hashable, Sendable {
         }
         session = lease.session.shown
         isOver = lease.phase == .over && lease.switchedAt == nil || lease.phase == .freeing
-        node = lease.node
-        cluster = lease.cluster
-        heardAt = lease.heardAt.map(wall) ?? WallTime(milliseconds: 0)
-        endsAt = wall(lease.promisedUntil)
+        node = lease.holder.node
+        cluster = lease.holder.cluster
+        heardAt = lease.seat.heardAt.map(wall) ?? WallTime(milliseconds: 0)
+        endsAt = wall(lease.grant.promisedUntil)
         freeAt = wall(lease.deadline)
-        let turn = lease.health.waitsUntil > .zero ? lease.health.waitsUntil : lease.turnAt
+        let turn = lease.health.waitsUntil > .zero ? lease.health.waitsUntil : lease.seat.turnAt
         turnAt = turn.map(wall) ?? WallTime(milliseconds: 0)
         report = lease.report
+        report.progress = nil
         report.gateway = lease.health.shown(at: moment.now)
         isFromSnapshot = lease.health.isFromSnapshot
-        (isRetry, hasBeaten) = (lease.health.failedSince != nil, lease.hasBeaten)
+        (isRetry, hasBeaten) = (lease.health.failedSince != nil, lease.seat.hasBeaten)
         connectedAt = lease.health.connectedAt.map(wall)
         if let since = lease.health.failedSince ?? lease.health.darkSince { darkSince = wall(since) }
     }

@@ -102,7 +102,7 @@ struct IdentifyBackoff: Sendable {
         _ leases: LeaseTable, shards: Int, budget: (total: UInt64, available: UInt64)?, at now: Instant
     ) {
         streaks = streaks.filter { shard, streak in
-            guard let lease = leases[shard], let heardAt = lease.heardAt else {
+            guard let lease = leases[shard], let heardAt = lease.seat.heardAt else {
                 return now - streak.last.at < Self.pauseMax * 8
             }
             return heardAt - max(streak.last.at, lease.health.waitsUntil) < Self.stableSpan

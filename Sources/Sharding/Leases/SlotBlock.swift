@@ -10,7 +10,7 @@ package struct ShardSlot: Hashable, Sendable {
     package var cluster: UInt64 = 0
     /// Whether every promise that may run on this shard is that of a `ShortLease`.
     package var isShort = false
-    /// `Lease.beginsAt`. While there is one, it stands in the place of `cluster`.
+    /// `Seat.beginsAt`. While there is one, it stands in the place of `cluster`.
     package var beginsAt: UInt64 = 0
 }
 

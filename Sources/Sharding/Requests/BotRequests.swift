@@ -189,7 +189,9 @@ struct BotRequests: Sendable {
             verdict = .claimed(grant)
         case .renewed(let promise, let order, let restShare):
             let promise = Instant.Span.milliseconds(Int(clamping: promise))
-            if promise <= ShortLease.promise { self[route: request.application].hasShortLeases = true }
+            if request.question.isPeriodic, promise <= ShortLease.promise {
+                self[route: request.application].hasShortLeases = true
+            }
             verdict = .renewed(promise: promise, order, restShare: restShare)
         case .ended: verdict = .done
         case .notFound: verdict = .notFound
@@ -219,7 +221,8 @@ struct BotRequests: Sendable {
         switch verdict {
         case .unavailable: message = giveBack(request, at: now)
         // Another copy of the question may be late, and get a shard that became free meanwhile.
-        case .noShards where request.repetitions > 0: message = giveBack(request, at: now)
+        case .noShards where request.repetitions > 0, .renewed where request.repetitions > 0:
+            message = giveBack(request, at: now)
         default: break
         }
         remember(verdict, to: request.question, at: now)

@@ -56,6 +56,9 @@ package struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertibl
     /// The request for the shard at this position in a cluster. So any coordinator can tell which sessions belong together.
     func member(_ index: Int) -> SessionID { SessionID(high: high ^ UInt64(index), low: low).request }
 
+    /// Names the grant of a session or a request: the bits that all its members share.
+    var grant: SessionID { SessionID(high: high & ~UInt64(ClusterClaim.shardsMax - 1), low: low).request }
+
     package static func < (left: SessionID, right: SessionID) -> Bool {
         (left.high, left.low) < (right.high, right.low)
     }

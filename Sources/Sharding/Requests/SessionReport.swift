@@ -38,6 +38,8 @@ package struct SessionReport: Hashable, Sendable {
     package var isTrial = false
     /// Whether its adapter knows lists of events with ages. An `exec` or a node that does not know them drops this flag.
     package var hasAges = false
+    /// Whether its `exec` and its node know `SwitchStep.yield`.
+    package var canYield = false
     /// nil unless its adapter switches in steps. It follows the flags.
     package var progress: SwitchProgress?
 

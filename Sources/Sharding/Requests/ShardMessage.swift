@@ -85,7 +85,8 @@ package enum ShardQuestion: Hashable, Sendable {
             .connect(let request, _, _, _, _)
         ):
             other == .connect(request, instance: instance, cluster: cluster, can: abilities, waiter: waiter)
-        case (.claim(_, let one), .claim(_, let other)): one.host == other.host
+        case (.claim(_, let one), .claim(_, let other)):
+            one.host == other.host && one.offer?.former == other.offer?.former
         default: false
         }
     }
@@ -237,7 +238,7 @@ extension ShardQuestion {
             if report.cluster != 0 {
                 let flags = [
                     report.isKept, report.isStopping, report.isLeaving, report.isRoomComing, report.isTrial,
-                    report.hasAges,
+                    report.hasAges, report.canYield,
                 ]
                 writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
                 report.progress?.write(to: &writer)
@@ -327,7 +328,9 @@ extension ShardQuestion {
             let flags = report.cluster == 0 ? 0 : reader.byte() ?? 0
             (report.isKept, report.isStopping) = (flags & 1 != 0, flags & 2 != 0)
             (report.isLeaving, report.isRoomComing) = (flags & 4 != 0, flags & 8 != 0)
-            (report.isTrial, report.hasAges) = (flags & 16 != 0, flags & 32 != 0)
+            (report.isTrial, report.hasAges, report.canYield) = (
+                flags & 16 != 0, flags & 32 != 0, flags & 64 != 0
+            )
             if report.cluster != 0 { report.progress = SwitchProgress(from: &reader) }
             self = .beat(session, report)
         case 3:

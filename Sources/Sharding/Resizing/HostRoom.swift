@@ -15,15 +15,15 @@ package struct HostRoom: Hashable, Sendable {
 
 extension HostRoom {
     /// - Returns: nil without processes, or if one runs in another way.
-    init?(_ leases: LeaseTable, _ spares: [Failover.Spare]) {
-        var sizes: [SessionID: Int] = [:]
+    init?(_ leases: LeaseTable, _ spares: [Spare]) {
+        var sizes: [ProcessID: Int] = [:]
         let running = (0..<leases.reach).compactMap { leases[$0] }.filter {
             $0.phase == .held || $0.phase == .granting
         }
         guard running.contains(where: { $0.report.cluster != 0 }) else { return nil }
         for lease in running {
-            guard lease.report.cluster != 0 || !lease.hasBeaten else { return nil }
-            sizes[lease.process, default: 0] += 1
+            guard lease.report.cluster != 0 || !lease.seat.hasBeaten else { return nil }
+            sizes[lease.grant.process, default: 0] += 1
             withoutSteps += lease.hasSteps ? 0 : 1
         }
         let size = spares.compactMap(\.claim?.size).min() ?? sizes.values.max() ?? 1

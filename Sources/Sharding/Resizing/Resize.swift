@@ -146,7 +146,7 @@ struct Resize: Sendable {
 
     /// Whether a bot may still have to be told when to begin.
     private func mayStandBy(_ lease: Lease) -> Bool {
-        lease.report.switching?.isStandby ?? (isLive && !lease.hasBeaten)
+        lease.report.switching?.isStandby ?? (isLive && !lease.seat.hasBeaten)
     }
 
     /// How many shards run under the new count.
@@ -159,7 +159,7 @@ struct Resize: Sendable {
                 ?? false
         }
         let unable = (0..<former).count { shard in
-            guard isLive, let lease = leases[shard], lease.hasBeaten else { return false }
+            guard isLive, let lease = leases[shard], lease.seat.hasBeaten else { return false }
             // A program that has just started has not said hello yet.
             if lease.report.cluster != 0, lease.report.gateway == .starting { return false }
             let isAble = joint == nil ? lease.report.switching != nil || lease.report.hasGate : lease.hasSteps
@@ -307,10 +307,7 @@ struct Resize: Sendable {
                 continue
             }
             busy.formUnion(needed)
-            for shard in running {
-                guard let lease = leases[shard] else { continue }
-                leases.end(shard, deadline: lease.deadline)
-            }
+            for shard in running { leases.end(shard) }
             changed += running
             state.onGroupStopped(group)
             waiting -= more
@@ -329,7 +326,7 @@ struct Resize: Sendable {
                 $0.phase == .held && (counts.isFormer($0.session) || $0.health.hasStarted(at: now))
             })
         else { return [] }
-        for shard in running { leases.end(shard, deadline: leases[shard]?.deadline ?? now) }
+        for shard in running { leases.end(shard) }
         return running
     }
 
@@ -407,7 +404,7 @@ extension Resize {
     private func preparation(on shard: Int, _ leases: LeaseTable, at now: Instant) -> Switching.Order? {
         var areReady = true
         for place in counts.places(of: shard % counts.groups) {
-            guard let lease = leases[place], lease.phase == .held, let heardAt = lease.heardAt else {
+            guard let lease = leases[place], lease.phase == .held, let heardAt = lease.seat.heardAt else {
                 return nil
             }
             let isReady = lease.report.switching?.readyFor == UInt64(counts.current)
@@ -422,7 +419,8 @@ extension Resize {
         let group = shard % counts.groups
         guard group != shard, let first = leases[group] else { return .now }
         // The register must first show the next coordinator that the former bot has changed or ended.
-        guard first.phase == .held, first.session.generation == standby.session.generation, first.hasBeaten,
+        guard first.phase == .held, first.session.generation == standby.session.generation,
+            first.seat.hasBeaten,
             leases.isWritten(group)
         else { return nil }
         guard let switching = first.report.switching else { return .now }

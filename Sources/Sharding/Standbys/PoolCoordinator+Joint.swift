@@ -27,7 +27,7 @@ extension PoolCoordinator {
 
     private func mayHaveNewHolder(at now: Instant) -> Bool {
         (0..<(resize.counts.former ?? 0)).contains { shard in
-            guard let lease = leases[shard], lease.phase == .held, let heardAt = lease.heardAt else {
+            guard let lease = leases[shard], lease.phase == .held, let heardAt = lease.seat.heardAt else {
                 return true
             }
             return lease.report.gateway ?? .starting == .starting || now - heardAt > Self.restingSilence * 2
@@ -40,7 +40,7 @@ extension PoolCoordinator {
                 $0.isLoaded && $0.report?.progress == .idle && now - $0.heardAt < silence
             }
             && (0..<(resize.counts.former ?? 0)).allSatisfy { shard in
-                guard let lease = leases[shard], let heardAt = lease.heardAt else { return false }
+                guard let lease = leases[shard], let heardAt = lease.seat.heardAt else { return false }
                 return lease.phase == .held && lease.hasSteps && lease.report.gateway == .connected
                     && !lease.report.isStopping && now - heardAt < silence
             }
@@ -77,7 +77,8 @@ extension PoolCoordinator {
 
     private mutating func recoverDecision(at now: Instant) {
         let all = (0..<leases.reach).compactMap { leases[$0] }
-        guard let attempt = all.filter({ !resize.counts.isFormer($0.session) }).map(\.beginsAt).max() else {
+        guard let attempt = all.filter({ !resize.counts.isFormer($0.session) }).map(\.seat.beginsAt).max()
+        else {
             resize.joint?.abort(at: now)
             if mayHaveNewHolder(at: now) { resize.joint?.postpone(at: now) }
             return
@@ -86,7 +87,7 @@ extension PoolCoordinator {
         for lease in all where resize.counts.isFormer(lease.session) {
             // Without an attempt, the slots are from backups of different ages, and prove no pledge.
             if attempt == 0 {
-                leases.end(lease.session.shard, deadline: lease.deadline)
+                leases.end(lease.session.shard)
             } else {
                 endPledged(lease.session, at: now)
             }
@@ -94,9 +95,8 @@ extension PoolCoordinator {
     }
 
     private mutating func endPledged(_ holder: SessionID, at now: Instant) {
-        pacer.end(holder, at: now)
-        onSurrender(of: holder.shard)
-        leases.endAlone(holder.shard, deadline: now)
+        onSurrender(holder, at: now)
+        leases.end(holder.shard, by: now)
     }
 
     private mutating func writeDecision(at now: Instant) {
@@ -129,7 +129,7 @@ extension PoolCoordinator {
     /// What becomes of a pledge after an operator has turned the resize back, or changed its mode.
     func outcome(ofAbandoned attempt: UInt64) -> SwitchStep {
         guard leases.isRead else { return .wait }
-        let isDecided = (0..<leases.reach).contains { leases[$0]?.beginsAt == attempt }
+        let isDecided = (0..<leases.reach).contains { leases[$0]?.seat.beginsAt == attempt }
         return isDecided ? .commit(attempt: attempt) : .reopen(attempt: attempt)
     }
 

@@ -12,18 +12,18 @@ extension PoolCoordinator {
         -> CoordinatorAnswer
     {
         // No session began then. An action that has stopped withdraws its orders in this way.
-        if since.milliseconds == 0 { standbys.withdraw(order.serial) }
+        if since.milliseconds == 0 { standbys.transfers.withdraw(order.serial) }
         guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
             return .notFound
         }
         // If a shard of its cluster has switched or is not heard, a standby for the others would split the cluster.
-        let cluster = leases.cluster(of: lease.session)
-        guard
-            cluster.count == 1
-                || cluster.allSatisfy({ leases[$0].map { $0.phase == .held && $0.node != nil } == true })
-        else { return .ended }
-        for shard in leases.shards(ofProcessOn: shard) {
-            if let holder = leases[shard] { standbys.want(holder.session, order, at: now) }
+        let cluster = leases[lease.grant.shards]
+        guard cluster.count == 1 || cluster.allSatisfy({ $0.phase == .held && $0.seat.heardAt != nil }) else {
+            return .ended
+        }
+        callOffRepair(on: shard, at: now)
+        for holder in leases[leases.shards(ofProcessOn: shard)] {
+            standbys.want(holder.grant, for: .order(order), at: now)
         }
         standbys.review(&leases, resize, at: now)
         return .ended
@@ -33,18 +33,15 @@ extension PoolCoordinator {
     mutating func offerStandby(to request: SessionID, _ connect: Connect, at now: Instant)
         -> CoordinatorAnswer?
     {
-        let failover = supervisor.failover
         guard connect.abilities.contains(.succeed), conditions.allowsStandbys, resize.joint == nil,
-            let shard = standbys.take(
-                for: connect.cluster, at: connect.asker.node,
-                room: failover.spareCounts(ableTo: .succeed, at: now), now)
+            let shard = standbys.take(for: connect.cluster, connect.spare, among: spares, now)
         else { return nil }
         var terms = StandbyReport(shards: resize.counts.current)
         (terms.instance, terms.cluster) = (connect.instance, connect.cluster)
         terms.wantsShortLease = connect.abilities.contains(.shortLease)
         let session = request.granted(shard, resize.counts.generation, in: term)
         standbys.add(session, terms, at: connect.asker.node, now)
-        supervisor.failover.forget(connect.spare)
+        spares.forget(connect.spare)
         return welcome(session, terms)
     }
 
@@ -68,7 +65,9 @@ extension PoolCoordinator {
         }
         standbys.onBeat(of: session.shard, report, at: node, now)
         if report.isStopping {
-            standbys.drop(session.shard, hasFailed: !standbys.isLeaving(session.shard), &leases, at: now)
+            standbys.drop(
+                session.shard, hasFailed: standbys.transfers[session.shard]?.cause != .leaving, &leases,
+                at: now)
             return .notFound
         }
         if resize.joint?.isSpent(report.progress) == true {
@@ -77,9 +76,9 @@ extension PoolCoordinator {
         }
         // A holder that is only slow answers sooner than a standby that still waits for its turn.
         if resize.joint == nil, standbys[session]?.isLoaded == true,
-            let lapsed = leases.reclaim(session.shard % resize.counts.groups, at: now)
+            leases.reclaim(session.shard % resize.counts.groups, at: now)
         {
-            changed.insert(lapsed)
+            promoteStandbys(at: now)
         }
         let step = report.progress.flatMap { self.step(forStandby: session, $0) }
         return .renewed(
@@ -98,10 +97,8 @@ extension PoolCoordinator {
             return missing(session) == nil || leases.mayHaveInSlot(session) ? nil : .ended
         }
         guard lease.switchedAt == nil else { return nil }
-        pacer.end(session, at: now)
-        onSurrender(of: session.shard)
-        leases.endAlone(session.shard, deadline: now + Self.switchSpan)
-        leases.update(session.shard) { $0.switchedAt = time }
+        onSurrender(session, at: now)
+        leases.onSwitch(of: session.shard, from: time, until: now + Self.switchSpan)
         return nil
     }
 
@@ -125,7 +122,7 @@ extension PoolCoordinator {
             if terms.asksWitness, leases.isFree(group), !surrendered.contains(group), !standby.followsVacancy
             {
                 // In a resize, its process may already answer for the guilds of another holder.
-                if !resize.isUnderWay || leases.cluster(of: standby.session).isEmpty {
+                if !resize.isUnderWay || leases.grant(of: standby.session) == nil {
                     standbys.drop(shard, hasFailed: false, &leases, at: now)
                 }
             } else {
@@ -137,24 +134,38 @@ extension PoolCoordinator {
     mutating func promote(_ standby: Standbys.Standby, from begin: UInt64, at now: Instant) {
         guard let report = standby.report else { return }
         let shard = standby.session.shard
-        surrendered.remove(shard)
-        var lease = Lease(
-            session: standby.session, instance: standby.terms.instance,
-            cluster: report.standby?.cluster ?? standby.terms.cluster,
-            phase: .granting, isTold: true, deadline: now, promisedUntil: now)
-        (lease.isShort, lease.beginsAt) = (standby.terms.wantsShortLease, begin)
-        (lease.node, lease.heardAt, lease.report) = (standby.node, now, report)
-        (lease.report.rest, lease.report.standby, lease.hasSteps) = (nil, nil, report.progress != nil)
-        // The holder has died without a switch.
-        if begin == 0, report.cluster != 0 {
-            lease.health.retry(since: clocks.darkSince(lease.session) ?? now)
-        } else {
-            lease.health.onBeat(report.gateway, at: now)
+        // The shards that its process has got earlier may be lost already.
+        guard leases.grant(of: standby.session)?.phase ?? .held == .held else {
+            return standbys.drop(shard, hasFailed: false, &leases, at: now)
         }
-        lease.promise(terms, at: now)
-        leases.grant(lease)
+        surrendered.remove(shard)
+        let holder = Grant.Holder(
+            instance: standby.terms.instance, cluster: report.standby?.cluster ?? standby.terms.cluster,
+            node: standby.node)
+        var grant = Grant(
+            of: standby.session, to: holder, isShort: standby.terms.wantsShortLease, isTold: true, until: now)
+        grant.promise(terms, at: now)
+        if report.process != 0 { grant.learn(.name(report.process)) }
+        var seat = Seat(session: standby.session, beginsAt: begin)
+        seat.take(report, at: now)
+        // The holder has died, or has failed on this shard.
+        if begin == 0 || leases[shard]?.health.isDark == true, report.cluster != 0 {
+            seat.health.retry(since: clocks.darkSince(seat.session) ?? now)
+        } else {
+            seat.health.onBeat(report.gateway, at: now)
+        }
+        leases.add(seat, to: grant)
+        if !standby.session.wasGranted(in: term) {
+            receivers.note(seat.session, since: nil)
+        } else if let first = standby.identifies.first {
+            receivers.note(seat.session, since: begin == 0 ? now : first)
+        }
+        if standbys.transfers[shard]?.cause != .repair {
+            supervisor.backoff.onRelease(of: shard)
+        } else if !standby.identifies.isEmpty, let bot = holder.place {
+            supervisor.backoff.onIdentify(of: shard, by: bot, at: now)
+        }
         standbys.onPromotion(of: shard)
-        supervisor.backoff.onRelease(of: shard)
         changed.insert(shard)
     }
 
@@ -182,15 +193,20 @@ extension PoolCoordinator {
     mutating func standbyOrder(for lease: Lease, _ report: SessionReport, at now: Instant) -> Switching.Order?
     {
         let shard = lease.session.shard
-        if let terms = report.standby {
-            leases.update(shard) { $0.cluster = terms.cluster }
+        if report.standby != nil {
             // The slots must keep the decision until all of them have it.
             if let joint = resize.joint, joint.grantsFormer == nil {
                 return .step(.pace(milliseconds: joint.paceMilliseconds))
             }
-            return lease.beginsAt > 0 ? .at(lease.beginsAt) : .now
+            return lease.seat.beginsAt > 0 ? .at(lease.seat.beginsAt) : .now
         }
-        if lease.beginsAt > 0 { leases.onBegin(of: shard) }
+        if lease.seat.beginsAt > 0 { leases.onBegin(of: shard) }
+        if report.canYield, let transfer = standbys.transfers[of: lease.session],
+            case .yielding(let rival) = transfer.phase,
+            transfer.isActive(at: now)
+        {
+            return .step(.yield(to: rival, hasFailed: transfer.cause != .comeback))
+        }
         guard report.hasGate else { return nil }
         let isRelieved = report.isLeaving && relieve(lease, at: now)
         return switchOrder(for: lease.session, report, at: now) ?? (isRelieved ? .step(.wait) : nil)
@@ -203,9 +219,9 @@ extension PoolCoordinator {
         summary.ready = successors.count { $0.isReady(at: now) }
         summary.failure = standbys.failure
         summary.isRoomComing = leases.held.contains { leases[$0]?.report.isRoomComing == true }
-        summary.room = supervisor.failover.spareCounts(ableTo: .succeed, at: now).values.reduce(0, +)
-        summary.isRoomElastic = !supervisor.failover.spareCounts(ableTo: .multiply, at: now).isEmpty
-        summary.hosts = HostRoom(leases, supervisor.failover.waitingSpares(at: now))
+        summary.room = spares.counts(ableTo: .succeed, at: now).values.reduce(0, +)
+        summary.isRoomElastic = !spares.counts(ableTo: .multiply, at: now).isEmpty
+        summary.hosts = HostRoom(leases, spares.waiting(at: now))
         // `exec` gives the figure of a process for each of its shards.
         let reports =
             successors.isEmpty

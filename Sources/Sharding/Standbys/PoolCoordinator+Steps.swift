@@ -7,14 +7,14 @@ extension PoolCoordinator {
     mutating func relieve(_ lease: Lease, at now: Instant) -> Bool {
         let shard = lease.session.shard
         guard conditions.allowsStandbys, !resize.isUnderWay,
-            standbys.table[shard] != nil || supervisor.failover.hasRoom(besides: lease.instance, at: now)
+            standbys.table[shard] != nil || spares.hasRoom(besides: lease.holder.instance, at: now)
         else { return false }
-        guard !standbys.isLeaving(shard) else { return standbys.want(forLeaving: lease.session, at: now) }
-        for holder in leases.shards(ofProcessOn: shard).compactMap({ leases[$0] }) {
-            _ = standbys.want(forLeaving: holder.session, at: now)
+        let isNew = standbys.transfers[of: lease.session]?.cause != .leaving
+        for holder in isNew ? leases[leases.shards(ofProcessOn: shard)] : [lease] {
+            standbys.want(holder.grant, for: .leaving, at: now)
         }
-        standbys.review(&leases, resize, at: now)
-        return true
+        if isNew { standbys.review(&leases, resize, at: now) }
+        return standbys.transfers[of: lease.session]?.phase != .calledOff
     }
 
     mutating func step(forStandby session: SessionID, _ progress: SwitchProgress) -> SwitchStep? {
@@ -74,7 +74,7 @@ extension PoolCoordinator {
             // A standby restores only once.
             for standby in successors where spent == attempt || standby.report?.progress ?? .idle != .idle {
                 // If its process has taken over from another holder, the hooks ran then, and it must go on.
-                if resize.isLive, !leases.cluster(of: standby.session).isEmpty {
+                if resize.isLive, leases.grant(of: standby.session) != nil {
                     standbys.pass(.reopen(attempt: spent), to: standby.session.shard)
                     continue
                 }
@@ -87,7 +87,12 @@ extension PoolCoordinator {
             if successors.contains(where: { $0.report?.progress ?? .idle != .idle }) { return nil }
         default: break
         }
-        guard standbys.areReady(for: holder, resize, at: now) else { return nil }
+        guard let transfer = standbys.transfers[of: holder], transfer.isActive(at: now),
+            transfer.phase == .loading,
+            successors.count(where: { $0.isReady(at: now) }) == places.count,
+            // A program that hangs could not save, and has to yield.
+            transfer.cause != .repair || leases[holder.shard]?.health.isHung == false
+        else { return nil }
         if resize.isLive, successors.contains(where: { $0.session.madeAt < holder.madeAt }),
             leases[holder.shard]?.health.connectedAt.map({ now - $0 < Standbys.holdSpan }) ?? false
         {

@@ -18,7 +18,7 @@ struct Standbys: Sendable {
         var answeredAt: Instant?
         /// How often it has fallen silent before it was told to restore.
         var silences = 0
-        var identifies = 0
+        var identifies: [Instant] = []
         /// The request that got its last permit.
         var permitted: UInt64?
         /// What its holder has left for it.
@@ -49,33 +49,23 @@ struct Standbys: Sendable {
         func isReady(at now: Instant) -> Bool { now - heardAt < .seconds(2) && isLoaded }
     }
 
-    private struct Wish: Sendable {
-        /// nil if the holder itself wants to leave, for any other host.
-        var order: StandbyOrder?
-        var holder: SessionID
-        var askedAt: Instant
-        var hasFailed = false
-    }
-
     /// By shard, under the current count.
     private(set) var table: [Int: Standby] = [:]
-    /// The shard of each standby's request.
-    private var shards: [SessionID: Int] = [:]
+    /// The shards of each standby's grant to be, ascending.
+    private var shards: [SessionID: [Int]] = [:]
     /// Since when a former shard has had neither a process nor room for one.
     private var crowdedSince: Instant?
     private(set) var failure: StandbySummary.Failure?
-    private var wishes: [Int: Wish] = [:]
-    /// The serial of the last action that has stopped halfway.
-    private var withdrawn: UInt32?
+    var transfers = Transfers()
     /// The shards that need a standby, those of one process together.
     private(set) var open: [Int] = []
     /// The place that got the last one. It gets the next ones too, so that a process is not split.
     private var taker: (cluster: UInt64, at: Instant)?
     /// In a resize, the shards of the new count that run or stand by at each node.
-    private var loads: [NodeID: Int] = [:]
+    private var loads: [NodeID: Int]?
     /// In a resize, no standby begins for a while after one has failed.
     private var pause = (until: Instant.zero, span: Instant.Span.zero)
-    private var waitedAt = Instant.zero
+    private(set) var waitedAt = Instant.zero
     /// Until then, standbys that this coordinator has not heard yet may report.
     private(set) var opensAt = Instant.zero
 
@@ -84,10 +74,6 @@ struct Standbys: Sendable {
     static let holdSpan = Instant.Span.seconds(75)
     /// The time that the bot's hooks have. A hook that blocks the event loop cannot be told from a hang.
     private static let hookSpan = Instant.Span.seconds(5)
-    /// An action repeats its order every 2 s.
-    private static let orderLife = Instant.Span.seconds(5)
-    /// An action pauses while the coordinator changes.
-    private static let keepSpan = Instant.Span.seconds(30)
     private static let silence = Instant.Span.seconds(20)
     private static let takerSpan = Instant.Span.seconds(1)
     private static let identifiesMax = 3
@@ -98,75 +84,48 @@ struct Standbys: Sendable {
         table[session.shard].flatMap { $0.session == session ? $0 : nil }
     }
 
-    /// The standby that this request to connect became.
-    func standby(of request: SessionID) -> Standby? {
-        shards[request.request].flatMap { table[$0] }.flatMap {
-            $0.session.request == request.request ? $0 : nil
-        }
-    }
-
     /// The standbys that began together with this session, or from this request, by ascending shard.
     func cluster(of session: SessionID) -> [Standby] {
-        (0..<ClusterClaim.shardsMax).compactMap { standby(of: session.member($0)) }.sorted {
-            $0.session.shard < $1.session.shard
-        }
+        (shards[session.grant] ?? []).compactMap { table[$0] }
     }
 
-    mutating func want(_ holder: SessionID, _ order: StandbyOrder, at now: Instant) {
-        if failure?.serial != order.serial { failure = nil }
-        guard !isLeaving(holder.shard) else { return }
-        wishes[holder.shard] = Wish(order: order, holder: holder, askedAt: now)
-        table[holder.shard]?.wantedAt = now
+    mutating func want(_ grant: Grant, for cause: Transfer.Cause, at now: Instant) {
+        if let serial = cause.serial, failure?.serial != serial { failure = nil }
+        transfers.want(grant, for: cause, at: now)
+        for shard in grant.shards { table[shard]?.wantedAt = now }
     }
-
-    /// - Returns: false if a standby for this holder has failed already.
-    mutating func want(forLeaving holder: SessionID, at now: Instant) -> Bool {
-        guard wishes[holder.shard]?.hasFailed != true else { return false }
-        wishes[holder.shard] = Wish(holder: holder, askedAt: now)
-        table[holder.shard]?.wantedAt = now
-        return true
-    }
-
-    mutating func withdraw(_ serial: UInt32) { withdrawn = serial }
-
-    private func isWithdrawn(_ shard: Int) -> Bool {
-        wishes[shard]?.order.map { $0.serial == withdrawn || $0.serial == failure?.serial } ?? false
-    }
-
-    func isLeaving(_ shard: Int) -> Bool { wishes[shard].map { $0.order == nil } ?? false }
 
     mutating func pass(_ step: SwitchStep, to shard: Int) { table[shard]?.step = step }
 
     mutating func onVacancy(of shard: Int) { table[shard]?.followsVacancy = true }
 
-    /// - Parameter room: the free places of each node.
     /// - Returns: the shard for which this place is to stand by.
-    mutating func take(
-        for cluster: UInt64, at node: NodeID, room: @autoclosure () -> [NodeID: Int], _ now: Instant
-    ) -> Int? {
+    mutating func take(for cluster: UInt64, _ bot: Spare, among spares: Spares, _ now: Instant) -> Int? {
+        let node = bot.place.node
         guard now >= opensAt else { return nil }
         if let taker, taker.cluster != cluster, now - taker.at < Self.takerSpan { return nil }
-        guard let place = open.firstIndex(where: { wishes[$0].map { $0.order?.node == node } ?? true }) else {
+        guard let place = open.firstIndex(where: { transfers[$0]?.admits(node, nil) ?? (loads != nil) })
+        else {
             return nil
         }
-        if taker?.cluster != cluster, isAhead(node, room: room()) { return nil }
-        if wishes[open[place]] == nil { loads[node, default: 0] += 1 }
+        if taker?.cluster != cluster, isAhead(bot, spares, at: now) { return nil }
+        loads?[node, default: 0] += 1
         taker = (cluster, now)
         return open.remove(at: place)
     }
 
     /// - Returns: the shards for which one process of this host is to stand by: those of their holder, or a block of the new count.
     mutating func take(
-        for claim: ClusterClaim, at node: NodeID, room: [NodeID: Int], _ leases: LeaseTable, _ resize: Resize,
+        for claim: ClusterClaim, _ host: Spare, among spares: Spares, _ leases: LeaseTable, _ resize: Resize,
         _ now: Instant
     ) -> [Int] {
-        guard now >= opensAt, !isAhead(node, room: room) else { return [] }
+        guard now >= opensAt, !isAhead(host, spares, at: now) else { return [] }
+        let node = host.place.node
         guard resize.isLive else {
-            let wanted = open.filter {
-                isLeaving($0) ? leases[$0]?.instance != claim.host : wishes[$0]?.order?.node == node
-            }
+            let wanted = open.filter { transfers[$0]?.admits(node, claim) == true }
             return Array(
-                wanted.filter { leases[$0]?.process == leases[wanted[0]]?.process }.prefix(claim.size))
+                wanted.filter { leases[$0]?.grant.process == leases[wanted[0]]?.grant.process }.prefix(
+                    claim.size))
         }
         let (counts, needed) = (resize.counts, Set(open))
         func isSettled(_ shard: Int) -> Bool {
@@ -178,19 +137,18 @@ struct Standbys: Sendable {
             $0.allSatisfy(isSettled)
         }
         let shards = block?.filter(needed.contains) ?? []
-        loads[node, default: 0] += shards.count
+        loads?[node, default: 0] += shards.count
         return shards
     }
 
-    /// A host with more processes offers more room, and would get ever more of them.
-    private func isAhead(_ node: NodeID, room: @autoclosure () -> [NodeID: Int]) -> Bool {
-        guard let load = loads[node] else { return false }
-        return room().keys.contains { loads[$0] ?? 0 < load && $0 != failure?.node }
+    private func isAhead(_ bot: Spare, _ spares: Spares, at now: Instant) -> Bool {
+        loads.map { spares.prefersAnother(to: bot, for: .growth(loads: $0, failed: failure?.node), at: now) }
+            ?? false
     }
 
     /// Trials leave the room and the turns to all other processes.
     private func allowsTrials(_ leases: LeaseTable, _ resize: Resize) -> Bool {
-        wishes.isEmpty && !resize.isUnderWay && !(0..<resize.counts.current).contains(where: leases.isFree)
+        transfers.isEmpty && !resize.isUnderWay && !(0..<resize.counts.current).contains(where: leases.isFree)
     }
 
     /// The highest that is connected, because bots often have further duties on shard 0.
@@ -203,7 +161,8 @@ struct Standbys: Sendable {
         _ session: SessionID, _ terms: StandbyReport, isTrial: Bool = false, at node: NodeID, _ now: Instant
     ) {
         open.removeAll { $0 == session.shard }
-        shards[session.request] = session.shard
+        precondition(table[session.shard] == nil, "a shard gets a second standby")
+        shards[session.grant] = (shards[session.grant, default: []] + [session.shard]).sorted()
         table[session.shard] = Standby(
             session: session, terms: terms, node: node, wantedAt: now, heardAt: now, progressAt: now,
             isTrial: isTrial)
@@ -233,14 +192,14 @@ struct Standbys: Sendable {
     /// The other shards of a process wait, too.
     mutating func onWaitForTurn(at now: Instant) { waitedAt = now }
 
-    mutating func onPermit(for shard: Int, request: UInt64) {
-        if table[shard]?.permitted != request { table[shard]?.identifies += 1 }
+    mutating func onPermit(for shard: Int, request: UInt64, at now: Instant) {
+        if table[shard]?.permitted != request { table[shard]?.identifies.append(now) }
         table[shard]?.permitted = request
     }
 
     /// This coordinator is new, or could hear nobody for a while.
     mutating func excuseSilence(at now: Instant) {
-        opensAt = now + Self.orderLife
+        opensAt = now + Transfer.life
         for shard in table.keys {
             table[shard]?.heardAt = now + .seconds(-2)
             table[shard]?.wantedAt = now
@@ -254,26 +213,27 @@ struct Standbys: Sendable {
         for member in table[shard].map({ cluster(of: $0.session) }) ?? [] {
             table[member.session.shard]?.wantedAt = member.heardAt
         }
-        if let standby = table[shard] { shards[standby.session.request] = nil }
-        (table[shard], wishes[shard]) = (nil, nil)
+        if let id = table.removeValue(forKey: shard)?.session.grant {
+            shards[id] = shards[id] == [shard] ? nil : shards[id]?.filter { $0 != shard }
+        }
         if failure?.shard == shard { (failure, pause.span) = (nil, .zero) }
     }
 
     /// Ends a standby, with the others of its cluster. If its program had begun to run, that ends its order too.
     mutating func drop(_ shard: Int, hasFailed: Bool, _ leases: inout LeaseTable, at now: Instant) {
         guard let standby = table[shard] else { return }
-        for member in cluster(of: standby.session) {
-            (table[member.session.shard], shards[member.session.request]) = (nil, nil)
-            leases.refuse(member.session)
-        }
+        for member in shards.removeValue(forKey: standby.session.grant) ?? [] { table[member] = nil }
+        leases.refuse(standby.session)
         guard hasFailed, standby.report != nil, !standby.isTrial else { return }
         open = []
-        guard !isLeaving(shard) else {
-            for other in leases.shards(ofProcessOn: shard) { wishes[other]?.hasFailed = true }
+        let cause = transfers[shard]?.cause
+        guard cause != .leaving, cause != .repair else {
+            for other in leases.shards(ofProcessOn: shard) { transfers.advance(to: .calledOff, on: other) }
             return
         }
         guard failure == nil || now >= pause.until else { return }
-        failure = .init(shard: shard, node: standby.node, serial: wishes[shard]?.order?.serial ?? 0)
+        failure = .init(shard: shard, node: standby.node, serial: cause?.serial ?? 0)
+        if let serial = cause?.serial { transfers.withdraw(serial) }
         let span = min(max(pause.span * 2, .seconds(60)), .seconds(1_800))
         pause = (now + span, span)
     }
@@ -281,25 +241,12 @@ struct Standbys: Sendable {
     /// Before a joint switch, a standby cannot take over from a dead process, so it must not keep the next one from starting.
     mutating func yieldRoom(_ leases: inout LeaseTable, _ resize: Resize, hasRoom: Bool, at now: Instant) {
         guard !hasRoom, resize.joint?.grantsFormer == true, let last = table.keys.max(),
-            (0..<(resize.counts.former ?? 0)).contains(where: {
-                leases.isFree($0) || leases[$0]?.hasLapsed(at: now) == true
-            })
+            leases.hasVacancy(below: resize.counts.former ?? 0, at: now)
         else { return crowdedSince = nil }
         guard let since = crowdedSince else { return crowdedSince = now }
-        guard now - since >= Self.orderLife else { return }
+        guard now - since >= Transfer.life else { return }
         drop(last, hasFailed: false, &leases, at: now)
         crowdedSince = nil
-    }
-
-    /// Whether the holder of a shard is to switch now.
-    func areReady(for holder: SessionID, _ resize: Resize, at now: Instant) -> Bool {
-        guard resize.isUnderWay else {
-            return wishes[holder.shard].map { $0.holder == holder && now - $0.askedAt < Self.orderLife }
-                == true
-                && table[holder.shard]?.isReady(at: now) == true && !isWithdrawn(holder.shard)
-        }
-        return resize.isLive && resize.counts.isFormer(holder)
-            && resize.counts.places(of: holder.shard).allSatisfy { table[$0]?.isReady(at: now) == true }
     }
 
     /// Whether a standby has identified under the count that the pool has, or goes to while it runs.
@@ -310,57 +257,54 @@ struct Standbys: Sendable {
 
     /// Ends the standbys that have failed or are not needed, and finds the shards that need one.
     mutating func review(_ leases: inout LeaseTable, _ resize: Resize, at now: Instant) {
-        wishes = wishes.filter { [leases] shard, wish in
-            !resize.isUnderWay && leases[shard]?.session == wish.holder && now - wish.askedAt < Self.keepSpan
-        }
+        transfers.review(leases, resize, at: now)
         for (shard, standby) in table.sorted(by: { $0.key < $1.key }) {
             let hasMoved = leases[shard].map { $0.phase == .held && !resize.counts.isFormer($0.session) }
             let isWanted =
                 standby.isTrial
                 ? allowsTrials(leases, resize)
-                : resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Self.keepSpan
+                : resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Transfers.keepSpan
             // The first failure ends all standbys of an action, except in the middle of a switch.
-            let isMoot = isWithdrawn(shard) && !standby.mayBeSwitching(at: now)
+            let isMoot = transfers[shard]?.phase == .calledOff && !standby.mayBeSwitching(at: now)
             if !isWanted || isMoot || !Self.fits(standby.session, standby.terms, resize) {
                 drop(shard, hasFailed: false, &leases, at: now)
-            } else if now - standby.heardAt > (standby.report == nil ? Self.orderLife : Self.silence)
+            } else if now - standby.heardAt > (standby.report == nil ? Transfer.life : Self.silence)
                 || now - (standby.answeredAt ?? now) > Self.silence
-                || standby.identifies > Self.identifiesMax
+                || standby.identifies.count > Self.identifiesMax
                 || resize.isUnderWay && now - max(standby.progressAt, waitedAt) > Self.patience
             {
                 drop(shard, hasFailed: true, &leases, at: now)
             }
         }
         // A failed deploy says nothing about the code that a resize starts.
-        if failure != nil, wishes.isEmpty, !resize.isLive || failure?.serial != 0 {
+        if failure != nil, !transfers.all.contains(where: { $0.cause.serial != nil }),
+            !resize.isLive || failure?.serial != 0
+        {
             (failure, pause) = (nil, (.zero, .zero))
         }
         open = needed(leases, resize, at: now).filter { table[$0] == nil }
-        loads = [:]
+        loads = resize.isLive ? [:] : nil
         guard resize.isLive, !open.isEmpty else { return }
-        let moved = leases.held.compactMap { leases[$0] }.filter { !resize.counts.isFormer($0.session) }
-        for node in moved.compactMap(\.node) + table.values.map(\.node) { loads[node, default: 0] += 1 }
+        let moved = leases[leases.held].filter { !resize.counts.isFormer($0.session) }
+        for node in moved.compactMap(\.holder.node) + table.values.map(\.node) {
+            loads?[node, default: 0] += 1
+        }
     }
 
     private func needed(_ leases: LeaseTable, _ resize: Resize, at now: Instant) -> [Int] {
-        guard resize.isLive else {
-            return wishes.filter {
-                now - $1.askedAt < Self.orderLife
-                    && !isWithdrawn($0) && !$1.hasFailed
-            }
-            .keys.sorted()
-        }
-        guard now >= pause.until else { return [] }
+        guard !resize.isLive || now >= pause.until else { return [] }
         if let joint = resize.joint {
             // Dark shards get the room first.
             let isDue =
                 joint.stage == .loading && !(0..<(resize.counts.former ?? 0)).contains(where: leases.isFree)
             return isDue ? Array(0..<resize.counts.current) : []
         }
-        let holders = leases.held.compactMap { leases[$0] }
-            .filter { $0.report.hasGate && resize.counts.isFormer($0.session) }
-        let firsts = Dictionary(holders.map { ($0.process, $0.session.shard) }, uniquingKeysWith: min)
-        return holders.map { (firsts[$0.process] ?? 0, $0.session.shard) }.sorted(by: <)
+        let holders = transfers.all.filter { $0.isActive(at: now) && $0.phase == .loading }.flatMap {
+            transfer in
+            leases[transfer.grant.shards].filter { $0.phase == .held && $0.grant.id == transfer.grant.id }
+        }
+        let firsts = Dictionary(holders.map { ($0.grant.process, $0.session.shard) }, uniquingKeysWith: min)
+        return holders.map { (firsts[$0.grant.process] ?? 0, $0.session.shard) }.sorted(by: <)
             .flatMap { resize.counts.places(of: $1) }
     }
 }

@@ -86,6 +86,10 @@ package enum SwitchStep: Hashable, Sendable {
     case more(attempt: UInt64, parts: Int)
     /// The attempt has ended without a switch: a pledge is void, and a standby forgets its parts.
     case reopen(attempt: UInt64)
+    /// Another process answers on so many shards, so this one stands aside. It needs `SessionReport.canYield`.
+    case yield(to: Int, hasFailed: Bool)
+    /// To a `ClusterOffer`: its successor answers on all shards.
+    case finish(Absence)
 
     /// For a standby whose switch is not near.
     static let rest = pace(milliseconds: 1_000)
@@ -150,7 +154,7 @@ extension SwitchProgress {
     }
 }
 
-/// `kind 1, from 0 | attempt or milliseconds 8 | shards or parts varint | events`
+/// `kind 1, from 0 | attempt, milliseconds or flag 8 | shards or parts varint | events or absence`
 extension SwitchStep {
     func write(to writer: inout PayloadWriter) {
         switch self {
@@ -163,6 +167,10 @@ extension SwitchStep {
         case .pace(let milliseconds): writer.head(4, UInt64(milliseconds))
         case .more(let attempt, let parts): writer.head(5, attempt, parts)
         case .reopen(let attempt): writer.head(6, attempt)
+        case .yield(let shards, let hasFailed): writer.head(8, hasFailed ? 1 : 0, shards)
+        case .finish(let absence):
+            writer.head(9, 0)
+            absence.write(to: &writer)
         }
     }
 
@@ -184,6 +192,12 @@ extension SwitchStep {
             guard let parts = reader.smallNumber() else { return nil }
             self = .more(attempt: attempt, parts: parts)
         case (6, let attempt?): self = .reopen(attempt: attempt)
+        case (8, let flag?):
+            guard let shards = reader.smallNumber() else { return nil }
+            self = .yield(to: shards, hasFailed: flag != 0)
+        case (9, .some):
+            guard let absence = Absence(from: &reader) else { return nil }
+            self = .finish(absence)
         default: return nil
         }
     }

@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import Operations
 import ShardRunner
+import Sharding
 
 /// Actions on ten clusters, of which each needs a whole identify turn (docs/actions.md, Several at once).
 enum DeployScene: CaseIterable {
@@ -21,6 +22,8 @@ enum DeployScene: CaseIterable {
     case longQueue
     /// An evacuation, and then a rebalance.
     case hostWork
+    /// A stepwise resize would stop the bots of a drained host for good.
+    case resizeBesideDrain
 
     private static let clusters = 10
     private static let size = SimulatedDiscord.guilds / clusters
@@ -93,6 +96,12 @@ enum DeployScene: CaseIterable {
             let seen = perform(Self.restart, &world)
             return seen.state == .failed && seen.starts <= 5
                 ? nil : "the deploy has passed a stuck standby: \(seen)"
+        case .resizeBesideDrain:
+            world.mesh.input(.drain, to: 1)
+            world.run(seconds: 10)
+            let goal = Rollout.Goal.resize(
+                application: ProductWorld.applicationName, shards: world.shards / 2, .stepwise)
+            return perform(goal, &world).state == nil ? nil : "the resize is not refused"
         case .hostWork:
             world.startExec(2)
             world.run(seconds: 5)
@@ -129,6 +138,9 @@ enum DeployScene: CaseIterable {
         world.run(seconds: 10)
         guard seen.state == .failed, Self.serving("", world).count == Self.clusters - 3 else {
             return "a switch has begun after a failure, or was broken off: \(seen)"
+        }
+        if world.hosted.programs.contains(where: \.program.isStandby) {
+            return "a standby has outlived its action"
         }
         world.hosted.code.version = "repaired"
         return perform(Self.restart, &world).state == .done

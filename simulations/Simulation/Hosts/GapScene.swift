@@ -28,6 +28,10 @@ enum GapScene: CaseIterable {
     case rebootOfTwo
     /// The only host reboots in an instant, just after an identify.
     case rebootInTurn
+    /// As `standby`, in a move instead of a resize.
+    case movedStandby
+    /// A permit reaches its `exec` after the turn, while other shards wait.
+    case latePermit
 
     private var hosts: Int {
         switch self {
@@ -41,8 +45,9 @@ enum GapScene: CaseIterable {
         let scene = allCases[Int(seed) % allCases.count]
         let hosts = scene.hosts
         var world = ProductWorld(
-            seed: seed, hosts: hosts, shards: [.resume: 3, .neighbour: 3, .rebootOfTwo: 2][scene] ?? 1,
-            asksWitness: [.standby, .secondSign, .rebootOfTwo].contains(scene))
+            seed: seed, hosts: hosts,
+            shards: [.resume: 3, .neighbour: 3, .latePermit: 3, .rebootOfTwo: 2][scene] ?? 1,
+            asksWitness: [.standby, .movedStandby, .secondSign, .rebootOfTwo].contains(scene))
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 1) }
         (world.sink, world.hosted.hasShortLeases) = (sink, scene == .unheardStandby || scene == .rebootOfTwo)
         world.note("\(scene)")
@@ -120,6 +125,13 @@ enum GapScene: CaseIterable {
             world.run(seconds: 10)
             return world.hosted[standby] == nil ? "a healthy standby was replaced" : nil
         case .standby, .secondSign: return cutOff(&world, first)
+        case .latePermit:
+            for (address, _) in world.hosted.programs { world.endProgram(address) }
+            world.hosted.permitLag = .seconds(3)
+            world.run(seconds: 30)
+            return world.hosted.isCalm && world.hosted.permitLag == .zero
+                ? nil : "the programs have not started"
+        case .movedStandby: return cutOffInMove(&world, first)
         case .resume:
             for (address, _) in world.hosted.programs {
                 world.say(.state(shard: nil, .disconnected(closeCode: nil)), address)
@@ -129,9 +141,11 @@ enum GapScene: CaseIterable {
                 world.say(.state(shard: nil, .connected), address)
             }
             world.run(seconds: 100)
-            guard world.hosted[first] != nil else { return "a shard was moved that could still resume" }
+            guard world.hosted[first]?.served.isEmpty == false else {
+                return "a shard was moved that could still resume"
+            }
             world.run(seconds: 30)
-            return world.hosted[first] == nil ? nil : "a shard that never resumes is not moved"
+            return world.hosted[first]?.served ?? [] == [] ? nil : "a shard that never resumes is not moved"
         }
         return world.hosted[first] == nil ? "a healthy program was stopped" : nil
     }
@@ -148,6 +162,22 @@ enum GapScene: CaseIterable {
         let bound = self == .reboot ? 23 : 26
         let late = programs.first { dark[$1.numbers[0]] > ($0.host == host ? bound : 0) }
         return late.map { "\($1.identity) was dark for \(dark[$1.numbers[0]]) s after a reboot of 20 s" }
+    }
+
+    private func cutOffInMove(_ world: inout ProductWorld, _ first: HostedBot.Address) -> String? {
+        let away = (first.host + 1) % hosts
+        guard let since = world.mesh.picture(away)?.pools.first?.holders.first?.since else {
+            return "no holder is known"
+        }
+        world.hosted.code.loadSpan = 20_000
+        world.hosted.discord.allow(doubled: OutagesRun.doubledMax)
+        for second in 0..<180 {
+            if second == 10 { world.partition(sides: world.hosts.indices.map { $0 == first.host ? 1 : 0 }) }
+            let order = StandbyOrder(serial: 1, node: world.mesh.hosts[away].id)
+            world.mesh.send(.succeed(ProductWorld.application, shard: 0, since: since, order), to: away)
+            world.run(seconds: 1)
+        }
+        return world.hosted[first] == nil && world.hosted.isCalm ? nil : "the cluster has not moved"
     }
 
     private func cutOff(_ world: inout ProductWorld, _ first: HostedBot.Address) -> String? {

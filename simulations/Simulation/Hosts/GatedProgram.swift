@@ -157,7 +157,7 @@ struct GatedProgram {
 
     /// The shards whose new events it would handle.
     var served: [Int] {
-        switchedAt != nil || isHung
+        switchedAt != nil || isHung || leaseEnd == .zero
             ? []
             : shards.filter { !$0.gate.isStandby && $0.connectedAt != nil && $0.cut == nil }.map(\.number)
     }
@@ -180,14 +180,19 @@ struct GatedProgram {
                 shards[index].gate.onIdentify(at: now)
             }
             said.append(.state(shard: number, .connected))
-        case .begin, .switchOver, .close, .restore, .forget, .reopen, .finish: inbox.append(news)
-        case .lease(let end): leaseEnd = end
+        case .begin, .switchOver, .close, .restore, .forget, .reopen, .finish, .skip, .clock:
+            inbox.append(news)
+        case .lease where now < blockedUntil || inbox.contains { if case .skip = $0 { true } else { false } }:
+            inbox.append(news)
+        case .lease(let end):
+            (leaseEnd, inbox) = (end, inbox.filter { if case .lease = $0 { false } else { true } })
         case .leader(let leads): isLeader = leads
         case .restShare: break
         }
     }
 
     private mutating func follow(_ news: ChannelNews, at now: UInt64) {
+        if case .lease(let end) = news { return leaseEnd = end }
         for index in shards.indices {
             let number = shards[index].number
             switch news {
@@ -210,6 +215,8 @@ struct GatedProgram {
                         shards[index].gate.parts(
                             for: successors, count: new, limit: limit, withAges: withAges && code.hasAges,
                             at: now)))
+            case .skip(number, let from, let until):
+                shards[index].gate.skip(from: from, until: until, at: now)
             case .forget(number): shards[index].gate.forgetParts()
             case .reopen: shards[index].gate.reopen()
             case .finish: shards[index].gate.finish()
@@ -220,6 +227,7 @@ struct GatedProgram {
         if case .close = news {
             promised.append((.saved, now + code.hookSpan + exchange(&saveDelay, with: 0)))
         }
+        if news == .clock { said.append(.clock(now)) }
         if news == .switchOver { said.append(.switched(from: now + 1)) }
         guard news == .switchOver || news == .finish else { return }
         switchedAt = now
@@ -260,7 +268,7 @@ struct GatedProgram {
         if let readyAt, now - readyAt >= 1_000, exchange(&loading, with: 0) != 0 {
             said.append(.loading(guilds: 0))
         }
-        var handled = deliver(isProbing: !inbox.isEmpty, at: now, clock: clock)
+        var handled = deliver(isProbing: inbox.contains { $0 != .clock }, at: now, clock: clock)
         for news in exchange(&inbox, with: []) {
             follow(news, at: now)
             handled += deliver(isProbing: false, at: now, clock: clock)

@@ -57,7 +57,8 @@ enum ResumeScene: CaseIterable {
         guard begin(&world) else { return "the action is refused" }
         let isAtEnd = self == .darkAfterEvacuation || self == .endedRebalance
         if isAtEnd { interruptAtEnd(&world) }
-        for _ in 0..<([.brokenVersion, .longAbsence].contains(self) ? 1 : 2) where !isAtEnd {
+        for round in 0..<([.brokenVersion, .longAbsence].contains(self) ? 1 : 2) where !isAtEnd {
+            if round > 0 { world.run(seconds: 100) { $0.facts.counts["switches in steps"] != nil } }
             world.run(seconds: 100) { $0.hosted.programs.contains { $1.isStandby } }
             world.run(seconds: self == .brokenVersion ? 30 : Double(world.random.below(12)) / 2) {
                 self == .brokenVersion && $0.facts.counts["switches in steps"] != nil

@@ -33,6 +33,9 @@ struct TwinPlan {
     var faults: [Fault]
     /// How many messages of a guild may never get an answer; nil for any number.
     var lostMax: Int?
+    var identifiesMax = 1_000
+    /// Whether the hosts lack room for a standby, and only another one has room for single shards.
+    var isCrowded = false
 
     /// The situations of docs/repairs.md.
     static let repairs = [
@@ -52,6 +55,12 @@ struct TwinPlan {
         TwinPlan(
             shards: 3, faults: [Fault(kind: .brokenCode, seconds: 120), Fault(kind: .hostCut, seconds: 30)],
             lostMax: 0),
+        TwinPlan(
+            hosts: 1, shards: 2, shardsEach: 2, rounds: 1,
+            faults: [Fault(kind: .refusedShard, seconds: 1_800)], identifiesMax: 16),
+        TwinPlan(
+            hosts: 2, shards: 8, shardsEach: 8, faults: [Fault(kind: .refusedShard, seconds: 60)],
+            isCrowded: true),
     ]
 
     /// One to three overlapping faults of 5 s to 10 min.

@@ -34,6 +34,13 @@ struct TwinRun {
         self.code = code
         world.note("seeds with \(plan.faults.count) faults", "\(plan)")
         world.run(seconds: 15)
+        world.checker.identifiesMax = plan.identifiesMax
+        if plan.isCrowded {
+            world.hosted.execs[0] = SimulatedExec(name: "host-0", shards: plan.shardsEach, processesMax: 1)
+            world.hosted.execs[1] = SimulatedExec(name: "host-1", shards: 1)
+            world.startExec(0)
+            world.run(seconds: 10)
+        }
         for host in 0..<plan.hosts { world.startExec(host) }
     }
 

@@ -7,7 +7,7 @@ import Sharding
 /// what it reads (INV-17). The seeds take the scenes in turn.
 enum JudgeScene: CaseIterable {
     case oldCopy, newVoter, handedOverPool, failingGrant, newTerm, spareInGap, briefSuspicion, formerVoter
-    case deafKeeper, quickReboot
+    case deafKeeper, quickReboot, lateJudge, brokenLink
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int((seed &- 1) % UInt64(allCases.count))]
@@ -36,6 +36,8 @@ enum JudgeScene: CaseIterable {
         case .formerVoter: Self.formerVoter(&world, at: coordinator)
         case .deafKeeper: Self.deafKeeper(&world, at: coordinator)
         case .quickReboot: Self.quickReboot(&world, at: (coordinator + 1) % 3)
+        case .lateJudge: Self.lateJudge(Film(picture))
+        case .brokenLink: Self.brokenLink(&world)
         case .newVoter: Self.newVoter(Film(picture))
         case .failingGrant: Self.failingGrant(Film(picture))
         case .newTerm: Self.newTerm(Film(picture))
@@ -133,6 +135,31 @@ enum JudgeScene: CaseIterable {
         }
         film.knowledge = .present
         return film.run(seconds: 1).testimony.isComplete ? nil : "it does not vouch for what it sees"
+    }
+
+    /// A node looks for the first time, a minute into an outage that a voter has watched.
+    private static func lateJudge(_ film: Film) -> String? {
+        var voter = film
+        voter.run(seconds: 5)
+        voter.holder.shardState = .disconnected
+        let watched = voter.run(seconds: 60)
+        var late = Film(voter.picture)
+        late.picture.findings.testimonies = [watched.testimony]
+        let times = [watched, late.run(seconds: 20)].compactMap {
+            $0.judgement.problems.first { $0.shards == [0] }?.since
+        }
+        return times.count == 2 && times[1].age(of: times[0]) <= 2_000
+            ? nil : "it dates the outage from its own first look"
+    }
+
+    /// A proposal fails across a broken link, although all voters run.
+    private static func brokenLink(_ world: inout ProductWorld) -> String? {
+        world.cutLink(from: world.mesh.hosts[0].region, to: world.mesh.hosts[1].region, isOneWay: false)
+        world.run(seconds: 60)
+        guard var film = world.mesh.picture(0).map(Film.init) else { return "the node has ended" }
+        (film.picture.status.hasMajority, film.picture.status.pendingReason) = (false, .noMajority)
+        return film.run(seconds: 15).judgement.problems.contains { $0.kind == .noMajority }
+            ? "it blames the voters" : nil
     }
 
     /// A free shard goes to a bot whose first beat reports a failure.

@@ -8,10 +8,12 @@ import Sharding
 enum ShardStory: String, CaseIterable, Sendable {
     /// The coordinator is cut off from the other voters, but not from the bot beside it.
     case loneCoordinator
-    /// For nearly 5 s only renewals change the register `pool`. Then the coordinator is cut off.
+    /// For 5 to 11 s only renewals change the register `pool`. Then the coordinator is cut off.
     case quietPool
     /// A voter takes over, but learns of it only after it has asked again for seconds.
     case unheardTakeover
+    /// Only the first answer to a takeover is lost.
+    case ownTakeover
     /// The coordinator crashes, and is back a second later.
     case quickRestart
     /// The coordinator resigns, is cut off, and does not learn that its resignation was decided.
@@ -80,7 +82,7 @@ enum ShardStory: String, CaseIterable, Sendable {
         case .lostGrant, .lateConnectInResize: options.terms.promise = .seconds(30)
         case .turnTakenBack: options.shards = 4
         case .liveResize: options.buckets = 4
-        case .quickRestart, .lateRequests, .grantWithoutBeat: break
+        case .quickRestart, .lateRequests, .grantWithoutBeat, .ownTakeover: break
         }
         return options
     }

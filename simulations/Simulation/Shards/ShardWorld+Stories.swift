@@ -30,9 +30,10 @@ extension ShardWorld {
         switch story {
         case .loneCoordinator: cutOff(first)
         case .quietPool:
-            run(until: 4_900_000_000)
+            run(until: 4_900_000_000 + UInt64(random.below(60)) * 100_000_000)
             cutOff(first)
         case .unheardTakeover: playUnheardTakeover(first)
+        case .ownTakeover: playOwnTakeover(first)
         case .quickRestart: playQuickRestart(first)
         case .unheardResignation: playUnheardResignation(first)
         case .beatAfterDeadline: playBeatAfterDeadline(first)
@@ -74,6 +75,18 @@ extension ShardWorld {
         run(seconds: 0.5)
         perform(.partition([next, Self.home], isOneWay: false))
         poolChanges = .decided
+    }
+
+    private mutating func playOwnTakeover(_ first: Int) {
+        let former = record?.term
+        crash(first)
+        start(first)
+        poolChanges = .unheard
+        run(seconds: 15) { $0.record?.term != former }
+        let term = record?.term
+        poolChanges = .decided
+        run(seconds: 15) { $0.hosts.indices.contains(where: $0.isCoordinator) }
+        if record?.term != term { checker.violation = "INV-16: a voter waits for its own term to end" }
     }
 
     private mutating func playQuickRestart(_ first: Int) {

@@ -1,0 +1,91 @@
+import GossipCore
+import Sharding
+
+/// A program whose cluster has gone to a successor that may not answer yet. It stays connected and holds its events, until it
+/// gets the cluster back, or the successor answers on all shards (docs/repairs.md).
+struct Aside: Sendable {
+    enum Result {
+        /// It has a new grant.
+        case back
+        /// It handles the events that nobody else has had, and ends.
+        case finish
+        /// Its gate may be open, so only its end can free the shards.
+        case stuck
+    }
+
+    private enum Stage {
+        case closing
+        case offering(due: Instant)
+    }
+
+    /// A successor hears of its shards within this time. One that is still loading holds no events.
+    private static let lead = Instant.Span.seconds(3)
+    /// Covers the error of `DiscordClock`.
+    private static let margin = Instant.Span.seconds(1)
+    private static let closingSpan = Instant.Span.seconds(5)
+    private static let offerPeriod = Instant.Span.milliseconds(500)
+    private static let spanMax = Instant.Span.seconds(600)
+
+    let since: Instant
+    /// When it gets SIGTERM. Each answer to its offer moves this.
+    private(set) var until: Instant
+    private var stage = Stage.closing
+    /// No successor handles a message from before this time; zero if it has lost its lease without choosing one.
+    private var leftFrom: UInt64 = 0
+
+    init(at now: Instant) { (since, until) = (now, now + ShortLease.lapse) }
+
+    /// - Parameter connected: on how many shards it could answer.
+    mutating func advance(
+        _ all: inout ProgramShards, _ gate: ProgramGate, connected: Int, at now: Instant,
+        _ outbox: inout RunnerOutbox
+    ) -> Result? {
+        guard case .offering(let due) = stage else {
+            guard gate.isClosed(at: now), let clock = gate.clock else {
+                return now - since > Self.closingSpan ? .stuck : nil
+            }
+            if all.held[0].warrant.isExclusive(at: now + Self.lead) {
+                leftFrom = clock.time(at: now + Self.lead)
+            }
+            all.held[0].surrender(
+                from: leftFrom == 0 ? nil : all.held[0].shards.map { _ in leftFrom }, at: now)
+            stage = .offering(due: now)
+            return nil
+        }
+        guard let clock = gate.clock, clock.isSet else { return .stuck }
+        let numbers = all.held[0].shards.map(\.number)
+        switch all.offerAnswer {
+        case .claimed(let grants, let absence?) where grants.map(\.shard) == numbers:
+            let end = absence.endedAt > 0 ? absence.endedAt : clock.time(at: now + Self.lead)
+            for case (let shard, let age?) in zip(numbers, absence.ages) {
+                let from = start(age, before: grants[0].end + (.zero - grants[0].span), clock)
+                outbox.actions.append(.tell(.skip(shard: shard, from: from, until: end)))
+            }
+            all.comeBack(to: grants)
+            outbox.log(
+                .notice,
+                "The program has \(all.held.names) back: it answers on more shards than its successor.")
+            return .back
+        case .renewed(let askedAt, _, _, .step(.finish(let absence))):
+            for (shard, age) in zip(numbers, absence.ages) {
+                outbox.actions.append(
+                    .tell(.skip(shard: shard, from: start(age ?? 0, before: askedAt, clock), until: nil)))
+            }
+            outbox.log(
+                .info, "The successor answers on all shards. The program ends when it has finished its work.")
+            return .finish
+        case .renewed: until = min(now + ShortLease.lapse, since + Self.spanMax)
+        case .refused(let refusal) where refusal.isOfNode: break
+        case .some: until = now
+        case nil:
+            guard now >= due, all.offer(connected: connected, &outbox) else { break }
+            stage = .offering(due: now + Self.offerPeriod)
+        }
+        return nil
+    }
+
+    /// The time of the first message that another process may have handled.
+    private func start(_ age: UInt32, before askedAt: Instant, _ clock: DiscordClock) -> UInt64 {
+        max(leftFrom, clock.time(at: askedAt + (.zero - Self.margin), minus: age))
+    }
+}

@@ -1,0 +1,58 @@
+import GossipCore
+
+/// Decides between a process that stands aside and its successor: the one that answers on more shards stays (docs/repairs.md).
+extension PoolCoordinator {
+    /// A holder beats every 5 s at least.
+    private static let reportLife = Instant.Span.seconds(6)
+
+    /// - Returns: nil while the cluster is on its way back.
+    mutating func serve(_ offer: ClusterOffer, _ request: SessionID, _ connect: Connect, at now: Instant)
+        -> CoordinatorAnswer?
+    {
+        guard conditions.allowsAges, !resize.isUnderWay, offer.count == resize.counts.current,
+            offer.former.generation == resize.counts.generation
+        else { return .noShards }
+        let mayComeBack =
+            offer.connected > 0
+            && !offer.shards.contains {
+                let heard = leases[$0].flatMap {
+                    $0.phase == .freeing || $0.grant.hasLapsed(at: now) ? nil : $0.grant.id
+                }
+                return terms.asksWitness && receivers.mayRunOn($0, besides: [offer.former.grant, heard])
+            }
+        for shard in offer.shards where mayComeBack { leases.reclaim(shard, at: now) }
+        promoteStandbys(at: now)
+        let present = leases[offer.shards].filter { $0.phase != .freeing }
+        let holders = present.filter { $0.switchedAt == nil }
+        let answered = holders.filter { $0.phase != .over && $0.report.gateway ?? .connected == .connected }
+        if answered.count(where: { $0.seat.hasBeaten && now - ($0.seat.heardAt ?? .zero) < Self.reportLife })
+            == offer.shards.count
+        {
+            return .renewed(promise: 0, .step(.finish(receivers.absence(of: offer, request, at: now))))
+        }
+        guard mayComeBack, offer.connected > answered.count,
+            !present.contains(where: { $0.grant.id == offer.former.grant }),
+            holders.allSatisfy({ $0.grant.shards.allSatisfy(offer.shards.contains) })
+        else {
+            // Its room may be all that there is for a new process.
+            let isInTheWay =
+                spares.room == 0 && (!standbys.open.isEmpty || leases.hasVacancy(below: offer.count, at: now))
+                && now >= standbys.opensAt
+            return isInTheWay ? .noShards : .renewed(promise: 0, .step(.wait))
+        }
+        for lease in holders where lease.phase == .held && lease.session.shard == lease.grant.shards[0] {
+            callOffRepair(on: lease.session.shard, at: now)
+            standbys.transfers.want(lease.grant, for: .comeback, at: now)
+            displace(lease.grant, by: offer.connected)
+        }
+        guard holders.isEmpty else { return nil }
+        grant(
+            .init(shards: offer.shards, generation: resize.counts.generation), to: request, connect, at: now)
+        let time = present.count == offer.shards.count ? present.compactMap(\.switchedAt).max() ?? 0 : 0
+        for lease in leases[offer.shards] {
+            leases.update(lease.session.shard) { $0.beginsAt = time }
+            receivers.note(lease.session, since: nil)
+        }
+        return nil
+    }
+}
