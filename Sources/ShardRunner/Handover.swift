@@ -98,6 +98,8 @@ struct Handover: Sendable {
         if case .step(.yield(let rival, let hasFailed)) = held.shards[0].order, !held.isLost {
             // It may have recovered since its last beat.
             guard held.shards.count(where: { $0.health == .connected }) < rival else { return }
+            // A hung program confirms nothing, so its gate has to run out first.
+            if hasFailed, gate.isSilent(at: now), !gate.hasRunOut(at: now) { return }
             outbox.log(
                 hasFailed ? .warning : .notice, "Another process answers on more shards, and takes over.")
             if !hasFailed { held.dismiss() }

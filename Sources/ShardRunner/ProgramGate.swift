@@ -7,6 +7,8 @@ struct ProgramGate: Sendable {
     static let lateSpan = Instant.Span.seconds(5)
     /// A standby has held its events for so long when it says that it has loaded.
     private static let calmSpan = Instant.Span.seconds(1)
+    /// The gate of a program that can stand aside closes so long after its watchdog, so that a standby can take over.
+    private static let wakeSpan = Instant.Span.seconds(15)
 
     /// The shards on which the program has not been told to begin.
     private var waiting: Set<Int>
@@ -18,21 +20,25 @@ struct ProgramGate: Sendable {
     /// nil unless the program can stand aside.
     private(set) var clock: DiscordClock?
     var isAside = false
-    /// How long the gate of such a program stays open after its last message, so that a standby can take over if it hangs.
-    private let wakeSpan: Instant.Span
+    private let watchdog: Instant.Span
     private var heardAt = Instant.zero
     /// A standby that has loaded is ready only when its holder has received all events that it did not hold.
     private var readyAt: Instant?
 
     init(_ held: [HeldShard], watchdog: Instant.Span) {
         waiting = Set(held.filter(\.isStandby).map(\.number))
-        (startsAsStandby, wakeSpan) = (!waiting.isEmpty, watchdog + .seconds(15))
+        (startsAsStandby, self.watchdog) = (!waiting.isEmpty, watchdog)
     }
 
-    /// Whether the program has confirmed the end of its lease, or would find it expired if it woke.
+    /// A health check can call a program hung that still speaks, and answers.
+    func isSilent(at now: Instant) -> Bool { clock != nil && now - heardAt > watchdog + .seconds(2) }
+
+    /// Whether the program would find its lease expired if it woke.
+    func hasRunOut(at now: Instant) -> Bool { now - lease.latest > .milliseconds(500) }
+
+    /// Whether that is so, or the program has confirmed the end of its lease.
     func isClosed(at now: Instant) -> Bool {
-        isAside
-            && (lease.last == .zero && clock?.isAnswered == true || now - lease.latest > .milliseconds(500))
+        isAside && (lease.last == .zero && clock?.isAnswered == true || hasRunOut(at: now))
     }
 
     mutating func take(
@@ -84,8 +90,9 @@ struct ProgramGate: Sendable {
         if clock != nil {
             end = min(
                 end,
-                all[grants][0].isHung
-                    ? lease.latest : (heardAt + wakeSpan).nextMultiple(of: HeldGrant.beatPeriod))
+                isSilent(at: now)
+                    ? lease.latest
+                    : (heardAt + watchdog + Self.wakeSpan).nextMultiple(of: HeldGrant.beatPeriod))
         }
         end = isAside ? .zero : min(end, limit ?? end)
         if lease.last != end {

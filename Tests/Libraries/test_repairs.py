@@ -40,10 +40,12 @@ class Cluster(Crew):
 
     @contextlib.contextmanager
     def blocked(self, pid: int) -> Iterator[None]:
+        """Users write from the block on: discord.js repeats a request whose answer it has not read in time."""
         count = self.bots[0].log.read_text().count("Blocked")
         self._block.touch()
         os.kill(pid, signal.SIGUSR2)
         eventually("it is blocked", lambda: self.bots[0].log.read_text().count("Blocked") > count)
+        self.fake.control("talk", rate=max(2, self.shards // 2))
         yield
         self._block.unlink()
 
@@ -78,7 +80,6 @@ def test_a_process_that_wakes_after_its_replacement_finishes(own: Any, tmp_path:
     bots: Cluster = own(Cluster(tmp_path / "bots", library, shards=1))
     for _ in range(rounds):
         old = bots.holder()
-        bots.fake.control("talk", rate=2)
         with bots.blocked(old):
             bots.wait_answers(1)
             assert bots.wait_all(1)[0]["pid"] != old and not has_ended(old), "the old process must stand aside"
@@ -91,10 +92,8 @@ def test_a_process_that_wakes_after_its_replacement_finishes(own: Any, tmp_path:
 @pytest.mark.long
 @pytest.mark.parametrize("library", LIBRARIES)
 def test_a_process_that_wakes_while_its_successor_starts_stays(own: Any, tmp_path: Path, library: str) -> None:
-    # Ten shards need 45 s to identify, which outlasts the lease of a hung process.
     bots: Cluster = own(Cluster(tmp_path / "bots", library, shards=10))
     old = bots.holder()
-    bots.fake.control("talk", rate=5)
     for _ in range(2):
         since = time.monotonic()
         with bots.blocked(old):
@@ -106,4 +105,6 @@ def test_a_process_that_wakes_while_its_successor_starts_stays(own: Any, tmp_pat
             assert sum(life.begin > since for life in bots.live()) < bots.shards
         assert bots.holder() == old
         bots.wait_answers(bots.shards)
+        bots.fake.control("talk", rate=0)
+        eventually("the replies have ended", lambda: not bots.fake.events(time.monotonic() - 3), within=60)
         assert bots.replies().doubled() == 0

@@ -194,6 +194,11 @@ struct HostTests {
     @Test("A repair costs no more than its fault", arguments: TwinPlan.repairs.indices)
     func repairs(seed: Int) { #expect(ProductStory.repairs.perform(seed: UInt64(seed)).violation == nil) }
 
+    @Test("A lasting fault is repaired", arguments: RepairScene.allCases.indices)
+    func lastingFaults(seed: Int) {
+        #expect(ProductStory.lastingFaults.perform(seed: UInt64(seed)).violation == nil)
+    }
+
     @Test("A resumed deploy waits for the room of its former standby")
     func formerStandby() { #expect(ProductStory.clusters.perform(seed: 880_123).violation == nil) }
 

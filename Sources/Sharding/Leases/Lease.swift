@@ -64,6 +64,8 @@ struct Lease: Sendable {
     var holder: Grant.Holder { grant.holder }
     /// Whether its program switches in steps.
     var hasSteps: Bool { report.progress != nil }
+    /// Whether a host has got it as a whole cluster, so that its process has no other grant.
+    var isOfClaim: Bool { report.cluster != 0 && holder.instance != 0 }
     var switchedAt: UInt64? { if case .switched(let time, _) = seat.stage { time } else { nil } }
     var deadline: Instant { if case .switched(_, let end) = seat.stage { end } else { grant.deadline } }
 

@@ -46,7 +46,8 @@ struct Standbys: Sendable {
             report?.progress.map { $0 != .idle } ?? isReady(at: now)
         }
 
-        func isReady(at now: Instant) -> Bool { now - heardAt < .seconds(2) && isLoaded }
+        func isHeard(at now: Instant) -> Bool { now - heardAt < .seconds(2) }
+        func isReady(at now: Instant) -> Bool { isHeard(at: now) && isLoaded }
     }
 
     /// By shard, under the current count.

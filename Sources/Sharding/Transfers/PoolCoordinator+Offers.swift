@@ -30,7 +30,12 @@ extension PoolCoordinator {
         {
             return .renewed(promise: 0, .step(.finish(receivers.absence(of: offer, request, at: now))))
         }
-        guard mayComeBack, offer.connected > answered.count,
+        // Two processes with as many shards must not change places at each reconnect.
+        let reconnecting = holders.count {
+            !answered.isEmpty && $0.health.connectedAt != nil
+                && now - ($0.health.darkSince ?? .zero) < conditions.moveAfter
+        }
+        guard mayComeBack, offer.connected > answered.count + reconnecting,
             !present.contains(where: { $0.grant.id == offer.former.grant }),
             holders.allSatisfy({ $0.grant.shards.allSatisfy(offer.shards.contains) })
         else {

@@ -4,20 +4,26 @@ import GossipCore
 extension PoolCoordinator {
     /// - Parameter failing: shards that have had no connection for too long.
     mutating func repair(_ failing: [Int], at now: Instant) {
-        repairs = repairs.filter { leases.grant(of: $0) != nil && now - $1.notBefore < Repair.memory }
-        for transfer in standbys.transfers.all where transfer.cause == .repair { follow(transfer, at: now) }
+        repairs = repairs.filter { id, repair in
+            leases.grant(of: id) != nil
+                && (now - repair.notBefore < Repair.memory || standbys.transfers[of: id] != nil)
+        }
+        if !resize.isUnderWay { followTransfers(at: now) }
+        var promised = standbys.transfers.all.reduce(0) {
+            $0 + ($1.cause == .repair ? $1.grant.shards.count : 0)
+        }
         var seen: Set<SessionID> = []
         for lease in leases[failing] where lease.phase == .held && seen.insert(lease.grant.id).inserted {
-            let (grant, holder) = (lease.grant, holder(on: lease.session.shard))
+            let (grant, holder) = (lease.grant, holder(of: lease))
             let isInTransfer = standbys.transfers[of: grant.id]?.isActive(at: now) == true
             if isInTransfer, !resize.isUnderWay, let standby = standby(for: grant) {
-                if holder.connected.isEmpty, standby.outdoes(holder) {
-                    displace(grant, by: standby.connected.count)
+                if holder.connected.isEmpty, standby.outdoes(holder) { replace(grant, by: standby, at: now) }
+            } else if mayHaveStandby(lease, holder, at: now) {
+                guard !isInTransfer, mayBeginRepair(of: lease, holder, promised: promised, at: now) else {
+                    continue
                 }
-            } else if mayHaveStandby(lease, at: now) {
-                if !isInTransfer, mayBeginRepair(of: lease, holder, at: now) {
-                    beginRepair(of: grant, at: now)
-                }
+                beginRepair(of: grant, at: now)
+                promised += grant.shards.count
             } else if holder.connected.isEmpty || lease.report.cluster == 0 && !holder.hasGate {
                 // The shards of a client without a gate come and go one by one.
                 if supervisor.failover.vacate(lease, &spares, at: now) { leases.end(grant.shards[0]) }
@@ -43,8 +49,15 @@ extension PoolCoordinator {
         }
     }
 
-    private func holder(on shard: Int) -> Repair.Process {
-        Repair.Process(leases.shards(ofProcessOn: shard).map { ($0, leases[$0]?.report) })
+    private mutating func replace(_ grant: Grant, by standby: Repair.Process, at now: Instant) {
+        if standbys.table[grant.shards[0]]?.isHeard(at: now) == true {
+            displace(grant, by: standby.connected.count)
+        }
+    }
+
+    private func holder(of lease: Lease) -> Repair.Process {
+        let shards = lease.isOfClaim ? lease.grant.shards : leases.shards(ofProcessOn: lease.session.shard)
+        return Repair.Process(shards.map { ($0, leases[$0]?.report) })
     }
 
     private func standby(for grant: Grant) -> Repair.Process? {
@@ -52,10 +65,11 @@ extension PoolCoordinator {
             ? Repair.Process(grant.shards.map { ($0, standbys.table[$0]?.report) }) : nil
     }
 
-    private func mayHaveStandby(_ lease: Lease, at now: Instant) -> Bool {
+    private func mayHaveStandby(_ lease: Lease, _ holder: Repair.Process, at now: Instant) -> Bool {
         let (grant, shard) = (lease.grant, lease.session.shard)
         guard conditions.allowsJointSwitch, !resize.isUnderWay, lease.report.cluster != 0,
-            leases.shards(ofProcessOn: shard) == grant.shards,
+            lease.isOfClaim || leases.shards(ofProcessOn: shard) == grant.shards,
+            !holder.connected.isEmpty || lease.health.darkFor < conditions.moveAfter * Repair.patienceMax,
             lease.report.hasGate || repairs[grant.id]?.isMute != true && !supervisor.failover.wasMoved(shard)
         else { return false }
         // A new coordinator has yet to hear of the room, and finds the standbys of the last one.
@@ -68,8 +82,15 @@ extension PoolCoordinator {
     }
 
     /// A process that answers somewhere leaves half of the day's identifies to those that do not.
-    private func mayBeginRepair(of lease: Lease, _ holder: Repair.Process, at now: Instant) -> Bool {
-        let reserve = holder.connected.isEmpty ? 0 : (budget.total ?? 0) / 2
+    /// - Parameter promised: the shards of the repairs that are under way.
+    private func mayBeginRepair(of lease: Lease, _ holder: Repair.Process, promised: Int, at now: Instant)
+        -> Bool
+    {
+        // One trial tells an outage of Discord from that of a host.
+        if supervisor.failover.isMassFailure, !lease.health.isHung, repairs[lease.grant.id] != nil {
+            return false
+        }
+        let reserve = UInt64(promised) + (holder.connected.isEmpty ? 0 : (budget.total ?? 0) / 2)
         return now >= max(repairs[lease.grant.id]?.notBefore ?? now, standbys.opensAt)
             && pacer.available ?? .max >= reserve + UInt64(lease.grant.shards.count)
             && (!lease.health.isHung
@@ -84,21 +105,40 @@ extension PoolCoordinator {
         standbys.want(grant, for: .repair, at: now)
     }
 
-    private mutating func follow(_ transfer: Transfer, at now: Instant) {
-        guard let grant = leases.grant(of: transfer.grant.id), grant.phase == .held else { return }
-        let (shard, standby) = (grant.shards[0], standby(for: grant))
-        let holder = holder(on: shard)
+    private mutating func followTransfers(at now: Instant) {
+        // A former coordinator may have begun a repair.
+        for lease in leases[
+            standbys.table.filter { !$1.isTrial && !$1.session.wasGranted(in: term) }.keys.sorted()]
+        where lease.phase == .held && lease.isOfClaim && lease.health.isDark && now >= standbys.opensAt
+            && standbys.transfers[of: lease.session] == nil
+        {
+            beginRepair(of: lease.grant, at: now)
+        }
+        guard !standbys.transfers.isEmpty else { return }
+        let lacksRoom = spares.room == 0 && leases.hasVacancy(below: resize.counts.current, at: now)
+        for transfer in standbys.transfers.all {
+            guard let lease = leases[transfer.grant.shards[0]], lease.grant.id == transfer.grant.id,
+                lease.phase == .held
+            else { continue }
+            if transfer.cause == .repair {
+                follow(transfer, of: lease, lacksRoom: lacksRoom, at: now)
+            } else if case .yielding(let rival) = transfer.phase, holder(of: lease).connected.count >= rival {
+                // The holder has recovered, so its cause begins the transfer anew.
+                standbys.transfers.remove(transfer)
+            }
+        }
+    }
+
+    /// - Parameter lacksRoom: whether a cluster without any process waits for room.
+    private mutating func follow(_ transfer: Transfer, of lease: Lease, lacksRoom: Bool, at now: Instant) {
+        let (grant, holder, standby) = (lease.grant, holder(of: lease), standby(for: lease.grant))
         standbys.want(grant, for: .repair, at: now)
         let verdict = repairs[grant.id]?.judge(
             holder, standby, waitedAt: standbys.waitedAt, patience: conditions.moveAfter, at: now)
-        // A cluster without any process goes first.
-        let takesRoom =
-            !holder.connected.isEmpty && spares.room == 0
-            && leases.hasVacancy(below: resize.counts.current, at: now)
-        if verdict ?? .callOff == .callOff || transfer.phase == .calledOff || takesRoom {
-            callOffRepair(on: shard, at: now)
-        } else if verdict == .yield, standbys.table[shard].map({ now - $0.heardAt < .seconds(2) }) == true {
-            displace(grant, by: standby?.connected.count ?? 0)
+        if verdict == .callOff || transfer.phase == .calledOff || lacksRoom && !holder.connected.isEmpty {
+            callOffRepair(on: grant.shards[0], at: now)
+        } else if verdict == .yield, let standby {
+            replace(grant, by: standby, at: now)
         }
     }
 }

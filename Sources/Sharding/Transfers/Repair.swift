@@ -32,6 +32,8 @@ struct Repair: Sendable {
 
     /// After this time without an attempt, the back-off begins anew.
     static let memory = Instant.Span.seconds(3_600)
+    /// After so many times `--move-after` without an answer, the holder is stopped first. It may have a port that standbys need.
+    static let patienceMax = 24
 
     /// The holder's host, and those of the last standbys.
     private(set) var suspects: [UInt64]

@@ -31,6 +31,8 @@ enum ProductStory: String, CaseIterable {
     case twin
     /// Faults whose repair could cost more than they do.
     case repairs
+    /// Faults that only a repair ends.
+    case lastingFaults
     /// Moments of a host that random faults seldom meet.
     case gaps
     /// What users expect of a process manager and of a deploy.
@@ -74,6 +76,7 @@ enum ProductStory: String, CaseIterable {
             case .twin: TwinRun.run(.draw(seed: seed), seed: seed, sink: sink)
             case .repairs:
                 TwinRun.run(TwinPlan.repairs[Int(seed) % TwinPlan.repairs.count], seed: seed, sink: sink)
+            case .lastingFaults: RepairScene.run(seed: seed, sink: sink)
             case .gaps: GapScene.run(seed: seed, sink: sink)
             case .care: CareScene.run(seed: seed, sink: sink)
             case .rollouts: RolloutScene.run(seed: seed, sink: sink)

@@ -1,0 +1,52 @@
+import GossipCore
+import ShardRunner
+
+/// Faults that last until Rollcall repairs them, so that no twin is a measure (docs/repairs.md).
+enum RepairScene: CaseIterable {
+    /// Only the old process cannot connect one of its shards.
+    case stuckShard
+    /// The coordinator changes while the standby for that process starts.
+    case newCoordinator
+    /// A hung process has a port, without which no other one starts.
+    case heldPort
+
+    static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
+        let scene = allCases[Int(seed) % allCases.count]
+        let hosts = scene == .newCoordinator ? 3 : 1
+        var world = ProductWorld(seed: seed, hosts: hosts, shards: 2)
+        world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 2) }
+        (world.sink, world.hosted.hasShortLeases, world.hosted.discord.hasReactions) = (sink, true, true)
+        world.run(seconds: 15)
+        for host in 0..<hosts { world.startExec(host) }
+        for _ in 0..<(scene == .heldPort ? 1 : 2) {
+            world.rest(for: 10, within: 100)
+            if let fault = scene.play(&world) { world.checker.fail("INV-16: \(fault)", world.now) }
+        }
+        return world.outcome(seed: seed)
+    }
+
+    private func play(_ world: inout ProductWorld) -> String? {
+        guard let old = world.hosted.programs.first?.at else { return "no program runs" }
+        guard self != .heldPort else {
+            world.hosted[old]?.isHung = true
+            world.hosted.code = GatedProgram.Code(startSpan: nil, life: 1_000)
+            world.run(seconds: 740) { $0.hosted[old] == nil }
+            return world.hosted[old] == nil ? nil : "a hung process stays for good"
+        }
+        let (first, starts) = (world.hosted.discord.events.count, world.hosted.starts[0] ?? 0)
+        world.hosted.code.startSpan = 50_000
+        world.hand(.program(old.id, .messages([.state(shard: 1, .starting)])), to: old.host)
+        world.run(seconds: 125)
+        if self == .newCoordinator, let host = world.coordinator {
+            world.stopNode(host)
+            world.run(seconds: 10)
+            world.startNode(host)
+        }
+        world.run(seconds: 80) { $0.hosted[old] == nil }
+        guard world.hosted[old] == nil, world.hosted.starts[0] == starts + 1 else {
+            return "the first standby has not taken over"
+        }
+        return world.hosted.discord.darkSeconds(from: first, at: world.milliseconds)[0] == 0
+            ? nil : "a healthy shard was dark"
+    }
+}
