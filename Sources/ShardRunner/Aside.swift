@@ -72,7 +72,8 @@ struct Aside: Sendable {
                     .tell(.skip(shard: shard, from: start(age ?? 0, before: askedAt, clock), until: nil)))
             }
             outbox.log(
-                .info, "The successor answers on all shards. The program ends when it has finished its work.")
+                .info,
+                "Another process answers on all shards. The program ends when it has finished its work.")
             return .finish
         case .renewed: until = min(now + ShortLease.lapse, since + Self.spanMax)
         case .refused(let refusal) where refusal.isOfNode: break

@@ -110,6 +110,8 @@ struct Handover: Sendable {
         guard isOpen, gate.clock?.isSet == true, !held.standsBy else { return }
         state = .aside(Aside(at: now))
         gate.isAside = true
+        outbox.log(
+            .notice, "The program stands aside: it holds its events until it is clear which process stays.")
     }
 
     /// All shards of a program switch together, so each step needs the word for all of them.

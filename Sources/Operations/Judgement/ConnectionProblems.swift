@@ -63,7 +63,15 @@ enum ConnectionProblems {
         let state = dark.allSatisfy(\.isHung) ? "hung" : "disconnected from Discord"
         let seconds = Int(evidence.settings.moveAfter.seconds)
         let move: Phrase =
-            seconds == 0 ? "" : " A spare takes over after \(seconds) s; start one if none is waiting."
+            if seconds == 0 {
+                ""
+            } else if !dark.allSatisfy({ $0.isOfCluster && $0.report.hasGate }) {
+                " A spare takes over after \(seconds) s; start one if none is waiting."
+            } else if pool.health.standbys.count > 0 {
+                " A standby has started, and takes over if it answers on more shards."
+            } else {
+                " If a host has room, a standby is tried after \(seconds) s, and again after growing pauses."
+            }
         let isMass = pool.health.isMassFailure && !dark.allSatisfy(\.isHung)
         return Problem(
             .shardDisconnected, pool.name, .down, shards: dark.map(\.shard),

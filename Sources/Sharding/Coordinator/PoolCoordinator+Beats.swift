@@ -147,12 +147,14 @@ extension PoolCoordinator {
         if since.milliseconds == 0 {
             supervisor.backoff = IdentifyBackoff()
             for transfer in standbys.transfers.all { callOffRepair(on: transfer.grant.shards[0], at: now) }
+            repairs = repairs.filter { standbys.transfers[of: $0.key] != nil }
+            keepsRepairsUntil = now + Repair.restartSpan
         }
         guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
             return .notFound
         }
         if lease.grant.leave == nil {
-            callOffRepair(on: shard, at: now)
+            if now >= keepsRepairsUntil { callOffRepair(on: shard, at: now) }
             leases.updateGrant(on: shard) { $0.leave = (reason, now + Grant.leaveSpan) }
             let process = leases.shards(ofProcessOn: shard)
             let isWhole = !process.contains { leases[$0]?.health.isDark == true }

@@ -55,6 +55,8 @@ struct PoolCoordinator: Sendable {
     var standbys = Standbys()
     /// By grant.
     var repairs: [SessionID: Repair] = [:]
+    /// A restart has begun all repairs anew, so until then their standbys have the code that it wants.
+    var keepsRepairsUntil = Instant.zero
     var receivers = Receivers()
     var clocks = ShardClocks()
     var kept = KeptLeases()

@@ -21,7 +21,7 @@ extension PoolCoordinator {
         guard cluster.count == 1 || cluster.allSatisfy({ $0.phase == .held && $0.seat.heardAt != nil }) else {
             return .ended
         }
-        callOffRepair(on: shard, at: now)
+        if now >= keepsRepairsUntil { callOffRepair(on: shard, at: now) }
         for holder in leases[leases.shards(ofProcessOn: shard)] {
             standbys.want(holder.grant, for: .order(order), at: now)
         }

@@ -34,6 +34,8 @@ struct Repair: Sendable {
     static let memory = Instant.Span.seconds(3_600)
     /// After so many times `--move-after` without an answer, the holder is stopped first. It may have a port that standbys need.
     static let patienceMax = 24
+    /// A restart has turned to the dark shards within this time.
+    static let restartSpan = Instant.Span.seconds(60)
 
     /// The holder's host, and those of the last standbys.
     private(set) var suspects: [UInt64]
@@ -42,6 +44,7 @@ struct Repair: Sendable {
     private(set) var isMute = false
     /// The attempts that have cost identifies.
     private var failures = 0
+    private var isFirst = true
     private var attempt: Attempt?
 
     init(at host: UInt64, _ now: Instant) { (suspects, notBefore) = ([host], now) }
@@ -73,7 +76,8 @@ struct Repair: Sendable {
     }
 
     mutating func onCallOff(patience: Instant.Span, at now: Instant) {
-        notBefore = now + patience * (1 << failures)
+        let isUrgent = exchange(&isFirst, with: false) && attempt?.holder.connected.isEmpty == true
+        notBefore = isUrgent ? now : now + patience * (1 << failures)
         if attempt.take()?.standby?.hasGate == true { failures = min(failures + 1, 6) }
     }
 }

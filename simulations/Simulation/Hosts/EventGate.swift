@@ -196,6 +196,8 @@ struct EventGate {
                 messages.removeFirst()
             }
             return inherits(time, key, guild: guild)
+        // Without a list, adapters guess that an event is up to `lateSpan` old.
+        case (.open, _) where lists.isEmpty && own.from > 0: return entry.arrival >= own.from + Self.lateSpan
         case (.open, _):
             guard let sighting = entry.sighting, entry.arrival < matchesUntil else { return true }
             return !lists.indices.contains { lists[$0].match(sighting) }

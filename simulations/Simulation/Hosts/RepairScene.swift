@@ -1,4 +1,5 @@
 import GossipCore
+import Operations
 import ShardRunner
 
 /// Faults that last until Rollcall repairs them, so that no twin is a measure (docs/repairs.md).
@@ -9,6 +10,8 @@ enum RepairScene: CaseIterable {
     case newCoordinator
     /// A hung process has a port, without which no other one starts.
     case heldPort
+    /// An operator deploys while the standby for a hung process starts.
+    case deploy
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -25,8 +28,29 @@ enum RepairScene: CaseIterable {
         return world.outcome(seed: seed)
     }
 
+    private func deploy(beside old: HostedBot.Address, _ world: inout ProductWorld) -> String? {
+        world.hosted[old]?.isHung = true
+        world.hosted.code.startSpan = 30_000
+        world.run(seconds: 35)
+        world.hosted.code.version += "+"
+        let goal = Rollout.Goal.restart(application: ProductWorld.applicationName, shard: nil)
+        guard let assessment = world.mesh.assessment(0),
+            let rollout = try? Rollout(goal, Rollout.Options(), assessment, at: world.mesh.monotonic(at: 0))
+        else { return "the deploy is refused" }
+        world.operations[0].begin(rollout)
+        world.run(seconds: 50)
+        guard
+            world.hosted.programs.contains(where: {
+                $1.served.count == 2 && $1.code.version == world.hosted.code.version
+            })
+        else { return "the new code does not answer" }
+        world.run(seconds: 120) { !$0.operations[0].hasAction }
+        return world.operations[0].rollout?.state == .done ? nil : world.operations[0].rollout?.message
+    }
+
     private func play(_ world: inout ProductWorld) -> String? {
         guard let old = world.hosted.programs.first?.at else { return "no program runs" }
+        if self == .deploy { return deploy(beside: old, &world) }
         guard self != .heldPort else {
             world.hosted[old]?.isHung = true
             world.hosted.code = GatedProgram.Code(startSpan: nil, life: 1_000)

@@ -33,6 +33,8 @@ struct TwinPlan {
     var faults: [Fault]
     /// How many messages of a guild may never get an answer; nil for any number.
     var lostMax: Int?
+    /// For how many seconds a shard may be dark, where Rollcall has to beat the twin.
+    var darkMax = Int.max
     var identifiesMax = 1_000
     /// Whether the hosts lack room for a standby, and only another one has room for single shards.
     var isCrowded = false
@@ -46,7 +48,8 @@ struct TwinPlan {
         TwinPlan(hosts: 1, shards: 1, startSeconds: 130, faults: [Fault(kind: .crash, seconds: 0)]),
         TwinPlan(hosts: 1, shards: 1, faults: [Fault(kind: .block, seconds: 35)], lostMax: 0),
         TwinPlan(
-            hosts: 2, shards: 2, hasShortLeases: false, faults: [Fault(kind: .block, seconds: 80)], lostMax: 0
+            hosts: 2, shards: 2, hasShortLeases: false, faults: [Fault(kind: .block, seconds: 80)],
+            lostMax: 0, darkMax: 40
         ),
         TwinPlan(
             hosts: 1, shards: 16, shardsEach: 16, faults: [Fault(kind: .block, seconds: 50)], lostMax: 3),

@@ -116,7 +116,8 @@ struct TwinRun {
         for (shard, (own, fixed, hadHandicap)) in results.enumerated() {
             world.facts.count("dark seconds", own)
             world.facts.count("dark seconds of the twin", fixed)
-            guard own > fixed + FixedShards.margin * (plan.faults.count + (hadHandicap ? 1 : 0)) else {
+            let margin = FixedShards.margin * (plan.faults.count + (hadHandicap ? 1 : 0))
+            guard own > min(fixed + margin, plan.darkMax) else {
                 continue
             }
             world.checker.fail(
