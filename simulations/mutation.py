@@ -1,7 +1,7 @@
 """Writes all mutants into one copy of the sources, so that one build serves them all.
 
-Each mutated declaration gets a branch for each of its mutants. The variable MUTANT chooses among them at run time. The sources
-are formatted, so indentation is enough to find a declaration.
+Each mutated declaration gets a branch for each of its mutants. The variable MUTANT chooses among them at run time.
+The sources are formatted, so indentation is enough to find a declaration.
 """
 
 import re
