@@ -274,7 +274,9 @@ struct HostTests {
         world.hosted.code.startSpan = nil
         world.crash("simulated-shard-0")
         world.run(seconds: 420)
-        #expect(world.hosted.starts[0] == 3 && world.rows.map(\.down) == [.disconnected])
+        // The third start is its standby.
+        #expect(world.hosted.starts[0] == 4 && world.hosted.programs.count == 1)
+        #expect(world.rows.map(\.down) == [.disconnected])
         #expect(world.mesh.assessment(0)?.judgement.isHealthy == false)
         world.mesh.request(at: 0) { .forgetCluster($0, identity: "simulated-shard-0") }
         world.run(seconds: 6)
