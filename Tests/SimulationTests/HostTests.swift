@@ -199,6 +199,9 @@ struct HostTests {
         #expect(ProductStory.lastingFaults.perform(seed: UInt64(seed)).violation == nil)
     }
 
+    @Test("A start goes on when the only voter's disk fills up")
+    func ownTurns() { #expect(ProductStory.twin.perform(seed: 760_368).violation == nil) }
+
     @Test("A resumed deploy waits for the room of its former standby")
     func formerStandby() { #expect(ProductStory.clusters.perform(seed: 880_123).violation == nil) }
 

@@ -184,11 +184,9 @@ struct HostClusters: Sendable {
         if facts?.grantsClusters != true || fallbacks.keeper.isAlone {
             for call in outbox.turns.take() ?? [] { outbox.ask(call) }
         }
-        for reply in line.advance(processes, at: now, &outbox) + fallbacks.advance(at: now, &outbox) {
-            if let place = place(of: reply.call.id.process) {
-                hand(.answer(reply.call.id.request, reply.answer), to: place, at: now, &outbox)
-            }
-        }
+        // A program that leaves the line asks again at once, and that request must not go to a node that gives no turns.
+        hand(line.advance(processes, at: now, &outbox), at: now, &outbox)
+        hand(fallbacks.advance(at: now, &outbox), at: now, &outbox)
         fallbacks.witness.advance(processes, at: now, &outbox)
         for place in processes.indices.reversed() where processes[place].program.runner.hasEnded {
             restless.remove(processes[place].program.id)
@@ -219,6 +217,13 @@ struct HostClusters: Sendable {
         if case .ending(let code) = phase, processes.isEmpty, intake.isIdle {
             phase = .ended
             outbox.effects.append(.exit(code))
+        }
+    }
+
+    private mutating func hand(_ replies: [NodeReply], at now: Instant, _ outbox: inout HostOutbox) {
+        for reply in replies {
+            guard let place = place(of: reply.call.id.process) else { continue }
+            hand(.answer(reply.call.id.request, reply.answer), to: place, at: now, &outbox)
         }
     }
 
