@@ -202,6 +202,9 @@ struct HostTests {
     @Test("A start goes on when the only voter's disk fills up")
     func ownTurns() { #expect(ProductStory.twin.perform(seed: 760_368).violation == nil) }
 
+    @Test("A host repeats the end of a program if its coordinator was cut off just then")
+    func unwrittenEnd() { #expect(ProductStory.twin.perform(seed: 761_727).violation == nil) }
+
     @Test("A resumed deploy waits for the room of its former standby")
     func formerStandby() { #expect(ProductStory.clusters.perform(seed: 880_123).violation == nil) }
 

@@ -12,6 +12,8 @@ struct HostClusters: Sendable {
 
     /// The `ProcessID` of the requests that belong to no process.
     private static let own = 0
+    /// A node notices within this time that it has lost its majority.
+    private static let doubtSpan = Instant.Span.seconds(15)
 
     private let settings: Host.Settings
     /// `ClusterClaim.host`.
@@ -39,6 +41,8 @@ struct HostClusters: Sendable {
     private var finished: Set<Int> = []
     /// The sessions of ended programs that no coordinator has taken back yet.
     private var unreturned: [(session: String, dueAt: Instant)] = []
+    /// Those that one has just taken back. If it loses its majority now, their slots may still name them.
+    private var returned: [(session: String, at: Instant)] = []
     /// Whether any program of the pool has said hello.
     private var hasAdapter = false
     /// Whether any program of this host has reported at all.
@@ -160,6 +164,7 @@ struct HostClusters: Sendable {
             if case .refused(let refusal) = reply.answer, refusal.isOfNode {
                 unreturned.append((session, now.nextMultiple(of: .seconds(1))))
             } else {
+                if reply.answer == .done { returned.append((session, now)) }
                 intake.hurry()
             }
         }
@@ -195,6 +200,10 @@ struct HostClusters: Sendable {
         outbox.greets = facts == nil && settings.learnsNodes
         if phase == .running, running == 0, room <= 0 { end(code: 0, at: now, &outbox) }
         if let claim = claim(at: now) { intake.ask(claim, at: now) }
+        returned.removeAll { now - $0.at > Self.doubtSpan }
+        if facts?.hasMajority == false {
+            unreturned += exchange(&returned, with: []).map { ($0.session, now + .seconds(1)) }
+        }
         for (session, dueAt) in unreturned where dueAt <= now {
             _ = intake.outbox.ask(.disconnect(session: session))
         }
