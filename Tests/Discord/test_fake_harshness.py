@@ -40,8 +40,9 @@ def test_gateway_bot_is_limited_and_its_count_lags(new_fake):
 def test_own_messages_reach_every_session_and_replies_only_one(new_fake):
     fake = new_fake(identify_window_ms=0)
 
-    def post(**body):
-        return requests.post(f"{fake.url}/channels/1/messages", json=body, headers={"Authorization": f"Bot {TOKEN}"},
+    def post(files=None, **body):
+        sent = {"files": files, "data": {"payload_json": json.dumps(body)}} if files else {"json": body}
+        return requests.post(f"{fake.url}/channels/1/messages", **sent, headers={"Authorization": f"Bot {TOKEN}"},
                              timeout=5).json()
 
     async def story():
@@ -53,7 +54,8 @@ def test_own_messages_reach_every_session_and_replies_only_one(new_fake):
             first = post(content="a", nonce="n")
             assert first["nonce"] == "n" and post(content="b", nonce="n", enforce_nonce=True) == first
             assert post(content="c", nonce="n" * 26)["code"] == 50035
-            second = post(content="d", nonce="n")
+            second = post(content="d", nonce="n", files={"files[0]": b"file"})
+            assert second["nonce"] == "n"
             for client in (one, two):
                 assert [(await client.hear())["d"] for _ in range(2)] == [first, second]
     run(story())

@@ -38,6 +38,14 @@ def constant(body: Any) -> Handler:
     return handler
 
 
+async def payload_of(request: web.Request) -> Any:
+    """A form has the JSON in the field `payload_json`. The fake drops its files."""
+    if "form" not in request.content_type:
+        return await request.json()
+    field = (await request.post()).get("payload_json", "{}")
+    return json.loads(field.file.read() if isinstance(field, web.FileField) else field)
+
+
 class Rest:
     def __init__(self, state: State) -> None:
         self.state, self.settings = state, state.settings
@@ -126,7 +134,7 @@ class Rest:
         return response
 
     async def create_message(self, request: web.Request) -> web.Response:
-        body = await request.json()
+        body = await payload_of(request)
         if len(str(body.get("nonce"))) > NONCE_LENGTH_MAX:
             return error(400, 50035, "Invalid Form Body")
         return answer(await self.messages.create(int(request.match_info["id"]), body, request.remote))
