@@ -20,6 +20,7 @@ class Events {
   #client;
   #program;
   #handover;
+  #signs;
   #voice;
   /** Sends a command to the gateway, unwatched. */
   #send;
@@ -51,11 +52,13 @@ class Events {
    * @param {import("discord.js").Client} client
    * @param {import("./program.js").Program} program
    * @param {import("./handover.js").Handover} handover
+   * @param {import("./signs.js").Signs} signs
    */
-  constructor(client, program, handover) {
+  constructor(client, program, handover, signs) {
     this.#client = client;
     this.#program = program;
     this.#handover = handover;
+    this.#signs = signs;
     this.#voice = new Voice(client, program);
     const { ws } = client;
     const [attachEvents, handlePacket] = [ws.attachEvents.bind(ws), ws.handlePacket.bind(ws)];
@@ -73,7 +76,7 @@ class Events {
 
   /** A library that gets ready while the process stands aside empties its queue, so those events pass the gate again. */
   #handlePacket(handlePacket, packet, shard) {
-    const isOwn = !this.#mutedPackets.has(packet);
+    const isOwn = !this.#mutedPackets.has(packet) && !this.#signs.isOvertaken(shard?.id, packet);
     if (this.#queuedPackets.delete(packet) && isOwn && !this.#program.gate.hasLease) {
       this.#program.gate.receive(shard.id, packet, (isStillOwn) => this.#muting(!isStillOwn, () => handlePacket(packet, shard)));
       return handlePacket(); // It goes on with its queue.
@@ -113,6 +116,7 @@ class Events {
       if (name === "heartbeat" && this.#handover.heartbeats.onAnswer(args[0])) return true;
       if (name !== "dispatch") return emit(name, ...args);
       const { data: packet, shardId } = args[0];
+      this.#signs.read(shardId, packet);
       if (packet.t === "READY") this.#program.onBotId(packet.d.user.id);
       if (packet.t === "READY" || packet.t === "RESUMED") this.#program.gate.onSession(shardId);
       if (packet.t === "RATE_LIMITED" && this.#askAgain(packet.d)) return true;

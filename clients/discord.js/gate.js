@@ -59,6 +59,24 @@ class Gate {
     return this.phaseOf(shard) === "open" && this.hasLease && !this.#restoring.has(this.#shards.get(shard));
   }
 
+  /** @param {number} time by Discord's clock */
+  ageOf(time) {
+    return Math.max(this.#estimates.clock() - time, 0);
+  }
+
+  /** @param {number} shard */
+  hasGivenWay(shard) {
+    return this.#shards.get(shard).hasGivenWay;
+  }
+
+  /**
+   * @param {number} shard
+   * @param {boolean} hasGivenWay
+   */
+  setGivenWay(shard, hasGivenWay) {
+    this.#shards.get(shard).hasGivenWay = hasGivenWay;
+  }
+
   /** @param {{ until: number, milliseconds: number }} lease */
   renew({ until, milliseconds }) {
     this.#lease = [until, performance.now() + milliseconds];

@@ -1,6 +1,5 @@
 // Runs a discord.js bot under `member-agent exec`: call `attach(client)` before `client.login()`.
 
-const { watchAnswers } = require("./answers.js");
 const { Events } = require("./events.js");
 const { answerLibrary } = require("./gateway-info.js");
 const { Handover } = require("./handover.js");
@@ -11,6 +10,7 @@ const { Reporter } = require("./reporter.js");
 const { RestShare } = require("./rest.js");
 const { watchResumes } = require("./resuming.js");
 const { install } = require("./shard.js");
+const { Signs } = require("./signs.js");
 
 const AUTHENTICATION_FAILED = 4004;
 /** The bot's own handler of a failed login has this long before the process ends. */
@@ -73,9 +73,8 @@ function attach(client, options = {}) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);
       handover.work.onLogin(client);
-      new Events(client, program, handover);
+      new Events(client, program, handover, new Signs(client, program, (shard) => reporter.stateOf(shard) === "connected"));
       answerLibrary(client, program);
-      watchAnswers(client, () => program.send({ type: "doubled" }));
     }
     try {
       return await login(token);

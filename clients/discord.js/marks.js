@@ -84,6 +84,7 @@ function subjectOf(name, data) {
 }
 
 const millisecondsOf = (snowflake) => (/^\d+$/.test(snowflake) ? Number(BigInt(snowflake) >> 22n) : 0);
+const timeOf = (snowflake) => millisecondsOf(snowflake) + DISCORD_EPOCH;
 
 /**
  * @param {{ t: string, d: any }} packet
@@ -92,7 +93,7 @@ const millisecondsOf = (snowflake) => (/^\d+$/.test(snowflake) ? Number(BigInt(s
 function markOf({ t: name, d }) {
   const data = d && typeof d === "object" && !Array.isArray(d) ? d : { d };
   const guild = millisecondsOf(JOIN_AND_LEAVE.includes(name) || name === "GUILD_UPDATE" ? data.id : data.guild_id);
-  if (TIMED.includes(name)) return { guild, time: millisecondsOf(data.id) + DISCORD_EPOCH, key: Math.max(crc32(`${data.id}`), KEY_MIN) };
+  if (TIMED.includes(name)) return { guild, time: timeOf(data.id), key: Math.max(crc32(`${data.id}`), KEY_MIN) };
   return TOO_MANY.includes(name) ? { guild } : { guild, ...keysOf(name, data) };
 }
 
@@ -126,7 +127,7 @@ class Estimates {
    */
   next(guild, time) {
     const [last, now] = [this.#guildTimes.get(guild) ?? 0, performance.now()];
-    if (time === undefined) return Math.max(last, this.#clock() - LATE_MS);
+    if (time === undefined) return Math.max(last, this.clock() - LATE_MS);
     this.#guildTimes.set(guild, Math.max(time, last));
     const isPrompt = this.#backlogUntil < now && now <= this.#tickedAt + BLOCKED_MS;
     this.#hasPromptMessage ||= isPrompt;
@@ -137,15 +138,15 @@ class Estimates {
 
   /** @returns {number} a time after all events so far */
   end() {
-    return [...this.#guildTimes.values()].reduce((one, other) => Math.max(one, other), Math.round(this.#clock())) + 1;
+    return [...this.#guildTimes.values()].reduce((one, other) => Math.max(one, other), Math.round(this.clock())) + 1;
   }
 
   /** The host's clock, unless the last events show that it is wrong. A backlog cannot show that it is ahead. */
-  #clock() {
+  clock() {
     if (!this.#offset) return Date.now();
     const byEvents = performance.now() + this.#offset[0];
     return Math.min(Math.max(Date.now(), byEvents), this.#hasPromptMessage ? byEvents + 1000 : Infinity);
   }
 }
 
-module.exports = { Estimates, KEY_MIN, LATE_MS, REPLIES, markOf };
+module.exports = { Estimates, KEY_MIN, LATE_MS, REPLIES, markOf, millisecondsOf, timeOf };

@@ -54,7 +54,7 @@ class Program extends EventEmitter {
       if (type === "refused") fail(message);
       if (type === "error") console.error(`member-agent exec: ${message}`);
     });
-    this.send({ type: "hello", gate: true, steps: true, ages: true });
+    this.send({ type: "hello", gate: true, steps: true, ages: true, signs: true });
     this.#socket.cork(); // After a refusal, a further write would fail and hide the reason.
     this.send({ type: "alive" });
     setInterval(() => this.send({ type: "alive" }), Number(this.#env.WATCHDOG_USEC ?? 10e6) / 5000).unref();

@@ -71,7 +71,7 @@ class Reporter {
     // If a shard resumes while the last one gets ready, discord.js would queue all events for ever (its issue 10485).
     if (!ws.destroyed && ws.shards.size > 0) ws.checkShardsReady();
     this.#line.refresh();
-    const news = this.#program.shardIds.map((shard) => ({ type: "state", shard, state: this.#stateOf(shard) }))
+    const news = this.#program.shardIds.map((shard) => ({ type: "state", shard, state: this.stateOf(shard) }))
       .filter(({ shard, state }) => state !== (this.#sent.get(shard) ?? "starting"));
     if (news.length > 0) this.#sendFigures();
     for (const message of news) {
@@ -85,7 +85,7 @@ class Reporter {
    * @param {number} shard
    * @returns {"starting" | "connected" | "disconnected"}
    */
-  #stateOf(shard) {
+  stateOf(shard) {
     const { ws } = this.#client;
     const status = ws.shards.get(shard)?.status;
     if (ws.destroyed) return "disconnected";

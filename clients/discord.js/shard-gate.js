@@ -56,6 +56,7 @@ class ShardGate {
   #skipped = [];
   #skippedAt = -Infinity;
   #mayReplaySkipped = false;
+  #hasGivenWay = false;
 
   /**
    * @param {number} shard
@@ -68,6 +69,16 @@ class ShardGate {
 
   get phase() {
     return this.#phase;
+  }
+
+  /** While it has, events only update the cache, the held ones too. */
+  get hasGivenWay() {
+    return this.#hasGivenWay;
+  }
+
+  set hasGivenWay(value) {
+    this.#hasGivenWay = value;
+    if (value) for (const entry of this.#held) entry.isHandled = true;
   }
 
   /** For how long after its close a message may come that it has not left to the standbys. */
@@ -100,7 +111,7 @@ class ShardGate {
     const isHandled = key !== undefined && now < this.#orphanedAt[0] + LATE_MS && (time === undefined || time < this.#orphanedAt[1]);
     const isSkipped = time === undefined && (now < this.#skippedAt + LATE_MS || (this.isReplaying && this.#mayReplaySkipped));
     if (this.#mayReplaySkipped && time >= this.#skipped[0].until + LATE_MS) this.#mayReplaySkipped = false;
-    this.#held.push({ event, arrival: now, sighting, isHandled: isHandled || isSkipped });
+    this.#held.push({ event, arrival: now, sighting, isHandled: isHandled || isSkipped || this.#hasGivenWay });
   }
 
   /**
@@ -204,7 +215,7 @@ class ShardGate {
       // Forgetting copies the list, so it waits until that pays.
       if (now - this.#passed[0].arrival > 1.25 * MEMORY_MS) this.#forget(now);
     }
-    return { event, isOwn: isDue && !isHandled && this.#owns(event, sighting) };
+    return { event, isOwn: isDue && !isHandled && !this.#hasGivenWay && this.#owns(event, sighting) };
   }
 
   /** An event without a guild can come on any shard. */

@@ -2,19 +2,11 @@
 
 const { randomUUID } = require("node:crypto");
 const { setTimeout: sleep } = require("node:timers/promises");
+const { library } = require("./library.js");
 const { CallError } = require("./line.js");
 const { Orders } = require("./orders.js");
 
 const EVAL_IS_OFF = "broadcastEval runs code from other hosts, so it is off. Turn it on with attach(client, { eval: true }).";
-
-/** Undefined if the adapter is a link to a folder from where discord.js cannot be found. */
-function library() {
-  try {
-    return require("discord.js");
-  } catch {
-    return undefined;
-  }
-}
 
 /** An error of discord.js itself, since bots test for its name and code. */
 function libraryError(code, shard, type = "DiscordjsError") {

@@ -51,10 +51,11 @@ class Voice {
   interceptEvent(shard, { t: name, d: data }, deliver) {
     if (name !== "VOICE_SERVER_UPDATE" && !(name === "VOICE_STATE_UPDATE" && data.user_id === this.#client.user?.id)) return false;
     const { gate, isStandby } = this.#program;
+    if (gate.hasGivenWay(shard)) return true;
     const phase = gate.phaseOf(shard);
     if (phase === "standby" || (phase === "open" && gate.hasLease)) deliver(!isStandby);
     // discord.js tells its voice adapters even of muted events, and they would fight the standby for the channel.
-    else gate.receive(shard, undefined, (isOwn) => gate.isOpen(shard) && deliver(isOwn));
+    else gate.receive(shard, undefined, (isOwn) => gate.isOpen(shard) && !gate.hasGivenWay(shard) && deliver(isOwn));
     return true;
   }
 }

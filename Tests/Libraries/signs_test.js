@@ -1,0 +1,211 @@
+// "Signs" with the real discord.js, a scripted `exec` and a scripted Discord. test_js_signs.py runs this.
+// A process can attach only one client, so the tests share it, and run in order. Guild n is on shard n.
+
+const assert = require("node:assert/strict");
+const { EventEmitter, once } = require("node:events");
+const { mkdtempSync, rmSync } = require("node:fs");
+const http = require("node:http");
+const net = require("node:net");
+const { createInterface } = require("node:readline");
+const { text } = require("node:stream/consumers");
+const { setTimeout: sleep } = require("node:timers/promises");
+const { Client, MessagePayload } = require("discord.js");
+const { WebSocketServer } = require("ws");
+const { attach } = require("../../clients/discord.js");
+
+const [BOT, USER] = [{ id: "77", username: "bot" }, { id: "78", username: "user" }];
+const RANK = 2 ** 48 - 2;
+const markOf = (rank) => `rc${rank.toString(36).padStart(10, "0")}0123456789xyz`;
+const OWN_MARK = new RegExp(`^${markOf(RANK).slice(0, 12)}[0-9a-z]{13}$`);
+const guildOf = (shard) => `${(5 + shard) << 22}`;
+const channelOf = (shard) => `${100 + shard}`;
+
+const [lines, gateways] = [new EventEmitter(), new Map()];
+const [requests, refusals, handled, doubled] = [[], [], [], []];
+let [client, exec, sequence] = [undefined, undefined, 0];
+const newId = (age = 0) => `${(BigInt(Date.now() - age - 1_420_070_400_000) << 22n) + BigInt(++sequence)}`;
+const tell = (line) => exec.write(`${JSON.stringify(line)}\n`);
+const dispatch = (shard, t, d) => gateways.get(shard).send(JSON.stringify({ op: 0, s: ++sequence, t, d }));
+const lastNonce = () => /"nonce":"?([^",}]*)/.exec(requests.at(-1))?.[1];
+
+async function until(condition) {
+  while (!condition()) await sleep(5);
+}
+
+/** Resolves when both sides have read all earlier lines. */
+async function order(...orders) {
+  [...orders, { type: "clock" }].forEach(tell);
+  await once(lines, "clock");
+}
+
+const lease = (fields) => order({ type: "lease", until: Date.now() + 60_000, milliseconds: 60_000, rank: RANK, ...fields });
+
+async function receive(shard, content, fields) {
+  dispatch(shard, "MESSAGE_CREATE", { id: newId(), guild_id: guildOf(shard), channel_id: channelOf(shard), author: USER, content, ...fields });
+  dispatch(shard, "CHANNEL_INFO", {}); // It passes any gate.
+  await once(client.ws, "CHANNEL_INFO");
+  await order();
+}
+
+const receiveMark = (shard, rank, fields) => receive(shard, "", { author: BOT, nonce: markOf(rank), ...fields });
+const post = (channel) => client.rest.post(`/channels/${channel}/messages`, { body: { content: "x" } }).then(lastNonce);
+
+/** @returns {Promise<() => Promise<number>>} answers the interaction, and gives the error code or 0 */
+async function interact(shard, age = 2000) {
+  dispatch(shard, "INTERACTION_CREATE", { id: newId(age), type: 2, token: "t", user: USER, entitlements: [],
+    authorizing_integration_owners: {}, data: { id: "1", type: 1, name: "ping" } });
+  const [interaction] = await once(client, "interactionCreate");
+  return () => interaction.reply("pong").then(() => 0, ({ code }) => code).finally(order);
+}
+
+async function connect(shard) {
+  await until(() => gateways.has(shard));
+  dispatch(shard, "READY", { user: BOT, application: BOT, session_id: "s", resume_gateway_url: client.ws.gateway,
+    guilds: [{ id: guildOf(shard), unavailable: true }] });
+  dispatch(shard, "GUILD_CREATE", { id: guildOf(shard), channels: [{ id: channelOf(shard), type: 0 }] });
+  await once(client, "shardReady");
+}
+
+async function startDiscord() {
+  const server = http.createServer(async (request, response) => {
+    requests.push(await text(request));
+    const [status, code] = refusals.shift() ?? [200];
+    response.writeHead(status, { "Content-Type": "application/json" });
+    response.end(JSON.stringify({ code, id: newId(), url: `ws://${request.headers.host}` }));
+  });
+  new WebSocketServer({ server }).on("connection", (socket) => {
+    socket.send(JSON.stringify({ op: 10, d: { heartbeat_interval: 60_000 } }));
+    socket.on("message", (bytes) => {
+      const { op, d } = JSON.parse(bytes);
+      if (op === 1) socket.send(JSON.stringify({ op: 11 }));
+      if (op === 2) gateways.set(d.shard[0], socket);
+    });
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+function startExec() {
+  const folder = mkdtempSync("/tmp/signs-");
+  process.on("exit", () => rmSync(folder, { recursive: true }));
+  net.createServer((socket) => createInterface({ input: socket }).on("line", (json) => {
+    const line = JSON.parse(json);
+    if (line.type === "hello") exec = socket;
+    lines.emit(line.type, line);
+  })).listen(`${folder}/s`);
+  lines.on("hello", () => tell({ type: "welcome" }));
+  lines.on("identify", ({ shard }) => tell({ type: "turn", shard, until: Date.now() + 60_000 }));
+  lines.on("doubled", ({ shard }) => doubled.push(shard));
+  Object.assign(process.env, { ROLLCALL_EXEC: "1", ROLLCALL_CHANNEL: `${folder}/s`, SHARDS: "[0,1,2,3]", SHARD_COUNT: "5" });
+}
+
+const tests = {
+  async "a client that gets ready replays only what no other process has had"() {
+    await lease({ alone: true });
+    for (const [shard, rank] of [RANK - 1, RANK + 1, RANK].entries()) {
+      await connect(shard);
+      await receive(shard, `before ${shard}`);
+      await receiveMark(shard, rank);
+      await receive(shard, `after ${shard}`);
+    }
+    assert.deepEqual([doubled, handled, await post(channelOf(0))], [[1], [], undefined]);
+    const first = new Promise((resolve) => client.once("messageCreate", ({ channel }) => resolve(channel.send("x"))));
+    await connect(3);
+    await until(() => handled.includes("after 2"));
+    assert.deepEqual(handled, ["after 0", "before 2", "after 2"]);
+    assert(client.channels.cache.get(channelOf(0)).messages.cache.some(({ content }) => content === "before 0"));
+    assert.match(await first.then(lastNonce), OWN_MARK);
+  },
+
+  async "a mark replaces any nonce but the bot's, and stays in a retry"() {
+    const channel = client.channels.cache.get(channelOf(1));
+    const send = (options) => channel.send(options).then(lastNonce);
+    for (const enforceNonce of [false, true]) {
+      client.options.enforceNonce = enforceNonce;
+      for (const options of [{ content: "x" }, { files: [Buffer.from("x")] }]) {
+        refusals.push([502]);
+        const mark = await send(options);
+        assert.match(mark, OWN_MARK);
+        assert(requests.slice(-2).every((body) => body.includes(`"${mark}","enforce_nonce":${enforceNonce}`)));
+        for (const nonce of [0, newId()]) assert.equal(await send({ ...options, nonce }), `${nonce}`);
+      }
+      const payload = MessagePayload.create(channel, "x");
+      assert.equal((await send(payload)) === (await send(payload)), enforceNonce);
+    }
+    await lease({ rank: undefined });
+    assert.match(await send("x"), /^\d+$/);
+  },
+
+  async "only the channels of its own shards get a mark, cached or not"() {
+    await receive(1, "thread", { channel_id: "200" });
+    await receive(0, "direct", { channel_id: "201", guild_id: undefined });
+    await receive(0, "ephemeral", { channel_id: "202", guild_id: undefined, flags: 64 });
+    client.channels._add({ id: "203", type: 1, recipients: [USER] });
+    client.guilds._add({ id: guildOf(4), channels: [{ id: channelOf(4), type: 0 }] });
+    for (const channel of ["200", "201", "203"]) assert.match(await post(channel), OWN_MARK);
+    for (const channel of ["202", "999", channelOf(4)]) assert.equal(await post(channel), undefined);
+  },
+
+  async "other authors, webhooks and other nonces are no sign"() {
+    await lease({ alone: true });
+    for (const fields of [{ author: USER }, { webhook_id: BOT.id }, { nonce: 7 }, { nonce: markOf(2 ** 48) }]) await receiveMark(1, RANK + 1, fields);
+    assert.deepEqual(doubled, []);
+  },
+
+  async "a mark among held events makes that shard give way until it has a majority"() {
+    await lease({ until: 1 });
+    assert.equal(await post(channelOf(0)), undefined);
+    for (const shard of [0, 1]) await receive(shard, `held ${shard}`);
+    await receiveMark(1, RANK + 1);
+    assert.deepEqual(doubled, []);
+    await lease({ alone: true });
+    await receive(1, "given away");
+    assert.equal(await post(channelOf(1)), undefined);
+    await lease();
+    await receive(1, "back");
+    assert.deepEqual([doubled, handled], [[1], ["held 0", "back"]]);
+  },
+
+  async "40060 with a majority, 10062 and a retry are no sign"() {
+    for (const [alone, ...errors] of [[false, [400, 40060]], [true, [404, 10062]], [true, [502], [400, 40060]]]) {
+      await lease({ alone });
+      refusals.push(...errors);
+      assert.deepEqual([await (await interact(2))(), doubled], [errors.at(-1)[1], []]);
+    }
+  },
+
+  async "a process that is alone waits, loses, and sends no later answer"() {
+    await lease({ alone: true });
+    const [start, earlier, lost, later] = [Date.now(), await interact(3), await interact(3, 0), await interact(3, 0)];
+    refusals.push([400, 40060]);
+    assert.deepEqual([await lost(), doubled], [40060, [3]]);
+    assert(Date.now() - start >= 990);
+    assert.deepEqual([await later(), await earlier(), requests.length], [40060, 0, 2]);
+  },
+
+  async "a shard that is disconnected or has switched marks nothing"() {
+    gateways.get(1).close(4000);
+    await once(client, "shardReconnecting");
+    assert.equal(await post(channelOf(1)), undefined);
+    assert.match(await post(channelOf(0)), OWN_MARK);
+    await order({ type: "finish" });
+    assert.equal(await post(channelOf(0)), undefined);
+  },
+};
+
+async function main() {
+  startExec();
+  client = attach(new Client({ intents: ["Guilds", "GuildMessages"], rest: { api: await startDiscord() } }));
+  client.on("messageCreate", ({ content }) => content && handled.push(content));
+  client.login("token");
+  assert.equal((await once(lines, "hello"))[0].signs, true);
+  for (const [name, run] of Object.entries(tests)) {
+    console.log(name);
+    await lease();
+    for (const list of [requests, handled, doubled]) list.length = 0;
+    await run();
+  }
+  process.exit(0);
+}
+
+main();

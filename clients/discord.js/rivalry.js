@@ -1,0 +1,129 @@
+// When one shard gives way to another process ("Signs" in docs/channel.md). It has no clock and no input or output, and must
+// agree with Rivalry.swift. All times are in monotonic milliseconds.
+
+const { LATE_MS } = require("./marks.js");
+
+const WAIT_MS = 1000;
+const WAIT_AGE_MAX_MS = 2000;
+const UNMARKED_MS = 10_000;
+
+/**
+ * One object for all attempts to answer an interaction.
+ * @typedef {object} Interaction
+ * @property {bigint} id
+ * @property {number} createdAt
+ * @property {number} attempts initially 0
+ */
+
+class Rivalry {
+  #rank = 0;
+  #isAlone = false;
+  #hasGivenWay = false;
+  #highestRank = 0;
+  #marksUnderWay = 0;
+  #markEndedAt = -Infinity;
+  #unmarkedUntil = -Infinity;
+  /** @type {bigint[]} The interaction of each attempt. */
+  #answersUnderWay = [];
+  /** The latest interaction whose answer may have been accepted. */
+  #latestWon = -1n;
+  /** @type {Interaction[]} The lost races that wait for the ends of later answers. */
+  #losses = [];
+  /** @type {bigint | undefined} The lost race that has made it give way. */
+  #decisiveLoss;
+
+  get hasGivenWay() {
+    return this.#hasGivenWay;
+  }
+
+  /**
+   * @param {{ rank?: number, alone?: boolean }} lease
+   * @param {boolean} isCurrent a lease that is over does not prove that the rivals are gone
+   */
+  onLease({ rank, alone }, isCurrent) {
+    this.#rank = rank ?? 0;
+    this.#isAlone = this.#rank > 0 && alone === true;
+    if (!this.#isAlone) {
+      [this.#hasGivenWay, this.#losses, this.#decisiveLoss, this.#unmarkedUntil] = [false, [], undefined, -Infinity];
+      if (isCurrent) this.#highestRank = 0;
+    }
+    this.#compareRanks();
+  }
+
+  /** @param {number} rank in the nonce of one of the bot's messages */
+  onMark(rank) {
+    this.#highestRank = Math.max(this.#highestRank, rank);
+    this.#compareRanks();
+  }
+
+  /**
+   * @param {number} now
+   * @returns {boolean} whether to mark a message. If so, call `endMark` when its request has ended
+   */
+  beginMark(now) {
+    if (this.#rank === 0 || this.#hasGivenWay || now < this.#unmarkedUntil) return false;
+    this.#marksUnderWay++;
+    return true;
+  }
+
+  /** @param {number} now */
+  endMark(now) {
+    this.#marksUnderWay--;
+    this.#markEndedAt = now;
+  }
+
+  /**
+   * @param {Interaction} interaction
+   * @param {number} now
+   * @returns {number} how long its first answer waits before `beginAnswer`
+   */
+  delayOf({ createdAt }, now) {
+    return this.#isAlone ? Math.max(Math.min(WAIT_MS, createdAt + WAIT_AGE_MAX_MS - now), 0) : 0;
+  }
+
+  /**
+   * @param {Interaction} interaction
+   * @returns {"send" | "hold" | "fail"} after "send", call `endAnswer`. After "hold", ask again at each `endAnswer` and `onLease`
+   */
+  beginAnswer(interaction) {
+    if (this.#decisiveLoss !== undefined && interaction.id > this.#decisiveLoss) return "fail";
+    if (this.#losses.some(({ id }) => interaction.id > id)) return "hold";
+    interaction.attempts++;
+    this.#answersUnderWay.push(interaction.id);
+    return "send";
+  }
+
+  /**
+   * @param {Interaction} interaction
+   * @param {"accepted" | "taken" | "refused" | "unknown"} outcome "taken" is error 40060, and "refused" any other refusal
+   * @param {number} now
+   */
+  endAnswer(interaction, outcome, now) {
+    const { id, attempts } = interaction;
+    this.#answersUnderWay.splice(this.#answersUnderWay.indexOf(id), 1);
+    if ((outcome === "accepted" || outcome === "unknown") && id > this.#latestWon) this.#latestWon = id;
+    // A second attempt may have overtaken the first, so they are counted only now.
+    if (outcome === "taken" && attempts === 1 && this.#isAlone && !this.#hasGivenWay) {
+      this.#losses.push(interaction);
+      this.#unmarkedUntil = now + UNMARKED_MS;
+    }
+    this.#judgeLosses();
+  }
+
+  #compareRanks() {
+    if (this.#isAlone && this.#highestRank > this.#rank) this.#hasGivenWay = true;
+  }
+
+  #judgeLosses() {
+    this.#losses = this.#losses.filter((loss) => !this.#mayHaveOustedWinner(loss));
+    const loss = this.#losses.find(({ id }) => this.#answersUnderWay.every((other) => other <= id));
+    if (loss) [this.#hasGivenWay, this.#decisiveLoss, this.#losses] = [true, loss.id, []];
+  }
+
+  /** Whether the winner of this race may give way itself, because of a sign from this process. */
+  #mayHaveOustedWinner({ id, createdAt }) {
+    return this.#latestWon > id || this.#marksUnderWay > 0 || this.#markEndedAt >= createdAt - LATE_MS;
+  }
+}
+
+module.exports = { Rivalry };
