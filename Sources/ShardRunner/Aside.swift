@@ -13,45 +13,36 @@ struct Aside: Sendable {
         case stuck
     }
 
-    private enum Stage {
-        case closing
-        case offering(due: Instant)
-    }
-
     /// A successor hears of its shards within this time. One that is still loading holds no events.
     private static let lead = Instant.Span.seconds(3)
     /// Covers the error of `DiscordClock`.
     private static let margin = Instant.Span.seconds(1)
-    private static let closingSpan = Instant.Span.seconds(5)
+    static let closingSpan = Instant.Span.seconds(5)
     private static let offerPeriod = Instant.Span.milliseconds(500)
     private static let spanMax = Instant.Span.seconds(600)
 
     let since: Instant
     /// When it gets SIGTERM. Each answer to its offer moves this.
     private(set) var until: Instant
-    private var stage = Stage.closing
+    private var offerAt = Instant.zero
     /// No successor handles a message from before this time; zero if it has lost its lease without choosing one.
     private var leftFrom: UInt64 = 0
 
     init(at now: Instant) { (since, until) = (now, now + ShortLease.lapse) }
+
+    /// Gives the grant back, once the gate is closed.
+    mutating func leave(_ held: inout HeldGrant, _ gate: ProgramGate, at now: Instant) {
+        if let clock = gate.clock, held.warrant.isExclusive(at: now + Self.lead) {
+            leftFrom = clock.time(at: now + Self.lead)
+        }
+        held.surrender(from: leftFrom == 0 ? nil : held.shards.map { _ in leftFrom }, at: now)
+    }
 
     /// - Parameter connected: on how many shards it could answer.
     mutating func advance(
         _ all: inout ProgramShards, _ gate: ProgramGate, connected: Int, at now: Instant,
         _ outbox: inout RunnerOutbox
     ) -> Result? {
-        guard case .offering(let due) = stage else {
-            guard gate.isClosed(at: now), let clock = gate.clock else {
-                return now - since > Self.closingSpan ? .stuck : nil
-            }
-            if all.held[0].warrant.isExclusive(at: now + Self.lead) {
-                leftFrom = clock.time(at: now + Self.lead)
-            }
-            all.held[0].surrender(
-                from: leftFrom == 0 ? nil : all.held[0].shards.map { _ in leftFrom }, at: now)
-            stage = .offering(due: now)
-            return nil
-        }
         guard let clock = gate.clock, clock.isSet else { return .stuck }
         let numbers = all.held[0].shards.map(\.number)
         switch all.offerAnswer {
@@ -79,8 +70,8 @@ struct Aside: Sendable {
         case .refused(let refusal) where refusal.isOfNode: break
         case .some: until = now
         case nil:
-            guard now >= due, all.offer(connected: connected, &outbox) else { break }
-            stage = .offering(due: now + Self.offerPeriod)
+            guard now >= offerAt, all.offer(connected: connected, &outbox) else { break }
+            offerAt = now + Self.offerPeriod
         }
         return nil
     }

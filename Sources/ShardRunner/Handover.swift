@@ -1,24 +1,9 @@
 import GossipCore
 import Sharding
 
-/// The state of a running program's cluster, and the steps by which it leaves its shards to others (docs/switching.md). Only
-/// a cluster goes through `saving` or `aside`, and it has exactly one grant.
+/// The steps by which a running program leaves its shards to others (docs/switching.md). Only a cluster goes through `saving`
+/// or `aside`, and it has exactly one grant.
 struct Handover: Sendable {
-    enum State {
-        case open
-        /// It closes its gate and saves. The counts are the standbys' and its own.
-        case saving(ShardCounts, until: Instant)
-        /// It keeps its events while the standbys restore.
-        case saved(until: Instant)
-        /// The same in a joint switch. Other holders rely on its closed gate, so the coordinator has the deadline.
-        case pledged
-        /// It or a standby knows no steps, so it saves and chooses its last moment at once.
-        case switching(until: Instant)
-        case aside(Aside)
-        /// The shards are others', and its running handlers may end.
-        case finishing(since: Instant, until: Instant)
-    }
-
     /// The bot's hooks have 5 s, and a blocked event loop is a common reason for a deploy.
     private static let saveSpan = Instant.Span.seconds(30)
     /// A resize loads the hosts, and the program is likely to be healthy.
@@ -27,7 +12,6 @@ struct Handover: Sendable {
     /// For an adapter that does not say when it has finished: 5 s for late events, and 2 s for their handlers.
     private static let linger = Instant.Span.seconds(7)
 
-    private var state = State.open
     /// Indexes in `ProgramShards.held`.
     private let grants: [Int]
     private let finishTimeout: Instant.Span
@@ -42,30 +26,19 @@ struct Handover: Sendable {
         (self.grants, self.finishTimeout) = (grants, finishTimeout)
     }
 
-    var isOpen: Bool { if case .open = state { true } else { false } }
-
-    /// When the program has left its shards, and when it gets SIGTERM.
-    var departure: (since: Instant, until: Instant)? {
-        switch state {
-        case .aside(let aside): (aside.since, aside.until)
-        case .finishing(let since, let until): (since, until)
-        case .open, .saving, .saved, .pledged, .switching: nil
-        }
-    }
-
     /// Why the program has to be stopped.
-    func trouble(at now: Instant) -> String? {
-        switch state {
+    func trouble(_ all: ProgramShards, at now: Instant) -> String? {
+        switch all.state {
         case .saving(_, let end), .switching(let end):
             now > end ? "The program has not switched to its standby." : nil
-        case .open, .saved, .pledged, .aside, .finishing: nil
+        default: nil
         }
     }
 
     mutating func take(
         _ message: ChannelMessage, _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
-        switch (state, message) {
+        switch (all.state, message) {
         case (.saving(let counts, _), .closed(let shard, let parts)):
             guard all[grants].shards.contains(where: { $0.number == shard }),
                 parts.map(\.shard).elementsEqual(counts.successors(of: shard)),
@@ -79,22 +52,23 @@ struct Handover: Sendable {
                     counts.isUneven ? .pledged(attempt: attempt, page) : .saved(attempt: attempt, page),
                     of: index)
             }
-            state = counts.isUneven ? .pledged : .saved(until: now + Self.restoreSpan)
+            all.state = counts.isUneven ? .pledged : .saved(until: now + Self.restoreSpan)
         case (.switching, .switched(let time)) where !all[grants].isLost:
             commit(&all, at: now, &outbox) { _ in time }
         case (.finishing(let since, let end), .finished):
             // An adapter of 0.6.0 says so while late messages may still come.
             let time = withAges ? now : max(now, since + ProgramGate.lateSpan)
-            state = .finishing(since: since, until: min(time, end))
+            all.state = .finishing(since: since, until: min(time, end))
         default: break
         }
     }
 
     /// Sets the program aside when a successor has got its cluster, or is about to. One that cannot do that loses its grant.
     mutating func yield(
-        _ held: inout HeldGrant, _ gate: inout ProgramGate, at now: Instant, _ outbox: inout RunnerOutbox
+        _ all: inout ProgramShards, _ gate: inout ProgramGate, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
-        guard departure == nil else { return }
+        guard !all.state.hasSwitched else { return }
+        let held = all.held[grants[0]]
         if case .step(.yield(let rival, let hasFailed)) = held.shards[0].order, !held.isLost {
             // It may have recovered since its last beat.
             guard held.shards.count(where: { $0.health == .connected }) < rival else { return }
@@ -102,13 +76,13 @@ struct Handover: Sendable {
             if hasFailed, gate.isSilent(at: now), !gate.hasRunOut(at: now) { return }
             outbox.log(
                 hasFailed ? .warning : .notice, "Another process answers on more shards, and takes over.")
-            if !hasFailed { held.dismiss() }
-            held.giveUp()
+            if !hasFailed { all.held[0].dismiss() }
+            all.held[0].giveUp()
         } else if held.standing != .superseded {
             return
         }
-        guard isOpen, gate.clock?.isSet == true, !held.standsBy else { return }
-        state = .aside(Aside(at: now))
+        guard all.state.isOpen, gate.clock?.isSet == true, !held.standsBy else { return }
+        all.state = .withdrawing(Aside(at: now))
         gate.isAside = true
         outbox.log(
             .notice, "The program stands aside: it holds its events until it is clear which process stays.")
@@ -123,7 +97,7 @@ struct Handover: Sendable {
         _ outbox: inout RunnerOutbox
     ) -> ChannelNews? {
         let shards = all[grants].shards
-        switch state {
+        switch all.state {
         case .open where mayBegin: return begin(&all, at: now)
         case .saved(let end):
             if !all[grants].isLost,
@@ -146,19 +120,26 @@ struct Handover: Sendable {
                 default: break
                 }
             }
+        case .withdrawing(var aside) where mayBegin:
+            if gate.isClosed(at: now) {
+                aside.leave(&all.held[0], gate, at: now)
+                all.state = .aside(aside)
+            } else if now - aside.since > Aside.closingSpan {
+                all.state = .finishing(since: aside.since, until: now)
+            }
         case .aside(var aside) where mayBegin:
             let connected = shards.count { health?.state(of: $0.number) == .connected }
             switch aside.advance(&all, gate, connected: connected, at: now, &outbox) {
-            case nil: state = .aside(aside)
-            case .stuck: state = .finishing(since: aside.since, until: now)
+            case nil: all.state = .aside(aside)
+            case .stuck: all.state = .finishing(since: aside.since, until: now)
             case .back:
-                state = .open
+                all.state = .open
                 gate.isAside = false
             case .finish:
-                state = .finishing(since: aside.since, until: now + finishTimeout)
+                all.state = .finishing(since: aside.since, until: now + finishTimeout)
                 return .finish
             }
-        case .open, .saving, .switching, .aside, .finishing: break
+        default: break
         }
         return nil
     }
@@ -177,7 +158,7 @@ struct Handover: Sendable {
         outbox.log(
             .warning, "The standby has not taken over. The program goes on, with the events that it has kept."
         )
-        state = .open
+        all.state = .open
         return .reopen
     }
 
@@ -190,14 +171,14 @@ struct Handover: Sendable {
         guard grants == [0], attempts.count == shards.count,
             case .step(.close(_, let count, _)) = shards[0].order
         else {
-            state = .switching(until: now + Self.saveSpan)
+            all.state = .switching(until: now + Self.saveSpan)
             return .switchOver
         }
         let counts = ShardCounts(current: count, former: shards[0].grant.shards)
         // The end of one attempt would reopen shards that have pledged to another.
         guard !counts.isUneven || Set(attempts).count == 1 else { return nil }
         let span = count == counts.former ? Self.saveSpan : Self.resizeSaveSpan
-        (state, closed) = (.saving(counts, until: now + span), [:])
+        (all.state, closed) = (.saving(counts, until: now + span), [:])
         withAges = zip(shards, attempts).allSatisfy {
             $0.order == .step(.close(attempt: $1, shards: count, withAges: true))
         }
@@ -209,8 +190,7 @@ struct Handover: Sendable {
         _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox,
         from time: (HeldShard) -> UInt64
     ) {
-        precondition(!isOpen && departure == nil, "INV-19: a program switches with an open gate, or twice")
-        state = .finishing(
+        all.state = .finishing(
             since: now, until: now + (all[grants].shards[0].progress == nil ? Self.linger : finishTimeout))
         for index in grants {
             all.held[index].dismiss()

@@ -44,13 +44,6 @@ struct ProgramRun: Sendable {
         outbox.actions.append(.start(all[grants].shards.map(\.grant), patience: patience, until: end))
     }
 
-    /// When it has left its shards to another process.
-    var leftAt: Instant? { handover.departure?.since }
-    var hasSwitched: Bool { leftAt != nil }
-
-    /// Whether it has been told to close its gate. It is not the leader from then on.
-    var isSwitching: Bool { !handover.isOpen }
-
     mutating func take(
         _ message: ChannelMessage, _ all: inout ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox
     ) {
@@ -77,43 +70,45 @@ struct ProgramRun: Sendable {
         _ all: inout ProgramShards, mustEnd: Bool, _ settings: Runner.Settings, at now: Instant,
         _ outbox: inout RunnerOutbox
     ) {
-        if !isEnding, !hasSwitched,
-            let trouble = gate.trouble(hasNotified: health?.hasNotified == true) ?? handover.trouble(at: now)
+        if !isEnding, !all.state.hasSwitched,
+            let trouble = gate.trouble(hasNotified: health?.hasNotified == true)
+                ?? handover.trouble(all, at: now)
         {
             outbox.log(.error, trouble)
             for index in grants { all.held[index].giveUp() }
         }
-        if !isEnding { handover.yield(&all.held[grants[0]], &gate, at: now, &outbox) }
+        if !isEnding { handover.yield(&all, &gate, at: now, &outbox) }
         let mustStop =
             !isEnding
-            && (handover.departure.map { now >= $0.until } ?? isStopDue(all, at: now, &outbox) || mustEnd)
+            && (all.state.departure.map { now >= $0.until } ?? isStopDue(all, at: now, &outbox) || mustEnd)
         let wasAside = gate.isAside
         let news = handover.advance(&all, &gate, health, mayBegin: !isEnding && !mustStop, at: now, &outbox)
         if wasAside { report(to: &all, &outbox) }
         if mustStop { stop = ProgramStop(all[grants], timeout: settings.stopTimeout, at: now) }
-        let finishEnd = handover.departure.map { $0.until + settings.stopTimeout + patience }
-        let needsLease = !hasSwitched
+        let finishEnd = all.state.departure.map { $0.until + settings.stopTimeout + patience }
+        let needsLease = !all.state.hasSwitched
         let new = stop?.end(all[grants], needsLease: needsLease, at: now) ?? finishEnd ?? all[grants].end
         // Its gate closes on all shards, so beats must not call the others connected.
         for index in grants where stop?.gateEnd != nil { all.held[index].giveUp() }
         // An adapter leads for as long as its gate is open, so it has to resign first.
         if gate.isAside || all[grants].contains(where: { $0.warrant.witnessedUntil > .zero }) {
-            lead(all[grants], &outbox)
+            lead(all, &outbox)
         }
         gate.advance(grants, of: &all, until: stop?.gateEnd, at: now, &outbox)
-        lead(all[grants], &outbox)
+        lead(all, &outbox)
         if let news { outbox.actions.append(.tell(news)) }
-        if !isEnding, !hasSwitched { turns.poll(all[grants].shards, at: now, &outbox) }
+        if !isEnding, !all.state.hasSwitched { turns.poll(all[grants].shards, at: now, &outbox) }
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
         if mustStop { outbox.actions.append(.terminate) }
     }
 
     /// The program on shard 0 leads until it is stopped or told to switch. No other program has a shard 0 before this one has
     /// ended or switched (INV-3).
-    private mutating func lead(_ held: [HeldGrant], _ outbox: inout RunnerOutbox) {
+    private mutating func lead(_ all: ProgramShards, _ outbox: inout RunnerOutbox) {
         guard let wasLeader = isLeader else { return }
+        let held = all[grants]
         let leads =
-            !isEnding && !isSwitching
+            !isEnding && !all.state.isSwitching
             && held.shards.contains { $0.number == 0 && !$0.isStandby }
             && held[0].warrant.witnessedUntil == .zero
         isLeader = leads
@@ -164,7 +159,7 @@ struct ProgramRun: Sendable {
             return true
         }
         if next.map({ all[$0.grants].isLost }) == true { next = nil }
-        if next == nil, !isSwitching, let more = all.settled(at: now), more.count > grants.count {
+        if next == nil, !all.state.isSwitching, let more = all.settled(at: now), more.count > grants.count {
             next = IdentifyPermit(
                 for: more, of: all, startsAfter: Int(patience.seconds.rounded(.up)), at: now)
         }

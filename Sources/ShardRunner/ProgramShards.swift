@@ -23,6 +23,9 @@ struct ProgramShards: Sendable {
     static let sparePeriod = Instant.Span.milliseconds(400)
     /// The shards of one process go to its standby within a second.
     private static let standbyPatience = Instant.Span.seconds(2)
+    var state = ClusterState.gathering {
+        willSet { precondition(newValue.mayFollow(state), "INV-19: a cluster skips a state") }
+    }
     /// In the order of their grants, with those that are lost. Others refer to them by their index.
     var held: [HeldGrant] = []
     /// `ClusterClaim.host`; nil without `--processes`.
@@ -32,8 +35,6 @@ struct ProgramShards: Sendable {
     private var offerID: RequestID?
     /// It is there for one step.
     private(set) var offerAnswer: NodeAnswer?
-    /// The program has ended, and needs no more shards.
-    var isClosed = false
     /// Empty for a cluster, which never asks for a further shard.
     private var places: [Place]
     private let isShort: Bool
@@ -62,6 +63,14 @@ struct ProgramShards: Sendable {
     mutating func updateShards(of indexes: [Int], _ change: (inout HeldShard) -> Void) {
         for index in indexes {
             for place in held[index].shards.indices { change(&held[index].shards[place]) }
+        }
+    }
+
+    /// Whether the program has ended, and needs no more shards.
+    private var isClosed: Bool {
+        switch state {
+        case .givingBack, .pausing, .ended: true
+        default: false
         }
     }
 

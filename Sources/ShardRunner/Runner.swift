@@ -27,18 +27,6 @@ package struct Runner: Sendable {
         }
     }
 
-    /// A round goes through these in order. It may skip to `givingBack`, and go back from `running` to take more shards.
-    private enum Phase {
-        case gathering
-        case awaitingTurn(IdentifyPermit)
-        case running(ProgramRun)
-        /// The program has ended. Its leases are kept until it is known whether a coordinator could grant new ones.
-        case undecided(Outcome)
-        case givingBack(Outcome)
-        case pausing(until: Instant, hasFailed: Bool)
-        case ended
-    }
-
     enum Outcome {
         /// It is wanted again.
         case exited(Int32, after: Instant.Span)
@@ -67,7 +55,8 @@ package struct Runner: Sendable {
     /// Whether its host can renew its leases, and so start the program again without a coordinator.
     var isKept = false
     private let settings: Settings
-    private var phase = Phase.gathering
+    /// nil unless the program runs.
+    private(set) var run: ProgramRun?
     private var shards: ProgramShards
     private var outbox = RunnerOutbox()
     /// Of the program; 0 if it never ran.
@@ -108,42 +97,44 @@ package struct Runner: Sendable {
         set { shards.held[0] = newValue }
     }
 
-    /// nil unless the program runs.
-    var run: ProgramRun? { if case .running(let run) = phase { run } else { nil } }
+    private(set) var state: ClusterState {
+        get { shards.state }
+        set { shards.state = newValue }
+    }
 
-    var hasEnded: Bool { if case .ended = phase { true } else { false } }
+    var hasEnded: Bool { if case .ended = state { true } else { false } }
 
-    var isLosingOffline: Bool { outcome == nil && held.isLost && held.isOffline && run?.hasSwitched != true }
+    var isLosingOffline: Bool { outcome == nil && held.isLost && held.isOffline && !state.hasSwitched }
 
-    var isUndecided: Bool { if case .undecided = phase { true } else { false } }
+    var isUndecided: Bool { if case .undecided = state { true } else { false } }
 
     /// Starts the ended program again on the same leases, or else gives them back.
     mutating func decide(restartAt time: Instant?) {
-        guard case .undecided(let outcome) = phase else { return }
-        guard let time else { return phase = giveBack(outcome) }
-        (phase, self.outcome, notBefore) = (.gathering, nil, time)
+        guard case .undecided(let outcome) = state else { return }
+        guard let time else { return state = giveBack(outcome) }
+        (state, self.outcome, notBefore) = (.gathering, nil, time)
     }
 
     /// An operator is replacing the programs.
-    mutating func onRestart() { if run?.hasSwitched == true { shards.isOutdated = true } }
+    mutating func onRestart() { if state.hasSwitched { shards.isOutdated = true } }
 
     /// The shards on which the program is connected.
     package var connected: [Int] {
-        guard case .running(let run) = phase else { return [] }
+        guard let run else { return [] }
         return shards[run.grants].shards.filter {
-            $0.health == .connected && !$0.grant.isStandby && !run.hasSwitched
+            $0.health == .connected && !$0.grant.isStandby && !state.hasSwitched
         }.map(\.grant.shard)
     }
 
     /// The shards that the program has loaded, and whose events another one handles.
     package var idle: [Int] {
-        guard case .running(let run) = phase else { return [] }
-        return shards[run.grants].shards.filter { $0.grant.isStandby || run.hasSwitched }.map(\.grant.shard)
+        guard let run else { return [] }
+        return shards[run.grants].shards.filter { $0.grant.isStandby || state.hasSwitched }.map(\.grant.shard)
     }
 
     /// How many requests a second the program wants to send to Discord; nil unless it says so.
     package var restDemand: Int? {
-        guard case .running(let run) = phase else { return nil }
+        guard let run else { return nil }
         return run.restDemand
     }
 
@@ -161,14 +152,14 @@ package struct Runner: Sendable {
                     .warning, "The handover has not ended within --stop-timeout, so the program stops now.")
             }
         }
-        while let next = step(at: now) { phase = next }
+        while let next = step(at: now) { state = next }
         shards.advance(mayAsk: !mustEnd, at: now, &outbox)
         return exchange(&outbox.actions, with: [])
     }
 
     private var awaitsStandby: Bool {
-        guard let run else { return false }
-        return run.isSwitching
+        guard run != nil else { return false }
+        return state.isSwitching
             || held.hasGate && held.shards.allSatisfy { !$0.isStandby && $0.order != nil }
                 && held.shards.contains { $0.health == .connected }
     }
@@ -178,24 +169,18 @@ package struct Runner: Sendable {
         if case .leave = input, leavesBy == nil {
             leavesBy = now + settings.stopTimeout
             onRestart()
-            for (index, shard) in held.shards.enumerated() where run?.isSwitching == false {
+            for (index, shard) in held.shards.enumerated() where state.isOpen {
                 held.report(shard.progress, of: index)
             }
         }
         if case .answer(let id, let answer) = input { shards.take(answer, to: id, at: now, &outbox) }
-        switch (phase, input) {
-        case (.awaitingTurn(var permit), .answer(let id, let answer)):
+        if case .awaitingTurn(var permit) = state, case .answer(let id, let answer) = input {
             permit.take(answer, to: id, at: now)
-            phase = .awaitingTurn(permit)
-        case (.running(var run), _):
-            take(input, in: &run, at: now)
-            if case .exited(let code) = input {
-                phase = phase(after: run, code, at: now)
-            } else {
-                phase = .running(run)
-            }
-        default: break
+            state = .awaitingTurn(permit)
         }
+        guard var run = run.take() else { return }
+        take(input, in: &run, at: now)
+        if case .exited(let code) = input { state = state(after: run, code, at: now) } else { self.run = run }
     }
 
     private mutating func take(_ input: Input, in run: inout ProgramRun, at now: Instant) {
@@ -228,9 +213,9 @@ package struct Runner: Sendable {
         run.report(to: &shards, &outbox)
     }
 
-    /// - Returns: the next phase; nil to stay in this one.
-    private mutating func step(at now: Instant) -> Phase? {
-        switch phase {
+    /// - Returns: the next state; nil to stay in this one.
+    private mutating func step(at now: Instant) -> ClusterState? {
+        switch state {
         case .gathering:
             guard let settled = shards.settled(at: now) else {
                 return shards.held.filter { $0.standing != .surplus }.isLost || mustEnd
@@ -242,7 +227,7 @@ package struct Runner: Sendable {
                 return nil
             }
             if mayStartEarly || shards.standsBy {
-                return .running(ProgramRun(on: settled, of: &shards, settings, at: now, &outbox))
+                return start(on: settled, at: now)
             }
             outbox.log(
                 .info, "Got \(shards[settled].names). The program starts when it may identify with Discord.")
@@ -251,24 +236,24 @@ package struct Runner: Sendable {
             if shards[permit.grants].isLost || mustEnd { return giveBack(.lost) }
             switch permit.poll(at: now, &outbox) {
             case .valid:
-                return .running(ProgramRun(on: permit.grants, of: &shards, settings, at: now, &outbox))
+                return start(on: permit.grants, at: now)
             case .expired: return .awaitingTurn(IdentifyPermit(for: permit.grants, of: shards, at: now))
             case .waiting where mayStartEarly:
-                return .running(
-                    ProgramRun(on: permit.grants, of: &shards, settings, awaiting: permit, at: now, &outbox))
-            case .waiting: phase = .awaitingTurn(permit)
+                return start(on: permit.grants, awaiting: permit, at: now)
+            case .waiting: state = .awaitingTurn(permit)
             }
-        case .running(var run):
+        case .open, .saving, .saved, .pledged, .switching, .withdrawing, .aside, .finishing:
+            guard var run = run.take() else { preconditionFailure("these states have a program") }
             run.advance(&shards, mustEnd: mustEnd, settings, at: now, &outbox)
             hasRun =
                 hasRun
                 || shards.held.shards.contains {
                     $0.health == .connected || $0.health == nil && now - run.startedAt > Self.minute
                 }
-            phase = .running(run)
+            self.run = run
         case .givingBack(let outcome) where shards.areGivenBack:
             outbox.actions.append(.cutLifelines)
-            return outbox.isOfCluster ? .ended : phase(after: outcome, at: now)
+            return outbox.isOfCluster ? .ended : state(after: outcome, at: now)
         case .undecided(let outcome) where mustEnd || !isKept || shards.held.isLost: return giveBack(outcome)
         case .pausing where mustEnd: return exit()
         case .pausing(let until, let hasFailed) where until <= now:
@@ -279,21 +264,33 @@ package struct Runner: Sendable {
         return nil
     }
 
-    private mutating func phase(after run: ProgramRun, _ code: Int32, at now: Instant) -> Phase {
+    private mutating func start(on grants: [Int], awaiting permit: IdentifyPermit? = nil, at now: Instant)
+        -> ClusterState
+    {
+        run = ProgramRun(on: grants, of: &shards, settings, awaiting: permit, at: now, &outbox)
+        return .open
+    }
+
+    private mutating func state(after run: ProgramRun, _ code: Int32, at now: Instant) -> ClusterState {
         outbox.actions.append(.status("Waiting for a shard"))
         didNotify = run.health?.hasNotified ?? didNotify
         let held = shards[run.grants]
         let broken = held.first { $0.isLost && $0.isOffline && !$0.isDismissed }
-        let (isOwnEnd, wasStandby) = (!run.isEnding && !run.hasSwitched, held.shards.allSatisfy(\.isStandby))
+        let (isOwnEnd, wasStandby) = (
+            !run.isEnding && !state.hasSwitched, held.shards.allSatisfy(\.isStandby)
+        )
         // A standby that is called off has not failed.
         failure =
             isOwnEnd
                 || broken != nil
                     && (!wasStandby || held.shards.contains { $0.isHung || $0.health?.closeCode != nil })
-            ? (isOwnEnd ? .exit : broken?.isHung == true ? .hang : .offline, run.leftAt ?? now, wasStandby)
+            ? (
+                isOwnEnd ? .exit : broken?.isHung == true ? .hang : .offline, state.departure?.since ?? now,
+                wasStandby
+            )
             : nil
         // No shard was harmed. Whoever has asked for the standby reports its failure.
-        if run.hasSwitched || wasStandby {
+        if state.hasSwitched || wasStandby {
             if isOwnEnd, !mustEnd {
                 outbox.log(
                     .error,
@@ -334,12 +331,12 @@ package struct Runner: Sendable {
         return isFailure(code) || settings.restartsAlways && !mustEnd && !isHungUp
     }
 
-    private mutating func giveBack(_ outcome: Outcome) -> Phase {
-        (shards.isClosed, self.outcome) = (true, outcome)
+    private mutating func giveBack(_ outcome: Outcome) -> ClusterState {
+        self.outcome = outcome
         return .givingBack(outcome)
     }
 
-    private mutating func phase(after outcome: Outcome, at now: Instant) -> Phase {
+    private mutating func state(after outcome: Outcome, at now: Instant) -> ClusterState {
         var hasFailed = if case .lostOffline = outcome { true } else { false }
         exitCode = 0
         if case .exited(let code, let span) = outcome {
@@ -355,7 +352,7 @@ package struct Runner: Sendable {
         return exit()
     }
 
-    private mutating func exit() -> Phase {
+    private mutating func exit() -> ClusterState {
         outbox.actions.append(.exit(exitCode))
         return .ended
     }

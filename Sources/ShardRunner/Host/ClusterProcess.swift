@@ -80,7 +80,7 @@ struct ClusterProcess: Sendable {
     /// - Returns: nil while another process speaks for the cluster.
     private func state(at now: Instant) -> HostedCluster.State? {
         let (held, run) = (program.runner.held, program.runner.run)
-        if run?.hasSwitched == true { return nil }
+        if program.runner.state.hasSwitched { return nil }
         if held.standsBy { return .standby }
         if held.isLost || !held.warrant.isExclusive(at: now) { return told == nil ? nil : .lost }
         guard let run else { return .down }

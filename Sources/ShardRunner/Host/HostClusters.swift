@@ -353,7 +353,7 @@ struct HostClusters: Sendable {
         } else {
             restless.insert(processes[place].program.id)
             let (id, run) = (processes[place].program.id, processes[place].program.runner.run)
-            if run?.hasSwitched == true || run?.isEnding == true {
+            if processes[place].program.runner.state.hasSwitched || run?.isEnding == true {
                 ending.insert(id)
             } else {
                 ending.remove(id)
