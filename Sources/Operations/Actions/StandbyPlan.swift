@@ -43,10 +43,7 @@ struct StandbyPlan {
 
     /// The node for the standby of one process: its own, or else the one with the fewest shards.
     func node(for process: [ShardPool.Holder]) -> NodeID? {
-        let home = process.first?.home
-        return room.filter { $0.value >= process.count }.keys.min {
-            ($0 == home ? -1 : shards[$0] ?? 0, $0) < ($1 == home ? -1 : shards[$1] ?? 0, $1)
-        }
+        Placement.node(for: process.count, home: process.first?.home, room: room, loads: shards)
     }
 
     /// Whether there is room for each of these shards' processes in turn.
@@ -75,10 +72,12 @@ struct StandbyPlan {
 
     /// A move must bring two nodes closer together, so that nothing moves back.
     private func bestMove(among processes: [[ShardPool.Holder]]) -> (Int, NodeID)? {
-        let emptiest = room.keys.sorted { (shards[$0] ?? 0, $0) < (shards[$1] ?? 0, $1) }
+        let emptiest = Set(processes.map(\.count)).reduce(into: [Int: NodeID]()) {
+            $0[$1] = Placement.node(for: $1, home: nil, room: room, loads: shards)
+        }
         let moves = processes.enumerated().compactMap {
             index, process -> (index: Int, to: NodeID, gain: Int)? in
-            guard let node = emptiest.first(where: { room[$0] ?? 0 >= process.count }) else { return nil }
+            guard let node = emptiest[process.count] else { return nil }
             return (index, node, (shards[process[0].home] ?? 0) - (shards[node] ?? 0) - process.count)
         }
         return moves.filter { $0.gain > 0 }.max { $0.gain < $1.gain }.map { ($0.index, $0.to) }

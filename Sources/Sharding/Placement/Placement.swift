@@ -1,7 +1,7 @@
-import GossipCore
+package import GossipCore
 
 /// Decides which of the bots that ask for shards gets them (docs/clusters.md, Claims). It has no state.
-enum Placement {
+package enum Placement {
     enum Need {
         /// For a client of single shards with these abilities.
         case shard(BotAbilities, isFree: (Int) -> Bool)
@@ -11,15 +11,17 @@ enum Placement {
         case cluster([Int], leased: [UInt64: Int]? = nil, suspects: [UInt64] = [])
         /// A standby in a resize. A host with more processes offers more room, so only the shards of the new count are weighed.
         case growth(loads: [NodeID: Int], failed: NodeID?)
+        /// A standby that an action orders. It stays at `home` if it can.
+        case order(shards: Int, home: NodeID?, room: [NodeID: Int], loads: [NodeID: Int])
     }
 
     struct Candidate {
         var spare: Spare
         /// Since its last request.
-        var silence: Instant.Span
-        var isBanned: Bool
+        var silence = Instant.Span.zero
+        var isBanned = false
         /// When a shard was last taken from it, and from any bot at its node.
-        var failedAt: (own: Instant, atNode: Instant)
+        var failedAt = (own: Instant.zero, atNode: Instant.zero)
 
         /// Only the bot's own word tells unnamed bots at one node apart, and outlives a coordinator.
         var demerit: Int {
@@ -28,12 +30,27 @@ enum Placement {
         }
     }
 
+    /// Every choice of a place goes through this function.
+    private static func best(among candidates: some Sequence<Candidate>, for need: Need) -> Candidate? {
+        candidates.lazy.filter { fits($0, need) }.min { rank($0, need) < rank($1, need) }
+    }
+
     /// Whether a better bot is about to ask.
     static func prefersAnother(to asker: Candidate, among others: some Sequence<Candidate>, for need: Need)
         -> Bool
     {
-        let own = rank(asker, need)
-        return others.contains { fits($0, need) && rank($0, need) < own }
+        best(among: others, for: need).map { rank($0, need) < rank(asker, need) } ?? false
+    }
+
+    /// For an action, which knows the room and the load of each node, in shards.
+    package static func node(for shards: Int, home: NodeID?, room: [NodeID: Int], loads: [NodeID: Int])
+        -> NodeID?
+    {
+        let nodes = room.keys.sorted().map {
+            Candidate(spare: Spare(place: BotPlace(node: $0, instance: 0), abilities: .succeed))
+        }
+        return best(among: nodes, for: .order(shards: shards, home: home, room: room, loads: loads))?.spare
+            .place.node
     }
 
     private static func fits(_ candidate: Candidate, _ need: Need) -> Bool {
@@ -47,6 +64,7 @@ enum Placement {
             return candidate.silence < Spares.claimLife && claim.accepts(shards)
                 && (suspects.isEmpty || claim.size >= shards.count)
         case .growth(_, let failed): return spare.abilities.contains(.succeed) && spare.place.node != failed
+        case .order(let shards, _, let room, _): return room[spare.place.node] ?? 0 >= shards
         }
     }
 
@@ -61,6 +79,8 @@ enum Placement {
             let suspicion = suspects.lastIndex(of: spare.place.instance) ?? -1
             return (suspicion, candidate.demerit, failedAt.own, failedAt.atNode, load ?? .max)
         case .growth(let loads, _): return (0, 0, .zero, .zero, loads[spare.place.node] ?? 0)
+        case .order(_, let home, _, let loads):
+            return (spare.place.node == home ? 0 : 1, 0, .zero, .zero, loads[spare.place.node] ?? 0)
         }
     }
 }
