@@ -869,7 +869,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "waitsForASlowHolder",
-        SHARDS + "Standbys/PoolCoordinator+Joint.swift",
+        SHARDS + "Transfers/PoolCoordinator+Joint.swift",
         "!isWhole || now >= joint.deadline",
         "!isWhole",
         "--shards --story growth --seed 2",
@@ -893,7 +893,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "stopsAStandbyThatAnswers",
-        SHARDS + "Standbys/PoolCoordinator+Steps.swift",
+        SHARDS + "Transfers/PoolCoordinator+Steps.swift",
         "if resize.isLive, leases.grant",
         "if !resize.isLive, leases.grant",
         "--shards --story growth --seed 6",
@@ -901,7 +901,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "switchesRightAfterACrash",
-        SHARDS + "Resizing/JointSwitch.swift",
+        SHARDS + "Transfers/JointSwitch.swift",
         "deadline = now + Standbys.holdSpan",
         "deadline = now",
         "--shards --story growth --seed 7",
@@ -925,7 +925,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "sendsAgesToAnyStandby",
-        SHARDS + "Standbys/PoolCoordinator+Steps.swift",
+        SHARDS + "Transfers/PoolCoordinator+Steps.swift",
         "?.hasAges == true",
         "?.hasAges != nil",
         "--shards --story disorder --seed 2",
@@ -965,7 +965,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "restoresBesideAHungStandby",
-        SHARDS + "Standbys/PoolCoordinator+Joint.swift",
+        SHARDS + "Transfers/PoolCoordinator+Joint.swift",
         "joint.stage == .closing, standbys",
         "joint.stage == .done, standbys",
         "--shards --story hangs --seed 15",
@@ -1006,8 +1006,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "resizesOntoOneHost",
         SHARDS + "Placement/Placement.swift",
-        "loads[spare.place.node] ?? 0",
-        "loads.count",
+        "(0, 0, .zero, .zero, loads[spare.place.node] ?? 0)",
+        "(0, 0, .zero, .zero, loads.count)",
         "--shards --story standbys --seed 30",
         "INV-19",
     ),
@@ -1303,7 +1303,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "commitsBeforeTheRestore",
-        SHARDS + "Standbys/PoolCoordinator+Steps.swift",
+        SHARDS + "Transfers/PoolCoordinator+Steps.swift",
         "== .restored(attempt: attempt, through: holder.shard)",
         "!= .idle",
         "--shards --story standbys --seed 13",

@@ -51,9 +51,6 @@ struct Resize: Sendable {
     /// When a bot last announced its change. A new coordinator assumes that one did just before.
     private var changedAt: Instant?
 
-    /// Standbys that were not heard for so long may be gone.
-    private static let standbyPatience = Instant.Span.seconds(15)
-
     /// A pass looks at all shards, so there are at most so many a second.
     private static let passPeriod = Instant.Span.milliseconds(100)
 
@@ -388,29 +385,16 @@ extension Resize {
     mutating func noteChange(at now: Instant) { changedAt = now }
 
     /// What follows from the last beat of the bot on a shard.
-    func step(on shard: Int, _ leases: LeaseTable, at now: Instant) -> Step {
+    func step(on shard: Int, _ leases: LeaseTable) -> Step {
         guard let lease = leases[shard], let switching = lease.report.switching else { return .goOn(nil) }
         if switching.isStandby { return .goOn(start(on: shard, lease, leases)) }
         let isFormer = counts.isFormer(lease.session)
         if switching.shards == counts.count(of: lease.session) {
-            return .goOn(isLive && isFormer && joint == nil ? preparation(on: shard, leases, at: now) : nil)
+            return .goOn(nil)
         }
         if isLive, isFormer, joint == nil, switching.shards == counts.current { return .hasMoved }
         // A bot that never changed says a wrong number only in an old beat that comes late.
         return switching.since == 0 ? .goOn(nil) : .stop
-    }
-
-    /// Tells the bot of a group to prepare for the current count, and to change when all standbys are ready.
-    private func preparation(on shard: Int, _ leases: LeaseTable, at now: Instant) -> Switching.Order? {
-        var areReady = true
-        for place in counts.places(of: shard % counts.groups) {
-            guard let lease = leases[place], lease.phase == .held, let heardAt = lease.seat.heardAt else {
-                return nil
-            }
-            let isReady = lease.report.switching?.readyFor == UInt64(counts.current)
-            areReady = areReady && isReady && now - heardAt < Self.standbyPatience
-        }
-        return areReady ? .now : .prepare(shards: UInt64(counts.current))
     }
 
     /// Tells a standby when to begin: with the events that the former bot of the group leaves to it.

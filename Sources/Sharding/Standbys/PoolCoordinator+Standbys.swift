@@ -201,15 +201,7 @@ extension PoolCoordinator {
             return lease.seat.beginsAt > 0 ? .at(lease.seat.beginsAt) : .now
         }
         if lease.seat.beginsAt > 0 { leases.onBegin(of: shard) }
-        if report.canYield, let transfer = standbys.transfers[of: lease.session],
-            case .yielding(let rival) = transfer.phase,
-            transfer.isActive(at: now)
-        {
-            return .step(.yield(to: rival, hasFailed: transfer.cause != .comeback))
-        }
-        guard report.hasGate else { return nil }
-        let isRelieved = report.isLeaving && relieve(lease, at: now)
-        return switchOrder(for: lease.session, report, at: now) ?? (isRelieved ? .step(.wait) : nil)
+        return order(forHolder: lease, report, at: now)
     }
 
     func standbySummary(at now: Instant) -> StandbySummary {

@@ -17,10 +17,21 @@ struct Transfer: Sendable {
         var serial: UInt32? { if case .order(let order) = self { order.serial } else { nil } }
     }
 
-    /// It only moves forward.
+    /// The phases from `calling` to `reopened` are derived from the beats, so that they outlive a coordinator. `SwitchForm`
+    /// encodes a phase as an order.
     enum Phase: Comparable, Sendable {
-        /// Standbys load, and switch when they are ready. The beats carry those steps, so that they outlive a coordinator.
         case loading
+        /// All parties speed up their beats, so that several holders can close together.
+        case calling
+        /// The successors are ready, so the holder closes its gate and saves.
+        case closing(attempt: UInt64)
+        /// So many parts of what it has handled have arrived.
+        case collecting(attempt: UInt64, parts: Int)
+        /// It keeps its events while the successors restore.
+        case restoring
+        case committed(attempt: UInt64)
+        /// The attempt has failed, and a holder that has pledged may go on.
+        case reopened(attempt: UInt64)
         /// The successor already answers on so many shards, which is more, so the holder stands aside without a switch.
         case yielding(to: Int)
         case calledOff
@@ -33,6 +44,7 @@ struct Transfer: Sendable {
     /// As it was when the cause was last repeated.
     var grant: Grant
     var askedAt: Instant
+    /// `loading`, `yielding` or `calledOff`. It only moves forward.
     private(set) var phase = Phase.loading
 
     init(of grant: Grant, for cause: Cause, at now: Instant) {
@@ -49,7 +61,9 @@ struct Transfer: Sendable {
         case .order(let order): order.node == node
         case .leaving: claim.map { $0.host != grant.holder.instance } ?? false
         case .resize: true
-        case .repair: claim.map { $0.size >= grant.shards.count && $0.accepts(grant.shards) } ?? false
+        case .repair:
+            claim.map { $0.size >= grant.shards.count && $0.accepts(grant.shards) }
+                ?? (grant.shards.count == 1)
         case .comeback: false
         }
     }
@@ -106,7 +120,7 @@ struct Transfers: Sendable {
         }
     }
 
-    mutating func remove(_ transfer: Transfer) { byGrant[transfer.grant.id] = nil }
+    mutating func remove(of grant: Grant) { byGrant[grant.id] = nil }
 
     /// Ends those that are over. A resize replaces all others.
     mutating func review(_ leases: LeaseTable, _ resize: Resize, at now: Instant) {

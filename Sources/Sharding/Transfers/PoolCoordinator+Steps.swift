@@ -2,9 +2,12 @@ import GossipCore
 
 /// Passes the steps of a switch between a holder and its standbys (docs/switching.md). No step changes a lease.
 extension PoolCoordinator {
+    /// A successor with a lease that was not heard for so long may be gone.
+    private static let successorPatience = Instant.Span.seconds(15)
+
     /// The `exec` of this holder has got SIGTERM.
     /// - Returns: whether a standby has started, or can.
-    mutating func relieve(_ lease: Lease, at now: Instant) -> Bool {
+    private mutating func relieve(_ lease: Lease, at now: Instant) -> Bool {
         let shard = lease.session.shard
         guard conditions.allowsStandbys, !resize.isUnderWay,
             standbys.table[shard] != nil || spares.hasRoom(besides: lease.holder.instance, at: now)
@@ -30,33 +33,72 @@ extension PoolCoordinator {
         return standbys[session]?.step ?? (isFar ? .rest : nil)
     }
 
-    /// - Returns: nil if the holder is to handle its events, also one that has closed its gate.
-    mutating func switchOrder(for holder: SessionID, _ report: SessionReport, at now: Instant)
-        -> Switching.Order?
+    /// What a holder has to do, whatever the cause and the form of its transfer.
+    mutating func order(forHolder lease: Lease, _ report: SessionReport, at now: Instant) -> Switching.Order?
     {
-        let order = nextOrder(for: holder, report.progress, at: now)
-        guard case .step(.close(let attempt, let count, _)) = order else { return order }
-        let counts = ShardCounts(current: count, former: resize.counts.count(of: holder))
-        let withAges =
-            conditions.allowsAges && report.hasAges
-            && counts.successors(of: holder.shard).allSatisfy { standbys.table[$0]?.report?.hasAges == true }
-        return .step(.close(attempt: attempt, shards: count, withAges: withAges))
+        let holder = lease.session
+        func order(_ phase: Transfer.Phase) -> Switching.Order? {
+            form(of: holder, report).order(
+                in: phase, for: standbys.transfers[of: holder]?.cause, shards: resize.counts.current)
+        }
+        if report.switching != nil { return inPlacePhase(of: holder, at: now).flatMap(order) }
+        if report.canYield, let transfer = standbys.transfers[of: holder], case .yielding = transfer.phase,
+            transfer.isActive(at: now)
+        {
+            return order(transfer.phase)
+        }
+        guard report.hasGate else { return nil }
+        let isRelieved = report.isLeaving && relieve(lease, at: now)
+        let phase =
+            resize.joint?.onBeat(ofHolder: holder, report.progress, at: now)
+            ?? phase(of: holder, report.progress, at: now)
+        return order(phase) ?? (isRelieved ? .step(.wait) : nil)
     }
 
-    private mutating func nextOrder(for holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
-        -> Switching.Order?
-    {
-        guard resize.joint == nil else {
-            return resize.joint?.onBeat(ofHolder: holder, progress, at: now).map { .step($0) }
+    private func form(of holder: SessionID, _ report: SessionReport) -> SwitchForm {
+        guard report.switching == nil else { return .inPlace }
+        let counts = ShardCounts(current: resize.counts.current, former: resize.counts.count(of: holder))
+        let reports = counts.successors(of: holder.shard).lazy.map { standbys.table[$0]?.report }
+        let hasSteps =
+            resize.joint != nil
+            || report.progress != nil && reports.allSatisfy { $0?.progress != nil }
+                && counts.size(of: 0) <= HandledEvents.standbysMax
+        guard hasSteps else { return .atOnce }
+        return .steps(
+            withAges: conditions.allowsAges && report.hasAges && reports.allSatisfy { $0?.hasAges == true },
+            pace: resize.joint?.paceMilliseconds)
+    }
+
+    /// A holder that changes in place is one of its own successors, and the others have leases.
+    /// - Returns: nil until all of them are there.
+    private func inPlacePhase(of holder: SessionID, at now: Instant) -> Transfer.Phase? {
+        let counts = resize.counts
+        guard resize.isLive, resize.joint == nil, counts.isFormer(holder),
+            leases[holder.shard]?.report.switching?.shards == UInt64(counts.count(of: holder))
+        else { return nil }
+        var areReady = true
+        for place in counts.places(of: holder.shard % counts.groups) {
+            guard let lease = leases[place], lease.phase == .held, let heardAt = lease.seat.heardAt else {
+                return nil
+            }
+            let isReady = lease.report.switching?.readyFor == UInt64(counts.current)
+            areReady = areReady && isReady && now - heardAt < Self.successorPatience
         }
-        if case .pledged(let attempt, _) = progress { return .step(outcome(ofAbandoned: attempt)) }
+        return areReady ? .closing(attempt: 0) : .loading
+    }
+
+    /// A single holder commits as soon as its own standbys have restored.
+    private mutating func phase(of holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
+        -> Transfer.Phase
+    {
+        if case .pledged(let attempt, _) = progress { return outcome(ofAbandoned: attempt) }
         let places =
             resize.counts.isFormer(holder) ? Array(resize.counts.places(of: holder.shard)) : [holder.shard]
         let successors = places.compactMap { standbys.table[$0] }
         let attempt = successors.isEmpty ? 0 : Shards.hash(successors.map(\.attemptName).joined())
         switch progress {
         case .saved(attempt, let events):
-            if successors.contains(where: { $0.hasStalled(at: now) }) { return nil }
+            if successors.contains(where: { $0.hasStalled(at: now) }) { return .loading }
             for part in events where places.contains(part.shard) {
                 standbys.pass(
                     .restore(
@@ -67,9 +109,9 @@ extension PoolCoordinator {
                 $0.report?.progress == .restored(attempt: attempt, through: holder.shard)
                     && $0.isReady(at: now)
             }
-            return .step(areRestored && !successors.isEmpty ? .commit(attempt: attempt) : .wait)
+            return areRestored && !successors.isEmpty ? .committed(attempt: attempt) : .restoring
         // A new coordinator has yet to hear the standbys.
-        case .saved: return now < standbys.opensAt ? .step(.wait) : nil
+        case .saved: return now < standbys.opensAt ? .restoring : .loading
         case .returned(let spent):
             // A standby restores only once.
             for standby in successors where spent == attempt || standby.report?.progress ?? .idle != .idle {
@@ -84,7 +126,7 @@ extension PoolCoordinator {
                         || standby.report?.progress == .restoring(attempt: spent, through: holder.shard),
                     &leases, at: now)
             }
-            if successors.contains(where: { $0.report?.progress ?? .idle != .idle }) { return nil }
+            if successors.contains(where: { $0.report?.progress ?? .idle != .idle }) { return .loading }
         default: break
         }
         guard let transfer = standbys.transfers[of: holder], transfer.isActive(at: now),
@@ -92,15 +134,12 @@ extension PoolCoordinator {
             successors.count(where: { $0.isReady(at: now) }) == places.count,
             // A program that hangs could not save, and has to yield.
             transfer.cause != .repair || leases[holder.shard]?.health.isHung == false
-        else { return nil }
+        else { return .loading }
         if resize.isLive, successors.contains(where: { $0.session.madeAt < holder.madeAt }),
             leases[holder.shard]?.health.connectedAt.map({ now - $0 < Standbys.holdSpan }) ?? false
         {
-            return nil
+            return .loading
         }
-        let hasSteps =
-            progress != nil && successors.count <= HandledEvents.standbysMax
-            && successors.allSatisfy { $0.report?.progress != nil }
-        return hasSteps ? .step(.close(attempt: attempt, shards: resize.counts.current)) : .now
+        return .closing(attempt: attempt)
     }
 }

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The switch of a whole pool, in a live resize to a number that is no multiple (docs/switching.md). Each standby then takes
+/// Commits all transfers together, in a live resize to a number that is no multiple (docs/switching.md). Each standby then takes
 /// guilds from several holders, so none of them can decide alone. This is a two-phase commit: holders pledge to keep their
 /// gates closed, and the first slot that names a standby is the decision.
 struct JointSwitch: Sendable {
@@ -92,9 +92,8 @@ struct JointSwitch: Sendable {
     }
 
     mutating func onBeat(ofHolder holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
-        -> SwitchStep?
+        -> Transfer.Phase
     {
-        let pace = SwitchStep.pace(milliseconds: paceMilliseconds)
         switch (stage, progress) {
         case (.closing, .pledged(attempt, let page)) where awaited.contains(holder):
             let first = holder.shard % counts.groups
@@ -103,15 +102,15 @@ struct JointSwitch: Sendable {
             events[holder.shard] = parts
             if parts.count >= counts.size(of: first) { awaited.remove(holder) }
             if awaited.isEmpty { enter(.restoring, awaiting: standbys, at: now) }
-            return .more(attempt: attempt, parts: parts.count)
-        case (.closing, .pledged(attempt, _)), (.restoring, .pledged(attempt, _)): return pace
-        case (.unread, .pledged), (.writing, .pledged), (.done, .pledged): return pace
-        case (_, .pledged(let aborted, _)): return .reopen(attempt: aborted)
+            return .collecting(attempt: attempt, parts: parts.count)
+        case (.closing, .pledged(attempt, _)), (.restoring, .pledged(attempt, _)): return .restoring
+        case (.unread, .pledged), (.writing, .pledged), (.done, .pledged): return .restoring
+        case (_, .pledged(let aborted, _)): return .reopened(attempt: aborted)
         case (.calling, .some):
             awaited.remove(holder)
-            return pace
-        case (.closing, .some): return .close(attempt: attempt, shards: counts.current)
-        default: return nil
+            return .calling
+        case (.closing, .some): return .closing(attempt: attempt)
+        default: return .loading
         }
     }
 

@@ -127,10 +127,10 @@ extension PoolCoordinator {
     }
 
     /// What becomes of a pledge after an operator has turned the resize back, or changed its mode.
-    func outcome(ofAbandoned attempt: UInt64) -> SwitchStep {
-        guard leases.isRead else { return .wait }
+    func outcome(ofAbandoned attempt: UInt64) -> Transfer.Phase {
+        guard leases.isRead else { return .restoring }
         let isDecided = (0..<leases.reach).contains { leases[$0]?.seat.beginsAt == attempt }
-        return isDecided ? .commit(attempt: attempt) : .reopen(attempt: attempt)
+        return isDecided ? .committed(attempt: attempt) : .reopened(attempt: attempt)
     }
 
     /// Whether all processes can take part in a joint switch.

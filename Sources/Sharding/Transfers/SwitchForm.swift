@@ -1,0 +1,28 @@
+/// The released encodings of a transfer's phases, as orders to its holder (docs/switching.md, Transfers).
+enum SwitchForm {
+    /// A client that changes its number of shards while it runs.
+    case inPlace
+    /// The holder or a successor knows no steps, so closing also commits.
+    case atOnce
+    /// - Parameter pace: the period of beats, if all holders commit together.
+    case steps(withAges: Bool, pace: Int?)
+
+    /// - Parameter shards: the successors' number of shards.
+    /// - Returns: nil if the holder is to handle its events, also one that has closed its gate without a pledge.
+    func order(in phase: Transfer.Phase, for cause: Transfer.Cause?, shards: Int) -> Switching.Order? {
+        switch (phase, self) {
+        case (.loading, .inPlace): .prepare(shards: UInt64(shards))
+        case (.loading, _), (.calledOff, _): nil
+        case (.closing(let attempt), .steps(let withAges, _)):
+            .step(.close(attempt: attempt, shards: shards, withAges: withAges))
+        case (.closing, _): .now
+        case (.collecting(let attempt, let parts), _): .step(.more(attempt: attempt, parts: parts))
+        case (.calling, .steps(_, let pace?)), (.restoring, .steps(_, let pace?)):
+            .step(.pace(milliseconds: pace))
+        case (.calling, _), (.restoring, _): .step(.wait)
+        case (.committed(let attempt), _): .step(.commit(attempt: attempt))
+        case (.reopened(let attempt), _): .step(.reopen(attempt: attempt))
+        case (.yielding(let rival), _): .step(.yield(to: rival, hasFailed: cause != .comeback))
+        }
+    }
+}
