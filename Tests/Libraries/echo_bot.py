@@ -2,7 +2,7 @@
 
 It answers each message with its text, and changes its presence every 5 s. After SIGUSR2, its event loop is blocked while
 the file BLOCK exists. SIGHUP makes it close itself. With TOGETHER, it has the parts of together_parts.py. With
-MOVING, it also loads all members, and has those of moving_parts.py. With ANSWER_TWICE, it answers each interaction twice.
+MOVING, it also loads all members, and has those of moving_parts.py.
 SIGWINCH makes it send more gateway commands than Discord allows in a minute.
 """
 
@@ -56,17 +56,6 @@ def on_started(guilds, change_presence, close):
         print("Leads:", rollcall_adapters.peers(bot).is_leader)
 
 
-async def answer_twice(answer):
-    async def outcome():
-        try:
-            await answer()
-        except Exception as error:
-            return getattr(error, "code", repr(error))
-        return "ok"
-
-    print("Answers:", await outcome(), await outcome())
-
-
 def attach(bot, count_guilds, count_members):
     rollcall_adapters.attach(bot)
     if is_moving:
@@ -93,11 +82,6 @@ if library == "hikari":
         if not event.is_bot:
             await event.message.respond(event.content)
 
-    if "ANSWER_TWICE" in os.environ:
-        @bot.listen()
-        async def on_interaction(event: hikari.InteractionCreateEvent):
-            await answer_twice(lambda: event.interaction.create_initial_response(hikari.ResponseType.MESSAGE_CREATE, "pong"))
-
     bot.run(check_for_updates=False)
 
 elif library == "interactions.py":
@@ -117,11 +101,6 @@ elif library == "interactions.py":
     async def on_message_create(event):
         if not event.message.author.bot:
             await event.message.channel.send(event.message.content)
-
-    if "ANSWER_TWICE" in os.environ:
-        @interactions.listen()
-        async def on_raw_interaction_create(event):
-            await answer_twice(lambda: bot.http.post_initial_response({"type": 5}, event.data["id"], event.data["token"]))
 
     bot.start(TOKEN)
 
@@ -146,11 +125,5 @@ else:
     async def on_message(message):
         if not message.author.bot:
             await message.channel.send(message.content)
-
-    if "ANSWER_TWICE" in os.environ:
-        @bot.event
-        async def on_interaction(interaction):
-            # The interaction's own response would refuse a second answer.
-            await answer_twice(lambda: discord.InteractionResponse(interaction).defer())
 
     bot.run(TOKEN)

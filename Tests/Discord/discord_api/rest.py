@@ -137,7 +137,12 @@ class Rest:
         body = await payload_of(request)
         if len(str(body.get("nonce"))) > NONCE_LENGTH_MAX:
             return error(400, 50035, "Invalid Form Body")
-        return answer(await self.messages.create(int(request.match_info["id"]), body, request.remote))
+        message = await self.messages.create(int(request.match_info["id"]), body, request.remote)
+        if self.settings.failed_posts > 0:
+            self.settings.failed_posts -= 1
+            self.state.log("failed_post", nonce=body.get("nonce"))
+            return error(502, 0, "Bad gateway")
+        return answer(message)
 
     async def channel(self, request: web.Request) -> web.Response:
         channel = channel_object(int(request.match_info["id"]) >> 22)

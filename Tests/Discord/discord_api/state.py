@@ -63,6 +63,8 @@ class Settings:
     """With 1, the bot's own messages come back as events."""
     echoes_nonce: int = 1
     enforces_nonce: int = 1
+    failed_posts: int = 0
+    """So many of the bot's next messages are created, but get a 502."""
     second_answer_code: int = 0
     """The error for a second answer to an interaction: 40060 or 10062. With 0, it is either, at random."""
     members: int = 1

@@ -1,4 +1,4 @@
-"""Notices that another process has answered one of this process's interactions (`doubled` in docs/channel.md).
+"""Lets `Signs` delay, refuse and judge the answers to interactions.
 
 Every library sends its requests and their retries through aiohttp, so this is done there.
 """
@@ -7,51 +7,70 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import json
 import re
-from collections import OrderedDict
-from collections.abc import Callable
 from typing import Any
+
+from .rivalry import Outcome
+from .signs import Signs
 
 CALLBACK = re.compile(r"/interactions/(\d{1,20})/[^/?]+/callback(\?|$)")
 ALREADY_ACKNOWLEDGED = 40060
-INTERACTIONS_MAX = 4096
-"""Discord allows 3 s for an answer, so this is enough for over 1,000 interactions a second."""
+"""A second answer can also get 10062, but so does a late one."""
 
 
-class Attempts:
-    """How often this process has tried to answer each of its latest interactions."""
-
-    def __init__(self) -> None:
-        self._counts: OrderedDict[int, int] = OrderedDict()
-        self._highest_forgotten = -1
-
-    def add(self, interaction: int) -> None:
-        self._counts[interaction] = self._counts.get(interaction, 0) + 1
-        if len(self._counts) > INTERACTIONS_MAX:
-            self._highest_forgotten = max(self._highest_forgotten, self._counts.popitem(last=False)[0])
-
-    def has_only_one(self, interaction: int) -> bool:
-        # Ids grow with time, so a late second answer cannot pass for a first one.
-        return interaction > self._highest_forgotten and self._counts.get(interaction) == 1
-
-
-def watch_answers(on_doubled: Callable[[], None]) -> None:
+def watch_answers(signs: Signs) -> None:
     from aiohttp import ClientSession
 
     send: Any = ClientSession._request
-    attempts = Attempts()
 
     @functools.wraps(send)
     async def watched(session: Any, method: str, str_or_url: Any, **options: Any) -> Any:
-        if method.upper() != "POST" or not (match := CALLBACK.search(str(str_or_url))):
+        match = CALLBACK.search(str(str_or_url)) if method.upper() == "POST" else None
+        if not match or not (interaction := signs.interactions.get(int(match[1]))):
             return await send(session, method, str_or_url, **options)
-        attempts.add(interaction := int(match[1]))
-        response = await send(session, method, str_or_url, **options)
-        if response.status >= 400:
-            with contextlib.suppress(Exception):  # The library reads the same body, and handles a broken one.
-                # A second attempt may have overtaken the first, so they are counted only now.
-                if (await response.json())["code"] == ALREADY_ACKNOWLEDGED and attempts.has_only_one(interaction):
-                    on_doubled()
-        return response
+        if not await signs.begin_answer(interaction):
+            return Refusal(str_or_url)
+        outcome = Outcome.MAYBE_ACCEPTED
+        try:
+            response = await send(session, method, str_or_url, **options)
+            if 400 <= response.status < 500:
+                outcome = Outcome.REFUSED
+                with contextlib.suppress(Exception):  # The library reads the same body, and handles a broken one.
+                    if (await response.json())["code"] == ALREADY_ACKNOWLEDGED:
+                        outcome = Outcome.LOST
+            return response
+        finally:
+            signs.end_answer(interaction, outcome)
 
     ClientSession._request = watched  # type: ignore[assignment]
+
+
+class Refusal(contextlib.AbstractAsyncContextManager["Refusal"]):
+    """Stands in for aiohttp's response to an answer that is not sent, so that each library raises its own error."""
+
+    ok, status, reason, method, content_type = False, 400, "Bad Request", "POST", "application/json"
+
+    def __init__(self, url: object) -> None:
+        from multidict import CIMultiDict
+
+        self.url = self.real_url = url
+        self.headers = CIMultiDict({"Content-Type": self.content_type})
+
+    async def json(self, **_: object) -> dict[str, object]:
+        return {"message": "Interaction has already been acknowledged.", "code": ALREADY_ACKNOWLEDGED}
+
+    async def text(self, encoding: str | None = None) -> str:
+        return json.dumps(await self.json())
+
+    async def read(self) -> bytes:
+        return (await self.text()).encode()
+
+    async def __aexit__(self, *_: object) -> None:
+        pass
+
+    # Older versions of aiohttp call these two in place of `__aexit__`.
+    wait_for_close = __aexit__
+
+    def release(self) -> None:
+        pass

@@ -25,6 +25,9 @@ class Delivery:
         self.guesses = Guesses()
         self.restoring: set[int] = set()
         """The shards whose events wait for the bot to restore its state."""
+        self.given_way: set[int] = set()
+        """The shards whose events only update the cache, because another process answers there."""
+        self.on_own_event: Callable[[int, str, dict[str, Any]], None] | None = None
         self._lease = (math.inf, math.inf)
         self._is_revoked = False
 
@@ -33,16 +36,21 @@ class Delivery:
         return not self._is_revoked and time.time() < self._lease[0] and time.monotonic() < self._lease[1]
 
     def is_open(self, shard_id: int) -> bool:
-        return self.gates[shard_id].phase is Phase.OPEN and shard_id not in self.restoring and self.has_lease()
+        return self.gates[shard_id].phase is Phase.OPEN and shard_id not in self.restoring and self._has_shard(shard_id)
 
     def holds_voice(self, shard_id: int) -> bool:
         """Whether another process may have the shard's voice connections."""
         phase = self.gates[shard_id].phase
-        return not self.has_lease() if phase is Phase.OPEN else phase is not Phase.STANDBY
+        return not self._has_shard(shard_id) if phase is Phase.OPEN else phase is not Phase.STANDBY
 
     def renew(self, until: float, monotonic: float) -> None:
         self._lease = (until, monotonic)
         self.drain()
+
+    def give_way(self, shard_id: int) -> None:
+        self.given_way.add(shard_id)
+        self.gates[shard_id].disown_held()
+        self._drain(shard_id)
 
     def revoke(self) -> None:
         """Ends the lease for good. Any thread may call this."""
@@ -54,7 +62,7 @@ class Delivery:
         guild, at = guild_of(name, data), time_of(name, data)
         if self.gates[shard_id].is_replaying:
             self.guesses.expect_backlog()
-        content = (contextvars.copy_context(), name, deliver)
+        content = (contextvars.copy_context(), name, data, deliver)
         self.gates[shard_id].receive(Event(content, guild, at, keys_of(name, data), self.guesses.time_for(guild, at)))
         self._drain(shard_id)
 
@@ -62,14 +70,14 @@ class Delivery:
         """These events answer one process's command. They get no key, because a standby's join looks like the former one."""
         def deliver_unless_finished() -> None:
             # Libraries tell their voice clients even if muted, and those would fight the standby for the channel.
-            if gate.phase is not Phase.FINISHED:
+            if gate.phase is not Phase.FINISHED and shard_id not in self.given_way:
                 deliver()
 
         gate, context = self.gates[shard_id], contextvars.copy_context()
         if gate.phase is Phase.STANDBY or shard_id in self.restoring:
             context.run(_deliver, name, deliver, shard_id in self.restoring)
         else:
-            gate.receive(event := Event((context, name, deliver_unless_finished), guild=0, guessed_time=math.inf))
+            gate.receive(event := Event((context, name, {}, deliver_unless_finished), guild=0, guessed_time=math.inf))
             event.is_handled = False  # A process that has just come back needs the answers to its joins.
             self._drain(shard_id)
 
@@ -77,8 +85,16 @@ class Delivery:
         for shard_id in self.gates:
             self._drain(shard_id)
 
+    def _has_shard(self, shard_id: int) -> bool:
+        return shard_id not in self.given_way and self.has_lease()
+
     def _drain(self, shard_id: int) -> None:
-        for count, ((context, name, deliver), is_own) in enumerate(self.gates[shard_id].drain(self.is_open(shard_id)), 1):
+        has_given_way = shard_id in self.given_way
+        events = self.gates[shard_id].drain(has_given_way or self.is_open(shard_id))
+        for count, ((context, name, data, deliver), is_own) in enumerate(events, 1):
+            is_own &= not has_given_way
+            if is_own and self.on_own_event is not None:
+                self.on_own_event(shard_id, name, data)
             context.run(_deliver, name, deliver, is_own)
             if count == BATCH_EVENTS:
                 asyncio.get_running_loop().call_soon(self._drain, shard_id)

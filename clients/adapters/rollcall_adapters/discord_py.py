@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
+import json
 import logging
 import signal
 import sys
@@ -15,6 +17,7 @@ from .figures import Cache, Figures
 from .gateway import HEARTBEAT, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
+from .signs import Signs
 from .stopping import Stopping
 
 COMMAND_EVENTS = {f"{kind}command_{end}" for kind in ("", "application_", "slash_", "user_", "message_")
@@ -41,6 +44,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     _keep_member_requests(bot._connection, shards)
     _load_joined_guilds(bot._connection)
     _confirm_held_farewells(bot._connection, shards)
+    _mark_messages(bot, library.abc.Messageable, program.signs)
     _watch_events(bot, shards, program.figures)
     program.figures.watch(
         lambda: Cache(bot._connection._guilds, len(bot._connection._users),
@@ -81,6 +85,41 @@ def _answer_gateway_bot(http: Any, program: Program) -> None:
         return info["shards"], info["url"], info["session_start_limit"]
 
     answer_library(http, "get_bot_gateway", answer, callers={"disnake.client", "disnake.shard"})
+
+
+def _mark_messages(bot: Any, messageable: Any, signs: Signs) -> None:
+    request, send = bot.http.request, messageable.send
+    without_nonce: set[asyncio.Task[Any] | None] = set()
+
+    @functools.wraps(send)
+    async def noting_send(*arguments: Any, **options: Any) -> Any:
+        """If the bot chooses no nonce, discord.py makes one up, which the request does not show."""
+        task = asyncio.current_task()
+        if options.get("nonce") is None:
+            without_nonce.add(task)
+        try:
+            return await send(*arguments, **options)
+        finally:
+            without_nonce.discard(task)
+
+    async def marking_request(route: Any, **options: Any) -> Any:
+        if (shard_id := signs.shard_to_mark(route.method, route.url)) is None:
+            return await request(route, **options)
+        field = next((each for each in options.get("form") or () if each["name"] == "payload_json"), None)
+        body = json.loads(field["value"]) if field else options.get("json")
+        with signs.marking(shard_id, body, replaces_nonce=asyncio.current_task() in without_nonce) as body:
+            if field:
+                options["form"] = [each | {"value": json.dumps(body)} if each is field else each for each in options["form"]]
+            elif body:
+                options["json"] = body
+            return await request(route, **options)
+
+    def find_guild(channel_id: int) -> int | None:
+        if (channel := bot._connection.get_channel(channel_id)) is None:
+            return None
+        return int(guild.id) if (guild := getattr(channel, "guild", None)) else 0
+
+    bot.http.request, messageable.send, signs.find_guild = marking_request, noting_send, find_guild
 
 
 def _watch_close(bot: Any) -> Callable[[], bool]:

@@ -124,6 +124,10 @@ class Gate:
         for event in self._held:
             event.is_handled |= event.time is None
 
+    def disown_held(self) -> None:
+        for event in self._held:
+            event.is_handled = True
+
     def close(self) -> None:
         self.phase = Phase.CLOSED
 
@@ -170,8 +174,7 @@ class Gate:
         if time == 0:
             self._parts.clear()
             self._orphaned_at = (self._clock(), discord_now)
-            for event in self._held:
-                event.is_handled = True
+            self.disown_held()
         elif not self._parts:
             self._is_guessing = True
         else:

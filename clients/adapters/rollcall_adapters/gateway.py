@@ -53,6 +53,10 @@ class Shard:
     def is_open(self) -> bool:
         return self._socket is not None
 
+    @property
+    def is_connected(self) -> bool:
+        return self._has_session and self._socket is not None and not self._socket.probe.is_silent
+
     def wrap(self, socket: Any) -> GatedSocket:
         """Returns what the library must use in place of its WebSocket."""
         if isinstance(socket, GatedSocket):
@@ -77,6 +81,8 @@ class Shard:
             self._program.on_bot_id(self._user_id)
         if name in ("READY", "RESUMED"):
             self._program.delivery.gates[self._id].on_session()
+        elif name == "MESSAGE_CREATE":
+            self._program.signs.read(self._id, data, self._user_id)
         if self.loading.take(name, data):
             self._start_probe(name, data)
             deliver()

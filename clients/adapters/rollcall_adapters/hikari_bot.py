@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import json
 import logging
 import signal
 from importlib import import_module
@@ -14,6 +15,7 @@ from .figures import Cache
 from .gateway import HEARTBEAT, HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
+from .signs import Signs
 from .stopping import Stopping
 
 
@@ -25,6 +27,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     shards = shards_of(program, lambda: not bot.is_alive or bot._closing_event.is_set())
 
     _answer_gateway_bot(bot, program)
+    _mark_messages(bot, program.signs)
     _gate_events(bot.event_manager, shards)
     _watch_acks(hikari.impl.shard._GatewayTransport)
     has_started = False
@@ -90,6 +93,32 @@ def _answer_gateway_bot(bot: Any, program: Program) -> None:
         return bot.entity_factory.deserialize_gateway_bot_info(gateway_info(program, await bot.rest.fetch_gateway_url()))
 
     answer_library(bot.rest, "fetch_gateway_bot_info", answer, callers={"hikari.impl.gateway_bot"})
+
+
+def _mark_messages(bot: Any, signs: Signs) -> None:
+    request = type(bot.rest)._request
+
+    async def marking_request(self: Any, compiled_route: Any, **options: Any) -> Any:
+        shard_id = signs.shard_to_mark(compiled_route.method, compiled_route.compiled_path) if self is bot.rest else None
+        if shard_id is None:
+            return await request(self, compiled_route, **options)
+        fields = getattr(options.get("form_builder"), "_fields", [])
+        field = next((each for each in fields if each[0] == "payload_json"), None)
+        # The field has a string, or a payload of aiohttp.
+        body = json.loads(getattr(field[1], "_value", field[1])) if field else options.get("json")
+        with signs.marking(shard_id, body) as body:
+            if field:
+                fields[fields.index(field)] = (field[0], json.dumps(body), *field[2:])
+            else:
+                options["json"] = body
+            return await request(self, compiled_route, **options)
+
+    def find_guild(channel_id: int) -> int | None:
+        if channel := bot.cache.get_guild_channel(channel_id) or bot.cache.get_thread(channel_id):
+            return int(channel.guild_id)
+        return 0 if channel_id in bot.cache.get_dm_channel_ids_view().values() else None
+
+    type(bot.rest)._request, signs.find_guild = marking_request, find_guild
 
 
 def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:

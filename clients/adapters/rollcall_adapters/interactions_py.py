@@ -12,6 +12,7 @@ from .figures import Cache, Figures
 from .gateway import HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
+from .signs import Signs
 from .stopping import Stopping
 
 STOP_SECONDS = 5
@@ -29,6 +30,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
     shards = shards_of(program, lambda: bot.http.closed)
     _answer_gateway_bot(bot.http, program)
+    _mark_messages(bot, interactions.DMChannel, program.signs)
     _watch_sockets(bot, shards)
     failures: asyncio.Queue[Exception | None] = asyncio.Queue()
     _fail_when_a_shard_ends(bot, shards, failures)
@@ -60,6 +62,22 @@ def _answer_gateway_bot(http: Any, program: Program) -> None:
         return gateway_info(program, url="")  # The library takes the address from `GET /gateway` anyway.
 
     answer_library(http, "get_gateway_bot", answer, callers={"interactions.client.auto_shard_client"})
+
+
+def _mark_messages(bot: Any, direct_channel: type, signs: Signs) -> None:
+    request = bot.http.request
+
+    async def marking_request(route: Any, payload: Any = None, *arguments: Any, **options: Any) -> Any:
+        if (shard_id := signs.shard_to_mark(route.method, route.url)) is None:
+            return await request(route, payload, *arguments, **options)
+        with signs.marking(shard_id, payload) as payload:
+            return await request(route, payload, *arguments, **options)
+
+    def find_guild(channel_id: int) -> int | None:
+        channel = bot.cache.get_channel(channel_id)
+        return 0 if isinstance(channel, direct_channel) else getattr(channel, "_guild_id", None)
+
+    bot.http.request, signs.find_guild = marking_request, find_guild
 
 
 def _close_on_signal(bot: Any, stopping: Stopping, end_astart: Callable[[], None]) -> None:

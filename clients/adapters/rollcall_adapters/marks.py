@@ -116,12 +116,12 @@ class Guesses:
             # The event that came fastest in a minute shows Discord's clock best.
             if self._offset is None or at - now > self._offset[0] or is_prompt and now - self._offset[1] > 60_000:
                 self._offset = (at - now, now)
-        return max(self._guild_times.get(guild, 0), self._clock() - LATE_SECONDS * 1000)
+        return max(self._guild_times.get(guild, 0), self.clock() - LATE_SECONDS * 1000)
 
     def after_all(self) -> int:
-        return max(round(self._clock()), *self._guild_times.values(), 0) + 1
+        return max(round(self.clock()), *self._guild_times.values(), 0) + 1
 
-    def _clock(self) -> float:
+    def clock(self) -> float:
         """The host's clock, unless the last events show that it is wrong. A backlog cannot show that it is ahead."""
         if self._offset is None:
             return time.time() * 1000

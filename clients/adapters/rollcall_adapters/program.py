@@ -23,6 +23,7 @@ from .delivery import Delivery
 from .figures import Figures
 from .gate import Phase
 from .loading import Loading
+from .signs import Signs
 from .stopping import Stopping
 from .switching import STEPS, Switching
 from .together import Peers, RestShare
@@ -81,6 +82,8 @@ class Program:
         self._peers, self._is_leader, self._unready = peers, False, set(self.shard_ids)
         self.delivery = Delivery(self.shard_ids, peers.is_standby)
         self.switching = Switching(self.delivery, peers, self.shard_count, self.send)
+        self.signs = Signs(self.delivery, self.shard_count, lambda shard_id: self.switching.shards[shard_id].is_connected,
+                           self._on_given_way)
         self.loading = {shard_id: Loading() for shard_id in self.shard_ids}
         self._guilds_left, self._loaded_at = 1, math.inf
         self._rest = RestShare(on_demand=self._send_rest)
@@ -100,7 +103,7 @@ class Program:
         if self._socket is None:
             self._socket = socket.socket(socket.AF_UNIX)
             self._socket.connect(self._environment["ROLLCALL_CHANNEL"])
-            self.send("hello", gate=True, steps=True, ages=True)
+            self.send("hello", gate=True, steps=True, ages=True, signs=self.signs.find_guild is not None)
             lines = self._socket.makefile("rb")
             if (answer := json.loads(lines.readline() or "{}")).get("type") != "welcome":
                 self._socket = None
@@ -108,7 +111,8 @@ class Program:
             self._loop = asyncio.get_running_loop()
             # A thread, because a bot may close its event loop and start another one.
             threading.Thread(target=self._listen, args=(lines,), name="rollcall-channel", daemon=True).start()
-            watch_answers(lambda: self.send("doubled"))
+            self._rest.watch()
+            watch_answers(self.signs)  # Around the other hook, which must see only Discord's own responses.
         if self._watched is not (loop := asyncio.get_running_loop()):
             self._loop = self._watched = loop
             self.stopping.on_new_loop()
@@ -117,7 +121,6 @@ class Program:
             self._repeat(LOADING_SECONDS, self._send_loading)
             self._repeat(PULSE_SECONDS, self.delivery.guesses.tick)
             self._send_pulse()
-            self._rest.watch()
             self._repeat(1, self._rest.end_second)
             self._peers._attach(self)
             self._apply_orders()
@@ -180,6 +183,15 @@ class Program:
                 return
             log.warning("Shard %d missed its turn to identify, because the event loop was blocked", shard_id)
 
+    def _on_lease(self, message: dict[str, Any], read_at: float) -> None:
+        self.signs.on_lease(message)  # First, because the lease releases the held events.
+        self.switching.on_lease(message, read_at)
+
+    def _on_given_way(self, shard_id: int) -> None:
+        log.warning("Another process answers on shard %d, so this one no longer handles its events", shard_id)
+        self.send("doubled", shard=shard_id)
+        self._peers._notice()
+
     def _send_pulse(self) -> None:
         """The old process pauses only for a standby whose event loop runs."""
         if any(gate.phase is Phase.STANDBY for gate in self.delivery.gates.values()):
@@ -231,7 +243,7 @@ class Program:
                     self._is_leader = message["is_leader"]
                     self._in_loop(self._peers._notice)
                 elif message["type"] == "lease":
-                    self._in_order(self.switching.on_lease, message, time.monotonic())
+                    self._in_order(self._on_lease, message, time.monotonic())
                 elif message["type"] == "skip":
                     self._in_order(self.switching.on_skip, message)
                 elif message["type"] == "clock":

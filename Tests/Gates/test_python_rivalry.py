@@ -1,0 +1,195 @@
+"""The rules of the signs in the Python adapters, without a library."""
+
+import asyncio
+import heapq
+import itertools
+import random
+import time
+from types import SimpleNamespace
+
+import aiohttp
+import pytest
+from rollcall_adapters.answers import watch_answers
+from rollcall_adapters.delivery import Delivery
+from rollcall_adapters.gate import Phase
+from rollcall_adapters.rivalry import Outcome, Rivalry
+from rollcall_adapters.signs import CHANNELS_MAX, INTERACTIONS_MAX, RANK_MAX, Signs, new_mark, rank_in
+
+
+def alone(rank=1):
+    rivalry = Rivalry()
+    rivalry.on_lease(rank, is_alone=True, is_current=True)
+    return rivalry
+
+
+class Race:
+    """Processes that are all alone get the same events. Each activity yields the seconds that it waits."""
+
+    def __init__(self, seed, count):
+        self.random, self.now = random.Random(seed), 0
+        self.rivals = {rank: alone(rank) for rank in range(1, count + 1)}
+        self.queue, self.order, self.answered = [], itertools.count(), set()
+        self.slowest = self.random.choice([0.05, 1, 5])
+
+    def run(self):
+        share, gap, at = self.random.choice([0, 0.1, 0.5]), self.random.choice([0.02, 0.5, 6]), 0
+        for id in range(1, 16):
+            at += self.random.expovariate(1 / gap)
+            is_message = self.random.random() < share
+            for rank, rival in self.rivals.items():
+                self.start(at + self.lag(), self.reply(rival, rank) if is_message else self.answer(rival, id, at))
+        while self.queue:
+            self.now, _, activity = heapq.heappop(self.queue)
+            if (seconds := next(activity, None)) is not None:
+                self.start(self.now + seconds, activity)
+        return sum(not each.has_given_way for each in self.rivals.values())
+
+    def start(self, at, activity):
+        heapq.heappush(self.queue, (at, next(self.order), activity))
+
+    def lag(self):
+        return self.slowest * self.random.random() ** 3
+
+    def reply(self, rival, rank):
+        if rival.begin_mark(self.now):
+            yield self.lag()
+            for each in self.rivals.values():
+                self.start(self.now, self.read(each, rank))
+            yield self.lag()
+            rival.end_mark(self.now)
+
+    def read(self, rival, rank):
+        yield self.lag()
+        rival.on_mark(rank)
+
+    def answer(self, rival, id, created_at):
+        if rival.has_given_way:
+            return
+        yield self.lag()
+        yield rival.answer_time(created_at, self.now) - self.now
+        while rival.holds_answer(id, self.now):
+            yield 0.1
+        if rival.begin_answer(id):
+            yield self.lag()
+            if id in self.answered:
+                outcome = self.random.choice([Outcome.LOST] * 8 + list(Outcome))  # Or 10062, or a timeout.
+            elif self.now > created_at + 3:
+                outcome = Outcome.REFUSED
+            else:
+                outcome = Outcome.MAYBE_ACCEPTED
+                self.answered.add(id)
+            yield self.lag()
+            rival.end_answer(id, outcome, created_at, self.now)
+
+
+@pytest.mark.parametrize("seeds", [500, pytest.param(10_000, marks=pytest.mark.long)])
+@pytest.mark.parametrize("count", [2, 3])
+def test_one_process_always_stays_and_mostly_only_one(count, seeds):
+    staying = [Race(seed, count).run() for seed in range(seeds)]
+    assert 0 not in staying, f"seed {staying.index(0)}"
+    assert staying.count(1) > 0.8 * seeds
+
+
+def test_an_answer_waits_a_second_but_not_beyond_an_age_of_two():
+    assert [alone().answer_time(0, now) for now in (0.5, 1.5, 2.5)] == [1.5, 2, 2.5]
+    assert Rivalry().answer_time(0, 0.5) == 0.5
+
+
+def test_a_process_that_keeps_losing_stops_marking_and_then_gives_way():
+    rivalry = alone()
+    assert rivalry.begin_mark(0)
+    rivalry.end_mark(0)
+    for at in (4, 6):
+        assert not rivalry.has_given_way and rivalry.begin_answer(at)
+        rivalry.end_answer(at, Outcome.LOST, at, at + 1)
+        assert not rivalry.begin_mark(at + 1)
+    assert rivalry.has_given_way
+
+
+def test_a_request_that_hangs_does_not_hold_later_answers_for_ever():
+    rivalry = alone()
+    assert rivalry.begin_answer(2) and rivalry.begin_answer(3)
+    rivalry.end_answer(2, Outcome.LOST, 0, 1)
+    assert rivalry.holds_answer(4, 1) and not rivalry.holds_answer(1, 1) and not rivalry.holds_answer(4, 4)
+    rivalry.end_answer(3, Outcome.REFUSED, 0, 60)
+    assert not rivalry.has_given_way
+
+
+class Process:
+    """It has shard 0 of 2."""
+
+    def __init__(self, **lease):
+        self.delivery, self.doubled = Delivery([0], is_standby=False), []
+        self.signs = Signs(self.delivery, 2, lambda _: True, self.doubled.append)
+        self.lease(**lease)
+
+    def lease(self, milliseconds=60_000, **fields):
+        self.signs.on_lease({"until": time.time() * 1000 + milliseconds, "milliseconds": milliseconds} | fields)
+
+    def receive(self, name, **data):
+        self.delivery.receive(0, name, {"id": "1"} | data, lambda: None)
+
+    def marks(self, channel):
+        return self.signs.shard_to_mark("POST", f"/channels/{channel}/messages") is not None
+
+
+def test_only_a_mark_of_the_bot_itself_counts_and_only_once_it_is_alone():
+    assert [rank_in(new_mark(rank)) for rank in (1, RANK_MAX, RANK_MAX + 1)] == [1, RANK_MAX, 0]
+    process, sign = Process(rank=1, alone=True), {"author": {"id": "5"}, "nonce": new_mark(2)}
+    for change in ({"author": {"id": "6"}}, {"webhook_id": "5"}, {"nonce": 7}, {"nonce": sign["nonce"][:-1]}):
+        process.signs.read(0, sign | change, "5")
+    process.lease(rank=1)
+    process.signs.read(0, sign, "5")
+    assert not process.doubled
+    process.lease(0, rank=1)
+    process.lease(rank=1, alone=True)
+    assert process.doubled == [0] and process.delivery.holds_voice(0)
+    process.lease(rank=1)
+    process.lease(rank=1, alone=True)
+    assert process.delivery.is_open(0)
+
+
+def test_channels_are_learned_from_events_and_marked_only_behind_an_open_gate():
+    process = Process(rank=1)
+    process.receive("MESSAGE_CREATE", channel_id="1")
+    process.receive("THREAD_CREATE", id="2", guild_id=str(2 << 22))
+    process.receive("MESSAGE_CREATE", channel_id="3", flags=64)
+    process.receive("INTERACTION_CREATE", channel_id="4", guild_id=str(1 << 22))
+    assert list(filter(process.marks, range(6))) == [1, 2]
+    for channel in range(2, CHANNELS_MAX + 2):
+        process.receive("TYPING_START", channel_id=str(channel), guild_id="2")
+    assert not process.marks(1)
+    for phase in Phase:
+        process.delivery.gates[0].phase = phase
+        assert process.marks(2) == (phase is Phase.OPEN)
+
+
+@pytest.mark.parametrize(("lease", "newer", "rounds", "doubled"), [
+    pytest.param({}, 0, [[40060]], [0], id="a lost race"),
+    pytest.param({"alone": False}, 0, [[40060]], [], id="with a majority"),
+    pytest.param({"rank": None}, 0, [[40060]], [], id="without a rank"),
+    pytest.param({}, 0, [[10062]], [], id="too late"),
+    pytest.param({}, 0, [[0], [40060]], [], id="a second answer"),
+    pytest.param({}, 0, [["timeout"], [40060]], [], id="a retry"),
+    pytest.param({}, 0, [[40060, 0]], [], id="overtaken by the second answer"),
+    pytest.param({}, INTERACTIONS_MAX, [[40060]], [], id="a forgotten interaction")])
+def test_only_40060_to_the_only_attempt_is_a_sign(monkeypatch, lease, newer, rounds, doubled):
+    """The attempts of a round run at once. Each is given as the error that it gets."""
+    async def send(session, method, url, code):
+        if code == "timeout":
+            raise TimeoutError
+        return SimpleNamespace(status=400 if code else 204, json=lambda: asyncio.sleep(0, {"code": code}))
+
+    async def answer():
+        for codes in rounds:
+            await asyncio.gather(*(aiohttp.ClientSession._request(None, "POST", f"/interactions/{id}/t/callback", code=code)
+                                   for code in codes), return_exceptions=True)
+
+    process, id = Process(**{"rank": 1, "alone": True} | lease), int((time.time() - 2) * 1000) - 1_420_070_400_000 << 22
+    process.delivery.guesses.expect_backlog()
+    for each in range(id, id + newer + 1):
+        process.receive("INTERACTION_CREATE", id=str(each))
+    monkeypatch.setattr(aiohttp.ClientSession, "_request", send)
+    watch_answers(process.signs)
+    asyncio.run(answer())
+    assert process.doubled == doubled
