@@ -22,7 +22,7 @@ VARIANTS = {
     "events": ("address order payloads no-history replies routing id-time main-address count", {"closes_on_ping": 4002},
                "pong ping-close"),
     "slow": ("delay resume", {"count_lag_ms": 600_000, "gateway_bot_limit": 1, "echoes_nonce": 0},
-             "prompt-count count route-limit nonce"),
+             "count route-limit nonce marks"),
     "sessions": ("two-sessions session-end late-identify guilds heartbeat", {"answers_pings": 0}, "pong"),
 }
 
@@ -79,7 +79,7 @@ def test_it_keeps_discords_pace_and_cleans_up_after_ctrl_c(new_fake, own):
     probe.process.send_signal(signal.SIGINT)
     assert probe.finish() == 130 and probe.count("reply") == probe.count("reply_deleted")
     assert 5.25 <= judge.smallest_distance(probe.fake.events()) < 60
-    assert probe.checks("differs") == {"prompt-count"} and "resume" in probe.checks("not checkable")
+    assert not probe.checks("differs") and "resume" in probe.checks("not checkable")
 
 
 @pytest.mark.usefixtures("runs")

@@ -51,7 +51,7 @@ class Channel:
         return not (self._present or self._may_have_strays)
 
     async def _post(self) -> Answer:
-        nonce = secrets.token_hex(8)
+        nonce = "probe" + secrets.token_hex(10)  # As long as a mark, but no adapter takes it for one.
         try:
             answer = await self._rest.request("POST", self._path, {"content": self.text, "nonce": nonce})
             self._present.add(answer.body["id"])

@@ -53,6 +53,11 @@ async def two_sessions(bot: Bot) -> None:
         raise Inconclusive("Discord asked both sessions to reconnect")
     bot.report.record("no-history", not standby.find("MESSAGE_CREATE", earlier))
     compare(bot.report, holder, standby, causes)
+    bot_id = holder.find("READY")[0].data["user"]["id"]
+    for id, nonce in bot.channel.nonces.items():
+        for message in (event.data for each in sessions for event in each.find("MESSAGE_CREATE", id)):
+            is_own = message["author"]["id"] == bot_id and not message.get("webhook_id")
+            bot.report.record("marks", is_own and message.get("nonce") == nonce)
 
 
 def compare(report: Report, holder: Connection, standby: Connection, causes: Causes) -> None:

@@ -10,7 +10,6 @@ GUILDS_MAX = 10
 ANSWER_SECONDS = 10
 LATE_SECONDS = 5
 """How late the adapters allow an event or a pong to be."""
-WITNESS_SECONDS = 3
 GUILD_SECONDS = 2
 """discord.py's `guild_ready_timeout`."""
 

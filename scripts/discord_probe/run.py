@@ -19,9 +19,9 @@ from .rest import Answer, Rest
 DIFFERS, FAILED, INTERRUPTED = 1, 2, 130
 EXPERIMENTS: list[tuple[Callable[[Bot], Awaitable[None]], list[str]]] = [
     (starts.routes, ["address", "route-limit"]),
-    (starts.first_session, ["prompt-count", "guilds"]),
+    (starts.first_session, ["guilds"]),
     (events.own_message, ["nonce", "id-time"]),
-    (events.two_sessions, ["two-sessions", "no-history", "delay", "order", "payloads"]),
+    (events.two_sessions, ["two-sessions", "no-history", "delay", "order", "payloads", "marks"]),
     (events.replies, ["replies"]),
     (events.routing, ["routing"]),
     (sessions.resume, ["resume"]),

@@ -6,7 +6,7 @@ from itertools import pairwise
 
 from .bot import Bot
 from .connection import until
-from .limits import GUILD_SECONDS, WITNESS_SECONDS
+from .limits import GUILD_SECONDS
 from .report import Inconclusive
 
 
@@ -22,11 +22,7 @@ async def routes(bot: Bot) -> None:
 
 
 async def first_session(bot: Bot) -> None:
-    await bot.rest.wait_until_allowed("/gateway/bot")
     session = await bot.gateway.session()
-    await asyncio.sleep(WITNESS_SECONDS)
-    fall = await fall_of_count(bot)
-    bot.report.record("prompt-count", fall > 0, f"remaining fell by {fall}")
     [ready] = session.find("READY")
     if await until(lambda: len(session.find("GUILD_CREATE")) >= len(ready.data["guilds"])):
         gap = max((later.at - earlier.at for earlier, later in pairwise([ready, *session.find("GUILD_CREATE")])), default=0)
