@@ -4,7 +4,8 @@
  *   - At most one gate is open (INV-3).
  *   - No event is handled twice.
  *   - An event that process 0 has received is handled or still held by some process, except in the cases listed below.
- *   - A process yields only to one that answered on more shards when the coordinator chose it.
+ *   - A process yields only to one that answered on more shards when the coordinator chose it, unless it answered on none
+ *     and the other is ahead in its start.
  *
  * What is simplified:
  *   - There is one event, on shard 0, at any moment. The rules only compare times with the event's, so a time is EARLY or
@@ -12,6 +13,7 @@
  *   - grant.pml covers slots, deadlines and the proof that a gate is closed. Here each takes one step.
  *   - Answers and reports of a switch may be late or lost. Beats and offers carry the present state, except that a former
  *     offer may arrive again.
+ *   - Any process that has no connected shard and has not yielded may count as ahead in its start.
  *   - Process 0 may be hung or partly disconnected at first. FAULTS limits further faults.
  */
 #ifndef PROCESSES
@@ -147,6 +149,8 @@ proctype Coordinator(byte i) {
 
   /* An offer. */
   :: d_step { me.state == Aside && RUNNING && !p[owner].answer && OFFERED > COUNT(ANSWERS(owner)) -> ASK_TO_YIELD(OFFERED) }
+  :: d_step { me.state == Aside && RUNNING && !p[owner].answer && !me.connected && !me.T && !ANSWERS(owner) ->
+       p[owner].answer = Yield; p[owner].rival = 1 }
   :: d_step { me.state == Aside && !me.answer && CANGRANT ->
        EXCUSE(SECONDOFFER, i > 0);
        GRANT(i, (IS(NOCOMEBACK) -> 0 : EARLY)); me.leased = true }

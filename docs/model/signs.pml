@@ -1,0 +1,124 @@
+/*
+ * The signs (docs/channel.md). Processes share one shard, and all lack a majority. A process's number is its rank.
+ *
+ * They never all give way.
+ *
+ * What is simplified:
+ *   - There are no clocks. An answer may take any time or never be sent, which covers rule 3. "5 s after a marked message"
+ *     is any moment at which every session has read it (`delay` in docs/assumptions.md).
+ *   - A process marks any number of messages, one at a time. Discord acts on a request before it ends, or never.
+ *   - A process may forget a lost race that it has not decided. That covers time limits, and keeping only one race.
+ *   - Nobody dies or gets a lease. Everybody is connected from the start, except with -DLATECOMER.
+ *
+ * Rule 4 has two readings. By default, a process looks at its marks and at the answers under way when it loses, and decides
+ * within the 10 s without marks. With -DRECHECK it looks when it decides, as Rivalry.swift does. That is safe even if it
+ * goes on marking and answering meanwhile, so here it may.
+ */
+#ifndef PROCESSES
+#define PROCESSES 2
+#endif
+#ifndef INTERACTIONS
+#define INTERACTIONS 3
+#endif
+#ifndef RECHECK
+#define RECHECK 0
+#endif
+/* Process 0 connects late, and misses the marks before that. Three processes can then all give way. */
+#ifndef LATECOMER
+#define LATECOMER 0
+#endif
+
+#define RETRY 1        /* Error 40060 to a second attempt counts as a lost race. */
+#define NOMUTE 2       /* A process marks messages after a lost race. */
+#define NOHOLD 3       /* It does not hold back the answers to later interactions. */
+#define NOSETTLE 4     /* It does not wait for those under way. */
+#define NOLATER 5      /* It gives way although a later answer was accepted. */
+#define ONLYSURE 6     /* An answer whose outcome is unknown counts as not accepted. */
+#define NOMARKS 7      /* It gives way despite its marked messages. */
+#define NOSPAN 8       /* Marked messages count only from the interaction on, not from 5 s before. */
+#define ONLYBEFORE 9   /* They count only until the interaction. */
+#define FROMSENDING 10 /* They count when they are sent, not while they are under way. */
+#define ANSWERSON 11   /* It answers later interactions after it has given way to a lost race. */
+#ifndef MUTANT
+#define MUTANT 0
+#endif
+#define IS(m) (MUTANT == m)
+
+typedef Process {
+  bool gaveWay;
+  bool marking;                 /* a marked message is on its way to Discord */
+  bool recent;                  /* one was under way in the last 5 s */
+  byte unread;                  /* a bit for each lower process that has yet to read it */
+  /* A bit for each interaction. `excused` are those whose loss is no reason to give way. */
+  byte waiting; byte underWay; byte won; byte lost; byte excused;
+  byte awaited                  /* the answers that have been under way since a loss */
+}
+Process p[PROCESSES];
+#define me p[i]
+
+byte created, acknowledged, absent = LATECOMER;
+hidden byte k, count;
+
+#define BIT(n) (1 << (n))
+#define BELOW(n) (BIT(n) - 1)
+#define HAS(set, n) (set >> n & 1)
+#define ADD(set, bits) set = set | (bits)
+#define DROP(set, bits) set = set & ~(bits)
+#define EACH for (k : 0 .. PROCESSES - 1)
+/* Only these interactions can still make it give way. Excuses for others would just add states. */
+#define OPEN (me.waiting | me.underWay | me.lost)
+
+inline end(e) { DROP(me.underWay, BIT(e)); DROP(me.awaited, BIT(e)); DROP(me.won, BIT(e)); tidy() }
+inline tidy() { me.excused = me.excused & OPEN; me.awaited = (me.lost && !RECHECK -> me.awaited : 0) }
+
+#define INTERACTION(e) \
+  :: d_step { HAS(me.waiting, e) && (!(me.lost & BELOW(e)) || RECHECK || IS(NOHOLD)) -> \
+       DROP(me.waiting, BIT(e)); ADD(me.underWay, BIT(e)) } \
+  :: d_step { HAS(me.underWay, e) && !HAS(acknowledged, e) -> ADD(acknowledged, BIT(e)); ADD(me.won, BIT(e)) } \
+  /* The answer is accepted, or its outcome is unknown. */ \
+  :: d_step { HAS(me.underWay, e) -> ADD(me.excused, (IS(NOLATER) -> 0 : BELOW(e))); end(e) } \
+  /* It is refused for another reason. */ \
+  :: d_step { HAS(me.underWay, e) && (!HAS(me.won, e) || IS(ONLYSURE)) -> end(e) } \
+  /* Error 40060. */ \
+  :: d_step { HAS(me.underWay, e) && HAS(acknowledged, e) && (!HAS(me.won, e) || IS(RETRY)) -> \
+       ADD(me.lost, BIT(e)); me.awaited = me.underWay; end(e) } \
+  :: d_step { HAS(me.lost, e) -> DROP(me.lost, BIT(e)); tidy() } \
+  :: d_step { HAS(me.lost, e) && !HAS(me.excused, e) && ((RECHECK -> me.underWay : me.awaited) < BIT(e) || IS(NOSETTLE)) -> \
+       me.gaveWay = true; DROP(me.waiting, (IS(ANSWERSON) -> 0 : ~BELOW(e))); DROP(me.lost, BIT(e)); tidy() }
+
+/* A process that gives way to a mark still answers the interactions that it has. */
+#define READER(j) :: d_step { HAS(me.unread, j) -> DROP(me.unread, BIT(j)); p[j].gaveWay = true }
+
+proctype Program(byte i) {
+  do
+  INTERACTION(0)
+  INTERACTION(1)
+  INTERACTION(2)
+  /* The marks of process 0 move nobody. */
+  :: d_step { i > 0 && !me.gaveWay && !me.marking && (!me.lost || RECHECK || IS(NOMUTE)) ->
+       me.marking = true; me.recent = !IS(NOMARKS);
+       ADD(me.excused, (IS(NOMARKS) || IS(ONLYBEFORE) -> 0 : (RECHECK -> OPEN : OPEN & ~me.lost))) }
+  :: d_step { me.marking -> me.marking = false; me.unread = BELOW(i) & ~absent }
+  READER(0)
+  READER(1)
+  :: d_step { me.recent && (!me.marking || IS(FROMSENDING)) && (!me.unread || IS(NOSPAN)) -> me.recent = false }
+  od
+}
+
+init {
+  byte i;
+  atomic { assert(PROCESSES <= 3 && INTERACTIONS <= 3); for (i : 0 .. PROCESSES - 1) { run Program(i) } }
+  do
+  :: d_step { count = 0; EACH { count = count + p[k].gaveWay }; assert(count < PROCESSES) }
+  /* An interaction happens. Getting it later is like answering it later, or never. */
+  :: d_step { created < INTERACTIONS ->
+       EACH {
+         if
+         :: !p[k].gaveWay && !HAS(absent, k) -> ADD(p[k].waiting, BIT(created)); ADD(p[k].excused, p[k].recent << created)
+         :: else
+         fi
+       };
+       created++ }
+  :: d_step { absent -> absent = 0 }
+  od
+}
