@@ -29,13 +29,6 @@ if (MOVING) {
   });
 }
 
-if (process.env.ANSWER_TWICE) {
-  client.on("interactionCreate", async (interaction) => {
-    const answer = () => Object.assign(interaction, { deferred: false }).deferReply().then(() => "ok", ({ code }) => code);
-    console.log(`Answers: ${await answer()} ${await answer()}`);
-  });
-}
-
 if (process.env.TOGETHER) {
   const others = peers(client);
   const note = (text) => appendFileSync(process.env.TOGETHER, `${Date.now() / 1000} ${process.pid} ${text}\n`);

@@ -15,7 +15,7 @@ function alone(rank = 5) {
 
 function answer(rivalry, createdAt, ...outcomes) {
   const interaction = interactionAt(createdAt);
-  outcomes.forEach(() => assert.equal(rivalry.beginAnswer(interaction), "send"));
+  outcomes.forEach(() => assert.equal(rivalry.beginAnswer(interaction, createdAt), "send"));
   for (const outcome of outcomes) rivalry.endAnswer(interaction, outcome, createdAt + 1000);
   return rivalry.hasGivenWay;
 }
@@ -48,11 +48,11 @@ test("only 40060 to the only attempt is a lost race", () => {
 test("a lost race waits for later answers", () => {
   for (const [outcome, verdict] of Object.entries({ accepted: "send", unknown: "send", refused: "fail", taken: "fail" })) {
     const [rivalry, later] = [alone(), interactionAt(3)];
-    rivalry.beginAnswer(later);
+    rivalry.beginAnswer(later, 3);
     assert(!answer(rivalry, 2, "taken"));
-    assert.deepEqual([1, 4].map((time) => rivalry.beginAnswer(interactionAt(time))), ["send", "hold"]);
+    assert.deepEqual([1, 4].map((time) => rivalry.beginAnswer(interactionAt(time), 1500)), ["send", "hold"]);
     rivalry.endAnswer(later, outcome, 2000);
-    assert.deepEqual([rivalry.beginAnswer(interactionAt(4)), rivalry.hasGivenWay], [verdict, verdict === "fail"]);
+    assert.deepEqual([rivalry.beginAnswer(interactionAt(4), 2000), rivalry.hasGivenWay], [verdict, verdict === "fail"]);
   }
 });
 
@@ -86,7 +86,7 @@ function race(seed) {
 
   function attempt(sender, interaction) {
     const { rivalry, rest, held } = sender;
-    const verdict = rivalry.beginAnswer(interaction);
+    const verdict = rivalry.beginAnswer(interaction, now);
     if (verdict === "hold") held.push(interaction);
     if (verdict !== "send") return;
     after(below(rest), () => {

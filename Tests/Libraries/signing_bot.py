@@ -1,8 +1,8 @@
 """A bot of any library for test_python_signs.py: `signing_bot.py LIBRARY sharded`.
 
-It answers a message with its text. The first word may ask for a `file`, a `chosen` nonce, or a post `to` another channel.
-It prints the nonce of each answer, and the outcome of its answer to each interaction. That waits while the file `hold-TOKEN`
-exists in FOLDER.
+It answers a message with its text. The first word may ask for a `file`, a `chosen` or `forged` nonce, or a post `to` another
+channel. It prints the nonce of each answer, and the outcome of its answer to each interaction. That waits while the file
+`hold-TOKEN` exists in FOLDER. With the file `hurry`, it sends a follow-up without awaiting that answer.
 """
 
 import asyncio
@@ -23,16 +23,23 @@ library = sys.argv[1]
 async def reply(text, channel_id):
     words = text.split()
     options = (with_file() if "file" in words else {}) | ({"nonce": words[-1]} if "chosen" in words else {})
+    if "forged" in words:
+        options["nonce"] = "rc0000000020" + "a" * 13
     message = await send(int(words[1]) if words[0] == "to" else int(channel_id), text, **options)
     print(f"Result {words[-1]}: {message.nonce}")
 
 
-async def answer(token, request):
+async def soon(follow_up):
+    await asyncio.sleep(0.1)
+    await follow_up()
+
+
+async def answer(token, request, follow_up):
     print(f"Got {token}.")
     while Path(os.environ["FOLDER"], f"hold-{token}").exists():
         await asyncio.sleep(0.02)
     try:
-        await request
+        await asyncio.gather(request, *([soon(follow_up)] if Path(os.environ["FOLDER"], "hurry").exists() else []))
         outcome = "ok"
     except Exception as error:
         outcome = getattr(error, "code", repr(error))
@@ -55,7 +62,8 @@ if library == "hikari":
 
     @bot.listen()
     async def on_interaction(event: hikari.InteractionCreateEvent):
-        await answer(event.interaction.token, event.interaction.create_initial_response(4, "pong"))
+        await answer(event.interaction.token, event.interaction.create_initial_response(4, "pong"),
+                     lambda: event.interaction.execute("more"))
 
     bot.run(check_for_updates=False)
 
@@ -79,7 +87,8 @@ elif library == "interactions.py":
 
     @interactions.listen()
     async def on_raw_interaction_create(event):
-        await answer(event.data["token"], bot.http.post_initial_response({"type": 5}, event.data["id"], event.data["token"]))
+        await answer(event.data["token"], bot.http.post_initial_response({"type": 5}, event.data["id"], event.data["token"]),
+                     lambda: bot.http.post_followup({"content": "more"}, event.data["application_id"], event.data["token"]))
 
     bot.start(TOKEN)
 
@@ -102,6 +111,6 @@ else:
 
     @bot.event
     async def on_interaction(interaction):
-        await answer(interaction.token, interaction.response.send_message("pong"))
+        await answer(interaction.token, interaction.response.send_message("pong"), lambda: interaction.followup.send("more"))
 
     bot.run(TOKEN)

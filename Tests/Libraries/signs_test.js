@@ -20,8 +20,10 @@ const OWN_MARK = new RegExp(`^${markOf(RANK).slice(0, 12)}[0-9a-z]{13}$`);
 const guildOf = (shard) => `${(5 + shard) << 22}`;
 const channelOf = (shard) => `${100 + shard}`;
 
-const [lines, gateways] = [new EventEmitter(), new Map()];
-const [requests, refusals, handled, doubled] = [[], [], [], []];
+const [lines, gateways] = [new EventEmitter().setMaxListeners(0), new Map()];
+const [requests, refusals, handled, doubled, voiceCommands] = [[], [], [], [], []];
+const finished = once(lines, "finished");
+let queued;
 let [client, exec, sequence] = [undefined, undefined, 0];
 const newId = (age = 0) => `${(BigInt(Date.now() - age - 1_420_070_400_000) << 22n) + BigInt(++sequence)}`;
 const tell = (line) => exec.write(`${JSON.stringify(line)}\n`);
@@ -50,12 +52,25 @@ async function receive(shard, content, fields) {
 const receiveMark = (shard, rank, fields) => receive(shard, "", { author: BOT, nonce: markOf(rank), ...fields });
 const post = (channel) => client.rest.post(`/channels/${channel}/messages`, { body: { content: "x" } }).then(lastNonce);
 
-/** @returns {Promise<() => Promise<number>>} answers the interaction, and gives the error code or 0 */
+function dispatchInteraction(shard, age, name = "ping") {
+  const id = newId(age);
+  dispatch(shard, "INTERACTION_CREATE", { id, application_id: BOT.id, type: 2, token: `t${id}`, user: USER, entitlements: [],
+    authorizing_integration_owners: {}, data: { id: "1", type: 1, name } });
+}
+
+async function receiveInteraction(...args) {
+  dispatchInteraction(...args);
+  return (await once(client, "interactionCreate"))[0];
+}
+
+/** Resolves when the adapter logs that it has given the interaction up. */
+const loss = ({ id }) => once(lines, `lost ${id}`).then(() => order()).then(() => "lost");
+
+/** @returns {Promise<() => Promise<number | "lost">>} answers the interaction, and gives the error code or 0 */
 async function interact(shard, age = 2000) {
-  dispatch(shard, "INTERACTION_CREATE", { id: newId(age), type: 2, token: "t", user: USER, entitlements: [],
-    authorizing_integration_owners: {}, data: { id: "1", type: 1, name: "ping" } });
-  const [interaction] = await once(client, "interactionCreate");
-  return () => interaction.reply("pong").then(() => 0, ({ code }) => code).finally(order);
+  const interaction = await receiveInteraction(shard, age);
+  const reply = () => Object.assign(interaction, { replied: false }).reply("pong").then(() => 0, ({ code }) => code);
+  return () => Promise.race([loss(interaction), reply()]).finally(order);
 }
 
 async function connect(shard) {
@@ -69,7 +84,7 @@ async function connect(shard) {
 async function startDiscord() {
   const server = http.createServer(async (request, response) => {
     requests.push(await text(request));
-    const [status, code] = refusals.shift() ?? [200];
+    const [status, code] = (await refusals.shift()) ?? [200];
     response.writeHead(status, { "Content-Type": "application/json" });
     response.end(JSON.stringify({ code, id: newId(), url: `ws://${request.headers.host}` }));
   });
@@ -78,6 +93,7 @@ async function startDiscord() {
     socket.on("message", (bytes) => {
       const { op, d } = JSON.parse(bytes);
       if (op === 1) socket.send(JSON.stringify({ op: 11 }));
+      if (op === 4) voiceCommands.push(d.guild_id);
       if (op === 2) gateways.set(d.shard[0], socket);
     });
   });
@@ -109,12 +125,17 @@ const tests = {
       await receive(shard, `after ${shard}`);
     }
     assert.deepEqual([doubled, handled, await post(channelOf(0))], [[1], [], undefined]);
+    for (const [age, name] of [[3500, "expired"], [0, "fresh"]]) dispatchInteraction(2, age, name);
+    const replayed = once(client, "interactionCreate");
+    await receive(2, "");
     const first = new Promise((resolve) => client.once("messageCreate", ({ channel }) => resolve(channel.send("x"))));
     await connect(3);
     await until(() => handled.includes("after 2"));
     assert.deepEqual(handled, ["after 0", "before 2", "after 2"]);
     assert(client.channels.cache.get(channelOf(0)).messages.cache.some(({ content }) => content === "before 0"));
     assert.match(await first.then(lastNonce), OWN_MARK);
+    [queued] = await replayed;
+    assert.equal(queued.commandName, "fresh");
   },
 
   async "a mark replaces any nonce but the bot's, and stays in a retry"() {
@@ -166,21 +187,88 @@ const tests = {
     assert.deepEqual([doubled, handled], [[1], ["held 0", "back"]]);
   },
 
-  async "40060 with a majority, 10062 and a retry are no sign"() {
-    for (const [alone, ...errors] of [[false, [400, 40060]], [true, [404, 10062]], [true, [502], [400, 40060]]]) {
-      await lease({ alone });
-      refusals.push(...errors);
-      assert.deepEqual([await (await interact(2))(), doubled], [errors.at(-1)[1], []]);
+  async "a chosen nonce is never a mark, in any channel"() {
+    for (const rank of [RANK, undefined]) {
+      await lease({ rank });
+      for (const channel of [channelOf(0), "999"]) {
+        await client.rest.post(`/channels/${channel}/messages`, { body: { nonce: markOf(RANK + 1) } });
+        assert.equal(lastNonce(), markOf(RANK + 1).replace("rc", "rx"));
+      }
     }
+  },
+
+  async "a shard that has given way holds its voice commands"() {
+    await lease({ alone: true });
+    await receiveMark(1, RANK + 1);
+    const join = (shard) => client.ws.shards.get(shard).send({ op: 4, d: { guild_id: guildOf(shard) } });
+    join(1);
+    await lease({ alone: true });
+    join(0);
+    await until(() => voiceCommands.length > 0);
+    assert.deepEqual(voiceCommands, [guildOf(0)]);
+    await lease();
+    await until(() => voiceCommands.includes(guildOf(1)));
+  },
+
+  async "40060 with a majority, 10062 and a retry are no sign, and only the bot's own failures reach it"() {
+    for (const [fields, age, result, ...errors] of [
+      [{}, 0, "lost", [400, 40060]], [{}, 0, "lost", [404, 10062]], [{}, 3500, 10062, [404, 10062]],
+      [{ rank: undefined }, 0, 40060, [400, 40060]], [{ alone: true }, 2000, "lost", [404, 10062]],
+      [{ alone: true }, 2000, 40060, [502], [400, 40060]], [{ alone: true }, 2000, 50035, [400, 50035]],
+    ]) {
+      await lease(fields);
+      refusals.push(...errors);
+      assert.deepEqual([await (await interact(2, age))(), doubled], [result, []]);
+    }
+    const answer = await interact(2);
+    refusals.push([200], [400, 40060]);
+    assert.deepEqual([await answer(), await answer(), doubled], [0, 40060, []]);
+  },
+
+  async "a handler that catches nothing survives a lost race, and so does its follow-up"() {
+    client.once("interactionCreate", (interaction) => interaction.deferReply());
+    refusals.push([400, 40060]);
+    const interaction = await receiveInteraction(2, 0);
+    await loss(interaction);
+    interaction.editReply("late");
+    await post("999");
+    assert.equal(requests.length, 2);
+  },
+
+  async "follow-ups and edits wait for a delayed first answer"() {
+    await lease({ alone: true });
+    const interaction = await receiveInteraction(2, 1800);
+    await Promise.all([interaction.deferReply(), interaction.editReply("x"), interaction.followUp("x"), interaction.webhook.send("x")]);
+    assert.deepEqual(requests.map((body) => JSON.parse(body).type), [5, undefined, undefined, undefined]);
   },
 
   async "a process that is alone waits, loses, and sends no later answer"() {
     await lease({ alone: true });
     const [start, earlier, lost, later] = [Date.now(), await interact(3), await interact(3, 0), await interact(3, 0)];
     refusals.push([400, 40060]);
-    assert.deepEqual([await lost(), doubled], [40060, [3]]);
+    assert.deepEqual([await lost(), doubled], ["lost", [3]]);
     assert(Date.now() - start >= 990);
-    assert.deepEqual([await later(), await earlier(), requests.length], [40060, 0, 2]);
+    assert.deepEqual([await later(), await earlier(), requests.length], ["lost", 0, 2]);
+  },
+
+  async "long: an answer that hangs holds the later ones for three seconds"() {
+    await lease({ alone: true });
+    const [lost, hanging, held] = [await interact(3, 0), await interact(3, 0), await interact(3, 0)];
+    refusals.push(once(lines, "release"), [400, 40060]);
+    const hung = hanging();
+    await until(() => requests.length === 1);
+    await lost();
+    const start = Date.now();
+    assert.equal(await held(), 0);
+    assert(Date.now() - start > 2000 && Date.now() - start < 10_000);
+    lines.emit("release", 400, 50035);
+    assert.deepEqual([await hung, doubled], [50035, []]);
+  },
+
+  async "a replayed interaction that expires in its handler does not crash the bot"() {
+    refusals.push([404, 10062]);
+    queued.deferReply();
+    await loss(queued);
   },
 
   async "a shard that is disconnected or has switched marks nothing"() {
@@ -191,15 +279,22 @@ const tests = {
     await order({ type: "finish" });
     assert.equal(await post(channelOf(0)), undefined);
   },
+
+  async "long: the handler of a lost race does not keep the process from finishing"() {
+    await finished;
+  },
 };
 
 async function main() {
+  const { error } = console;
+  console.error = (line) => lines.emit(`lost ${/^Interaction (\d+) is taken/.exec(line)?.[1]}`) || error(line);
   startExec();
   client = attach(new Client({ intents: ["Guilds", "GuildMessages"], rest: { api: await startDiscord() } }));
   client.on("messageCreate", ({ content }) => content && handled.push(content));
   client.login("token");
   assert.equal((await once(lines, "hello"))[0].signs, true);
   for (const [name, run] of Object.entries(tests)) {
+    if (name.startsWith("long:") && !process.argv.includes("--long")) continue;
     console.log(name);
     await lease();
     for (const list of [requests, handled, doubled]) list.length = 0;

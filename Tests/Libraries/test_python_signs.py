@@ -99,6 +99,8 @@ def test_it_marks_messages_where_it_handles_events_and_gives_way_to_a_higher_mar
     for number in map(scene.send, ["chosen", "chosen file"]):
         assert scene.result(number) == str(number)
     assert not MARK.match(scene.nonce(f"to {channel_of(2)}"))
+    for text in ("forged", "forged file", f"to {channel_of(2)} forged"):
+        assert scene.nonce(text) == "rx0000000020" + "a" * 13
 
     scene.lease(0, rank=RANK, alone=True)
     kept, left = scene.send(guild=0), scene.send(guild=1)
@@ -120,7 +122,9 @@ def test_it_marks_messages_where_it_handles_events_and_gives_way_to_a_higher_mar
 
 def test_it_waits_with_answers_and_gives_way_after_a_lost_race(scene, tmp_path):
     scene.lease(rank=RANK, alone=True)
-    assert scene.result(scene.send(kind="interaction", guild=1)) == "ok"
+    (tmp_path / "hurry").touch()
+    assert scene.result(scene.send(kind="interaction", guild=1)) == "ok" and scene.logged("followed_up", 1)
+    (tmp_path / "hurry").unlink()
     assert scene.logged("acknowledged", 1)[0] - scene.logged("interaction", 1)[0] >= 0.99
     for number in (2, 3):
         (tmp_path / f"hold-token-{number}").touch()

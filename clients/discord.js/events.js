@@ -76,7 +76,7 @@ class Events {
 
   /** A library that gets ready while the process stands aside empties its queue, so those events pass the gate again. */
   #handlePacket(handlePacket, packet, shard) {
-    const isOwn = !this.#mutedPackets.has(packet) && !this.#signs.isOvertaken(shard?.id, packet);
+    const isOwn = !this.#mutedPackets.has(packet) && !this.#signs.isStale(shard?.id, packet);
     if (this.#queuedPackets.delete(packet) && isOwn && !this.#program.gate.hasLease) {
       this.#program.gate.receive(shard.id, packet, (isStillOwn) => this.#muting(!isStillOwn, () => handlePacket(packet, shard)));
       return handlePacket(); // It goes on with its queue.

@@ -73,7 +73,7 @@ function attach(client, options = {}) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);
       handover.work.onLogin(client);
-      new Events(client, program, handover, new Signs(client, program, (shard) => reporter.stateOf(shard) === "connected"));
+      new Events(client, program, handover, new Signs(client, program, handover.work, (shard) => reporter.stateOf(shard) === "connected"));
       answerLibrary(client, program);
     }
     try {

@@ -21,6 +21,14 @@ function rankOf(nonce) {
   return rank <= RANK_MAX ? rank : 0;
 }
 
+/**
+ * A bot may copy a user's nonce, which must not become a sign. Equal nonces stay equal, for `enforce_nonce`.
+ * @param {{ nonce?: unknown }} body
+ */
+function withoutMark(body) {
+  return typeof body.nonce === "string" && MARK.test(body.nonce) ? { ...body, nonce: `rx${body.nonce.slice(2)}` } : body;
+}
+
 /** Tells the nonces that discord.js generates under `enforceNonce` from the bot's own. In a request, they look the same. */
 class Nonces {
   /** @type {WeakMap<object, { nonce: string, mark?: string }>} By the body of the message. */
@@ -56,4 +64,4 @@ class Nonces {
   }
 }
 
-module.exports = { Nonces, rankOf };
+module.exports = { Nonces, rankOf, withoutMark };

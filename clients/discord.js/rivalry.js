@@ -6,6 +6,8 @@ const { LATE_MS } = require("./marks.js");
 const WAIT_MS = 1000;
 const WAIT_AGE_MAX_MS = 2000;
 const UNMARKED_MS = 10_000;
+/** An answer that is still under way so long after a lost race may have been accepted. */
+const HOLD_MS_MAX = 3000;
 
 /**
  * One object for all attempts to answer an interaction.
@@ -27,10 +29,14 @@ class Rivalry {
   #answersUnderWay = [];
   /** The latest interaction whose answer may have been accepted. */
   #latestWon = -1n;
-  /** @type {Interaction[]} The lost races that wait for the ends of later answers. */
+  /** @type {(Interaction & { deadline: number })[]} The lost races that wait for the ends of later answers. */
   #losses = [];
   /** @type {bigint | undefined} The lost race that has made it give way. */
   #decisiveLoss;
+
+  get isAlone() {
+    return this.#isAlone;
+  }
 
   get hasGivenWay() {
     return this.#hasGivenWay;
@@ -83,11 +89,12 @@ class Rivalry {
 
   /**
    * @param {Interaction} interaction
-   * @returns {"send" | "hold" | "fail"} after "send", call `endAnswer`. After "hold", ask again at each `endAnswer` and `onLease`
+   * @param {number} now
+   * @returns {"send" | "hold" | "fail"} after "send", call `endAnswer`. After "hold", ask again soon
    */
-  beginAnswer(interaction) {
+  beginAnswer(interaction, now) {
     if (this.#decisiveLoss !== undefined && interaction.id > this.#decisiveLoss) return "fail";
-    if (this.#losses.some(({ id }) => interaction.id > id)) return "hold";
+    if (this.#losses.some(({ id, deadline }) => interaction.id > id && now < deadline)) return "hold";
     interaction.attempts++;
     this.#answersUnderWay.push(interaction.id);
     return "send";
@@ -104,18 +111,18 @@ class Rivalry {
     if ((outcome === "accepted" || outcome === "unknown") && id > this.#latestWon) this.#latestWon = id;
     // A second attempt may have overtaken the first, so they are counted only now.
     if (outcome === "taken" && attempts === 1 && this.#isAlone && !this.#hasGivenWay) {
-      this.#losses.push(interaction);
+      this.#losses.push({ ...interaction, deadline: now + HOLD_MS_MAX });
       this.#unmarkedUntil = now + UNMARKED_MS;
     }
-    this.#judgeLosses();
+    this.#judgeLosses(now);
   }
 
   #compareRanks() {
     if (this.#isAlone && this.#highestRank > this.#rank) this.#hasGivenWay = true;
   }
 
-  #judgeLosses() {
-    this.#losses = this.#losses.filter((loss) => !this.#mayHaveOustedWinner(loss));
+  #judgeLosses(now) {
+    this.#losses = this.#losses.filter((loss) => now < loss.deadline && !this.#mayHaveOustedWinner(loss));
     const loss = this.#losses.find(({ id }) => this.#answersUnderWay.every((other) => other <= id));
     if (loss) [this.#hasGivenWay, this.#decisiveLoss, this.#losses] = [true, loss.id, []];
   }

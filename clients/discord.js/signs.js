@@ -2,39 +2,29 @@
 
 const { performance } = require("node:perf_hooks");
 const { setTimeout: sleep } = require("node:timers/promises");
+const { Answers } = require("./answers.js");
 const { millisecondsOf, timeOf } = require("./marks.js");
-const { Nonces, rankOf } = require("./nonces.js");
+const { Nonces, rankOf, withoutMark } = require("./nonces.js");
+const { Recent } = require("./recent.js");
 const { Rivalry } = require("./rivalry.js");
 
 const MESSAGES = /^\/channels\/(\d+)\/messages$/;
 const CALLBACK = /\/interactions\/(\d+)\/[^/?]+\/callback(\?|$)/;
+const WEBHOOK = /^\/webhooks\/\d+\/([^/?]+)/;
+const UNKNOWN_INTERACTION = 10062;
 const ALREADY_ACKNOWLEDGED = { code: 40060, message: "Interaction has already been acknowledged." };
 const EPHEMERAL = 64;
-/** Discord allows 3 s for an answer, so this is enough for over 1,000 interactions a second. */
-const RECENT_ENTRIES = 4096;
+/** Discord refuses a later first answer. */
+const ANSWER_MS = 3000;
+const POLL_MS = 10;
 
-/** A map that keeps at least its last `RECENT_ENTRIES` entries, and at most twice as many. */
-class Recent {
-  #newer = new Map();
-  #older = new Map();
-
-  get(key) {
-    return this.#newer.get(key) ?? this.#older.get(key);
-  }
-
-  set(key, value) {
-    if (this.#newer.size >= RECENT_ENTRIES) [this.#older, this.#newer] = [this.#newer, new Map()];
-    this.#newer.set(key, value);
-  }
-}
-
-/** @returns {Promise<[string, Response]>} the outcome for `Rivalry.endAnswer`, and a response whose body is still unread */
+/** @returns {Promise<[string, Response, number?]>} the outcome for `Rivalry.endAnswer`, an unread response, and its error code */
 async function readOutcome(response) {
   const { status, statusText, headers } = response;
   if (status < 400 || status >= 500) return [status < 400 ? "accepted" : "unknown", response];
   const copy = new Response(await response.arrayBuffer(), { status, statusText, headers: [...headers] });
   const error = await copy.clone().json().catch(() => undefined);
-  return [error?.code === ALREADY_ACKNOWLEDGED.code ? "taken" : "refused", copy];
+  return [error?.code === ALREADY_ACKNOWLEDGED.code ? "taken" : "refused", copy, error?.code];
 }
 
 class Signs {
@@ -43,8 +33,9 @@ class Signs {
   #isConnected;
   #rank = 0;
   #botId;
+  #answers;
   #nonces = new Nonces();
-  /** @type {Map<number, { id: number, rivalry: Rivalry, heldAnswers: (() => void)[], rivalSightings: number }>} */
+  /** @type {Map<number, { id: number, rivalry: Rivalry, rivalSightings: number }>} */
   #shards;
   #interactions = new Recent();
   /** For channels that the client does not cache. The guild of a direct message is "0". */
@@ -55,20 +46,27 @@ class Signs {
   /**
    * @param {import("discord.js").Client} client
    * @param {import("./program.js").Program} program
+   * @param {import("./work.js").Work} work
    * @param {(shard: number) => boolean} isConnected
    */
-  constructor(client, program, isConnected) {
+  constructor(client, program, work, isConnected) {
     this.#client = client;
     this.#program = program;
     this.#isConnected = isConnected;
-    this.#shards = new Map(program.shardIds.map((id) => [id, { id, rivalry: new Rivalry(), heldAnswers: [], rivalSightings: 0 }]));
+    this.#shards = new Map(program.shardIds.map((id) => [id, { id, rivalry: new Rivalry(), rivalSightings: 0 }]));
     // It goes first, because a lease releases the held events.
     program.prependListener("lease", (lease) => this.#onLease(lease));
+    this.#answers = new Answers(work);
     const { rest } = client;
     const [request, { makeRequest }] = [rest.request.bind(rest), rest.options];
     // The library encodes and retries between these two. So a retry keeps its nonce, and counts as a further answer.
     rest.request = (options) => {
-      const channel = this.#rank > 0 && options.method === "POST" && !options.passThroughBody && MESSAGES.exec(options.fullRoute)?.[1];
+      const token = WEBHOOK.exec(options.fullRoute)?.[1];
+      if (token) return this.#answers.follow(token, () => request(options));
+      if (options.method !== "POST") return request(options);
+      const interaction = this.#interactions.get(CALLBACK.exec(options.fullRoute)?.[1]);
+      if (interaction) return this.#answers.answer(interaction, interaction.shard.rivalry.isAlone, () => request(options));
+      const channel = !options.passThroughBody && MESSAGES.exec(options.fullRoute)?.[1];
       return channel ? this.#post(channel, options, request) : request(options);
     };
     rest.options.makeRequest = (url, options) => {
@@ -98,21 +96,24 @@ class Signs {
    * discord.js queues events until all its shards are ready, which can take minutes.
    * @param {number} shardId
    * @param {object} packet
-   * @returns {boolean} whether it is such an event, and another process has had the shard since it came
+   * @returns {boolean} whether it is such an event, and can no longer be answered, or another process has had the shard since
    */
-  isOvertaken(shardId, packet) {
-    return this.#earlyPackets.has(packet) && this.#earlyPackets.get(packet) < this.#shards.get(shardId).rivalSightings;
+  isStale(shardId, packet) {
+    if (!this.#earlyPackets.has(packet)) return false;
+    if (packet.t === "INTERACTION_CREATE" && this.#program.gate.ageOf(timeOf(packet.d.id)) > ANSWER_MS) return true;
+    return this.#earlyPackets.get(packet) < this.#shards.get(shardId).rivalSightings;
   }
 
   #remember(shard, packet) {
     const { t: name, d: data } = packet;
-    if (!this.#client.isReady()) this.#earlyPackets.set(packet, shard.rivalSightings);
+    const wasQueued = !this.#client.isReady();
+    if (wasQueued) this.#earlyPackets.set(packet, shard.rivalSightings);
     const channel = name === "THREAD_CREATE" || name === "CHANNEL_CREATE" ? data.id : data.channel_id;
     // An ephemeral message names no guild, even if it is in one.
     if (channel && (data.guild_id || !(data.flags & EPHEMERAL))) this.#guildsOfChannels.set(channel, data.guild_id ?? "0");
     if (name === "INTERACTION_CREATE" && !this.#interactions.get(data.id)) {
       const createdAt = performance.now() - this.#program.gate.ageOf(timeOf(data.id));
-      this.#interactions.set(data.id, { id: BigInt(data.id), createdAt, attempts: 0, shard });
+      this.#interactions.set(data.id, { id: BigInt(data.id), token: data.token, createdAt, attempts: 0, shard, wasQueued });
     }
   }
 
@@ -126,7 +127,6 @@ class Signs {
 
   /** Acts on a change of the shard's rivalry. */
   #apply(shard) {
-    for (const wake of shard.heldAnswers.splice(0)) wake();
     const { hasGivenWay } = shard.rivalry;
     if (hasGivenWay === this.#program.gate.hasGivenWay(shard.id)) return;
     this.#program.gate.setGivenWay(shard.id, hasGivenWay);
@@ -146,8 +146,9 @@ class Signs {
 
   async #post(channel, options, request) {
     const body = options.body?.toJSON?.() ?? options.body ?? {};
-    const rivalry = this.#rivalryOf(channel);
-    if (this.#nonces.isChosen(body) || !rivalry?.beginMark(performance.now())) return request(options);
+    if (this.#nonces.isChosen(body)) return request({ ...options, body: withoutMark(body) });
+    const rivalry = this.#rank > 0 ? this.#rivalryOf(channel) : undefined;
+    if (!rivalry?.beginMark(performance.now())) return request(options);
     try {
       return await request({ ...options, body: this.#nonces.marked(body, this.#rank) });
     } finally {
@@ -156,18 +157,26 @@ class Signs {
   }
 
   async #answer(interaction, send) {
-    const { rivalry, heldAnswers } = interaction.shard;
+    const { rivalry } = interaction.shard;
     if (!interaction.delay) {
       const milliseconds = rivalry.delayOf(interaction, performance.now());
       interaction.delay = milliseconds > 0 ? sleep(milliseconds) : Promise.resolve();
     }
     await interaction.delay; // A second answer must not overtake the first.
     let verdict;
-    while ((verdict = rivalry.beginAnswer(interaction)) === "hold") await new Promise((resolve) => heldAnswers.push(resolve));
-    if (verdict === "fail") return Response.json(ALREADY_ACKNOWLEDGED, { status: 400 });
-    let [outcome, response] = ["unknown", undefined];
+    while ((verdict = rivalry.beginAnswer(interaction, performance.now())) === "hold") await sleep(POLL_MS);
+    if (verdict === "fail") {
+      this.#answers.onLost(interaction);
+      return Response.json(ALREADY_ACKNOWLEDGED, { status: 400 });
+    }
+    let [outcome, response, code] = ["unknown"];
     try {
-      [outcome, response] = await readOutcome(await send());
+      [outcome, response, code] = await readOutcome(await send());
+      // The loser of a race can also get the error for a late answer. That is no sign, but would crash the bot too.
+      const isBlameless = rivalry.isAlone || interaction.wasQueued || performance.now() - interaction.createdAt < ANSWER_MS;
+      if (interaction.attempts === 1 && (outcome === "taken" || (code === UNKNOWN_INTERACTION && isBlameless))) {
+        this.#answers.onLost(interaction);
+      }
       return response;
     } finally {
       rivalry.endAnswer(interaction, outcome, performance.now());

@@ -22,7 +22,7 @@ class Voice {
 
   #sendHeld(isDue) {
     for (const [guild, { shard, send }] of this.#heldCommands) {
-      if (isDue(shard) && this.#heldCommands.delete(guild)) send().catch(console.error);
+      if (isDue(shard) && !this.#program.gate.hasGivenWay(shard) && this.#heldCommands.delete(guild)) send().catch(console.error);
     }
   }
 
@@ -34,8 +34,9 @@ class Voice {
    */
   interceptCommand(shard, { op, d: data }, send) {
     if (op !== UPDATE_VOICE_STATE) return false;
-    const phase = this.#program.gate.phaseOf(shard);
-    const isHeld = phase === "closed" || (phase === "open" && !this.#program.gate.hasLease);
+    const { gate } = this.#program;
+    const phase = gate.phaseOf(shard);
+    const isHeld = phase === "closed" || (phase === "open" && (!gate.hasLease || gate.hasGivenWay(shard)));
     if (isHeld) this.#heldCommands.set(data?.guild_id, { shard, send: async () => send() });
     else this.#heldCommands.delete(data?.guild_id);
     return isHeld || phase === "finished";

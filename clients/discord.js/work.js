@@ -9,6 +9,7 @@ const ANSWER = /^\/(interactions|webhooks)\/\d+\/([^/?]+)/;
 const FIRST_ANSWER_MS = 3000;
 /** By the type of the first answer. "Thinking" lasts as long as the token. A deferred update needs no second answer. */
 const SECOND_ANSWER_MS = { 5: 15 * 60_000, 6: 10_000 };
+const ABANDONED_MS = 10_000;
 const SWEEP_MS = 60_000;
 
 /** `emit` discards what the listeners return. This replaces it just above EventEmitter, so that overrides still run. */
@@ -94,6 +95,18 @@ class Work {
    */
   recent(milliseconds) {
     return [...this.#running].filter(([, start]) => performance.now() - start < milliseconds).map(([promise]) => promise);
+  }
+
+  /**
+   * Any running handler may be the one that awaits the result, so they all count as work only for a little longer.
+   * @returns {Promise<never>} it never settles
+   */
+  abandon() {
+    const now = performance.now();
+    setTimeout(() => {
+      for (const [promise, start] of this.#running) if (start <= now) this.#running.delete(promise);
+    }, ABANDONED_MS).unref();
+    return new Promise(() => {});
   }
 
   /** The calling code waits until the process is active. */

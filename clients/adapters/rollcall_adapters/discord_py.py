@@ -17,7 +17,7 @@ from .figures import Cache, Figures
 from .gateway import HEARTBEAT, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
-from .signs import Signs
+from .signs import Signs, creates_message
 from .stopping import Stopping
 
 COMMAND_EVENTS = {f"{kind}command_{end}" for kind in ("", "application_", "slash_", "user_", "message_")
@@ -103,11 +103,11 @@ def _mark_messages(bot: Any, messageable: Any, signs: Signs) -> None:
             without_nonce.discard(task)
 
     async def marking_request(route: Any, **options: Any) -> Any:
-        if (shard_id := signs.shard_to_mark(route.method, route.url)) is None:
+        if not creates_message(route.method, route.url):
             return await request(route, **options)
         field = next((each for each in options.get("form") or () if each["name"] == "payload_json"), None)
         body = json.loads(field["value"]) if field else options.get("json")
-        with signs.marking(shard_id, body, replaces_nonce=asyncio.current_task() in without_nonce) as body:
+        with signs.marking(route.method, route.url, body, replaces_nonce=asyncio.current_task() in without_nonce) as body:
             if field:
                 options["form"] = [each | {"value": json.dumps(body)} if each is field else each for each in options["form"]]
             elif body:

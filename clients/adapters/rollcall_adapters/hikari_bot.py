@@ -15,7 +15,7 @@ from .figures import Cache
 from .gateway import HEARTBEAT, HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
-from .signs import Signs
+from .signs import Signs, creates_message
 from .stopping import Stopping
 
 
@@ -99,14 +99,14 @@ def _mark_messages(bot: Any, signs: Signs) -> None:
     request = type(bot.rest)._request
 
     async def marking_request(self: Any, compiled_route: Any, **options: Any) -> Any:
-        shard_id = signs.shard_to_mark(compiled_route.method, compiled_route.compiled_path) if self is bot.rest else None
-        if shard_id is None:
+        method, path = compiled_route.method, compiled_route.compiled_path
+        if self is not bot.rest or not creates_message(method, path):
             return await request(self, compiled_route, **options)
         fields = getattr(options.get("form_builder"), "_fields", [])
         field = next((each for each in fields if each[0] == "payload_json"), None)
         # The field has a string, or a payload of aiohttp.
         body = json.loads(getattr(field[1], "_value", field[1])) if field else options.get("json")
-        with signs.marking(shard_id, body) as body:
+        with signs.marking(method, path, body) as body:
             if field:
                 fields[fields.index(field)] = (field[0], json.dumps(body), *field[2:])
             else:

@@ -12,7 +12,7 @@ from .figures import Cache, Figures
 from .gateway import HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
-from .signs import Signs
+from .signs import Signs, creates_message
 from .stopping import Stopping
 
 STOP_SECONDS = 5
@@ -68,9 +68,9 @@ def _mark_messages(bot: Any, direct_channel: type, signs: Signs) -> None:
     request = bot.http.request
 
     async def marking_request(route: Any, payload: Any = None, *arguments: Any, **options: Any) -> Any:
-        if (shard_id := signs.shard_to_mark(route.method, route.url)) is None:
+        if not creates_message(route.method, route.url):
             return await request(route, payload, *arguments, **options)
-        with signs.marking(shard_id, payload) as payload:
+        with signs.marking(route.method, route.url, payload) as payload:
             return await request(route, payload, *arguments, **options)
 
     def find_guild(channel_id: int) -> int | None:

@@ -39,6 +39,10 @@ def rank_in(nonce: object) -> int:
     return rank if rank <= RANK_MAX else 0
 
 
+def creates_message(method: str, url: str) -> bool:
+    return method == "POST" and MESSAGES.search(url) is not None
+
+
 @dataclass(slots=True)
 class Interaction:
     id: int
@@ -54,7 +58,7 @@ class Signs:
         self._delivery, self._shard_count = delivery, shard_count
         self._is_connected, self._on_given_way = is_connected, on_given_way
         self._rivalries = {shard_id: Rivalry() for shard_id in delivery.gates}
-        self._rank = 0
+        self._rank, self.is_alone = 0, False
         self._channel_shards: OrderedDict[int, int] = OrderedDict()
         self.interactions: OrderedDict[int, Interaction] = OrderedDict()
         """The latest ones. The answer to any other is no sign, because its earlier attempts are unknown."""
@@ -62,11 +66,11 @@ class Signs:
         """Finds the guild of a cached channel, which is 0 for direct messages. An adapter sets it if it marks messages."""
 
     def on_lease(self, message: dict[str, Any]) -> None:
-        self._rank = message.get("rank") or 0
+        self._rank, self.is_alone = message.get("rank") or 0, bool(message.get("alone"))
         is_current = message["milliseconds"] > 0 and message["until"] / 1000 > time.time()
         self._delivery.on_own_event = self._learn if self._rank else None
         for shard_id, rivalry in self._rivalries.items():
-            rivalry.on_lease(self._rank, bool(message.get("alone")), is_current)
+            rivalry.on_lease(self._rank, self.is_alone, is_current)
             self._apply(shard_id)
 
     def read(self, shard_id: int, message: dict[str, Any], bot_id: str) -> None:
@@ -87,11 +91,15 @@ class Signs:
         return shard_id if is_handled else None
 
     @contextlib.contextmanager
-    def marking(self, shard_id: int, body: Any, replaces_nonce: bool = False) -> Iterator[Any]:
+    def marking(self, method: str, url: str, body: Any, replaces_nonce: bool = False) -> Iterator[Any]:
         """Yields the body to send. The block must include the library's retries, so that they keep the nonce."""
-        rivalry = self._rivalries[shard_id]
-        is_free = isinstance(body, dict) and (replaces_nonce or not isinstance(body.get("nonce"), str | int))
-        if not is_free or not rivalry.begin_mark(time.monotonic()):
+        nonce = body.get("nonce") if isinstance(body, dict) else None
+        if isinstance(nonce, str) and MARK.fullmatch(nonce):
+            # A bot may copy a user's nonce, which must not become a sign. Equal nonces stay equal, for `enforce_nonce`.
+            body = {**body, "nonce": f"rx{nonce[2:]}"}
+        is_free = isinstance(body, dict) and (replaces_nonce or not isinstance(nonce, str | int))
+        shard_id = self.shard_to_mark(method, url) if is_free else None
+        if shard_id is None or not (rivalry := self._rivalries[shard_id]).begin_mark(time.monotonic()):
             yield body
             return
         try:
