@@ -199,6 +199,7 @@ def test_the_bot_unit_outlasts_mistakes_and_each_start_reads_bot_env(booted):
 
 
 def test_a_purge_leaves_nothing(booted):
+    booted.run("mkdir", "-p", "/var/lib/rollcall-bot@former")
     booted.run("dpkg", "--purge", "rollcall")
     assert booted.run("pidof", "member-agent", check=False) == ""
     assert booted.run("getent", "passwd", "rollcall", check=False) == ""
