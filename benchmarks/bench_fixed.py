@@ -13,6 +13,11 @@ later if a shard is still dark. Of three hosts, the fault hits the one that has 
 voter. A host that loses power closes no connection, and returns with a new boot id. A host that is cut off still reaches
 Discord.
 
+With --realistic, a process has 16 shards and takes 30 s until it logs in, and all shards share one bucket. With fixed
+shards, the library paces the identifies of its process, and repeats refused ones. A refusal delays no other identify, or
+processes that start together would never connect. To fit the time and two cores, there is one round, and a guild has a
+message every 4 s.
+
 Exits with 1 if a run could not be measured.
 """
 
@@ -21,7 +26,6 @@ from __future__ import annotations
 import argparse
 import contextlib
 import errno
-import fcntl
 import json
 import shutil
 import subprocess
@@ -30,7 +34,7 @@ import tempfile
 import time
 from collections import Counter
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
@@ -39,10 +43,26 @@ from machines import RATE, Machine, Machines
 
 ANSWER_SECONDS = 3
 RECOVERY_SECONDS = 40
-ROUNDS = 2
+SEQUEL_SECONDS = 20
+LAUNCH_SECONDS = 4
+"""Between the starts of two runs, which take most of the processor time."""
 SIDES = {"fixed": "fixed shards", "rollcall": "Rollcall"}
 ISOLATED = ["unshare", "--net", "--pid", "--kill-child", "--mount-proc", "sh", "-ec", 'ip link set lo up; "$@"', "-"]
 """The processes, links and mounts of a run end with it."""
+
+
+@dataclass(frozen=True)
+class Bot:
+    shards: int = 1
+    buckets: int | None = None
+    start_seconds: int = 0
+    rate: float = RATE
+    rounds: int = 2
+    takeover_seconds: int = 90
+    """How long a permanent fault is watched."""
+
+
+REALISTIC = Bot(shards=16, buckets=1, start_seconds=30, rate=0.25, rounds=1, takeover_seconds=240)
 
 
 def fill_disk(host: Machine) -> None:
@@ -60,6 +80,16 @@ def free_disk(host: Machine) -> None:
     (host.node.state_dir / "ballast").unlink()
 
 
+def power_off_and_cut(host: Machine) -> None:
+    host.cut()
+    host.power_off()
+
+
+def power_on_all(hosts: list[Machine]) -> None:
+    for host in hosts:
+        host.power_on()
+
+
 @dataclass(frozen=True)
 class Fault:
     title: str
@@ -70,6 +100,8 @@ class Fault:
     hits_all: bool = False
     is_permanent: bool = False
     """The repair only prepares the next round, and is not measured."""
+    sequel: Callable[[list[Machine]], None] | None = None
+    """Happens to the victims SEQUEL_SECONDS after the beginning."""
 
 
 FAULTS = {
@@ -80,9 +112,15 @@ FAULTS = {
     "one-reboot": Fault("one host of three reboots in 20 s", 3, Machine.power_off, Machine.power_on, seconds=20),
     "first-off": Fault("the first of two hosts is off for 90 s", 2, Machine.power_off, Machine.power_on),
     "all-cut": Fault("the network between the hosts is down for 90 s", 3, Machine.cut, Machine.heal, hits_all=True),
+    "cut-crash": Fault("no majority for 90 s, and a process crashes after 20 s", 3, Machine.cut, Machine.heal, hits_all=True,
+                       sequel=lambda hosts: hosts[0].crash_program()),
+    "all-reboot": Fault("all hosts reboot in 20 s, without their network for 70 s more", 3, power_off_and_cut, Machine.heal,
+                        hits_all=True, sequel=power_on_all),
     "one-cut": Fault("one host of three is cut off for 90 s", 3, Machine.cut, Machine.heal),
     "death": Fault("one host of three dies", 3, Machine.power_off, Machine.power_on, is_permanent=True),
 }
+SLOWEST = ("all-reboot", "death")
+"""These rows start first."""
 
 
 class Round(NamedTuple):
@@ -95,21 +133,24 @@ class Round(NamedTuple):
 
 def choose_victims(stage: Machines, fault: Fault, holders: dict[int, Machine]) -> list[Machine]:
     if fault.hits_all:
-        return stage.hosts
+        return sorted(stage.hosts, key=lambda host: host is not holders[0])
     if fault.hosts == 2 and not stage.is_fixed:
         (voter,) = stage.node.status()["voters"]
         return [next(host for host in stage.hosts if host.node.name == voter)]
     return [holders[0]]
 
 
-def run_round(stage: Machines, fault: Fault) -> Round:
+def run_round(stage: Machines, fault: Fault, bot: Bot) -> Round:
     holders = stage.wait_answers()
     victims = choose_victims(stage, fault, holders)
     began_at = time.monotonic()
     print(f"{time.strftime('%T')} ({began_at:.1f}): the fault hits", *(host.name for host in victims), file=sys.stderr)
     for host in victims:
         fault.begin(host)
-    time.sleep(max(began_at + fault.seconds - time.monotonic(), 0))
+    if fault.sequel:
+        time.sleep(max(began_at + SEQUEL_SECONDS - time.monotonic(), 0))
+        fault.sequel(victims)
+    time.sleep(max(began_at + (bot.takeover_seconds if fault.is_permanent else fault.seconds) - time.monotonic(), 0))
     repaired_at = time.monotonic()
     for host in victims:
         fault.repair(host)
@@ -124,9 +165,9 @@ def run_round(stage: Machines, fault: Fault) -> Round:
 
     def dark(shards: set[int]) -> str:
         # The host may have answered a message or two while it was being switched off.
-        if fault.is_permanent and any(sent[shard] - missed[shard] <= RATE for shard in shards):
+        if fault.is_permanent and any(sent[shard] - missed[shard] <= 2 for shard in shards):
             return "until someone acts"
-        return f"{max(missed[shard] for shard in shards) / RATE:g}" if shards else "-"
+        return f"{max(missed[shard] for shard in shards) / bot.rate:g}" if shards else "-"
 
     hit = {shard for shard, host in holders.items() if host in victims}
     return Round(dark(hit), dark(set(holders) - hit), str(sum(len(message.answers) > 1 for message in messages)))
@@ -135,24 +176,21 @@ def run_round(stage: Machines, fault: Fault) -> Round:
 def measure(directory: Path, given: argparse.Namespace) -> None:
     """Runs the fault and the side that the directory is named after. Prints a line of JSON for each round."""
     name, side = directory.name.split(".")
-    fault = FAULTS[name]
-    # Starting processes takes most of the processor time, so runs take turns at it.
-    with (directory.parent / "launch.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        with contextlib.closing(Machines(directory, fault.hosts, is_fixed=side == "fixed", shards=given.shards,
-                                         library=given.library)) as stage:
-            if fault.begin is fill_disk:
-                stage.node.state_dir.mkdir()
-                subprocess.run(["mount", "-t", "tmpfs", "-o", "size=32m,mode=700", "disk", stage.node.state_dir], check=True)
-            if given.prompt_count:
-                stage.allow_witness()
-            stage.start()
-            lock.close()
-            if given.prompt_count and fault.hosts > 1 and not stage.is_fixed:
-                stage.wait_witness()
-            stage.wait_answers(after=10)
-            for _ in range(ROUNDS):
-                print(json.dumps(run_round(stage, fault)), flush=True)
+    fault, bot = FAULTS[name], given.bot
+    with contextlib.closing(Machines(directory, fault.hosts, is_fixed=side == "fixed", shards=bot.shards,
+                                     buckets=bot.buckets, library=given.library)) as stage:
+        if fault.begin is fill_disk:
+            stage.node.state_dir.mkdir()
+            subprocess.run(["mount", "-t", "tmpfs", "-o", "size=32m,mode=700", "disk", stage.node.state_dir], check=True)
+            stage.hosts[0].bot.environment["STATE_DIRECTORY"] = str(stage.node.state_dir / "exec")
+        # The first start is not measured, so neither the fake nor the bot slows it down.
+        stage.fake.control("set", json={"identify_window_ms": 0})
+        stage.start(rate=bot.rate)
+        stage.fake.control("set", json={"identify_window_ms": 5000, "refusals_restart_window": not given.realistic})
+        stage.start_seconds_file.write_text(str(bot.start_seconds))
+        stage.wait_answers(after=10)
+        for _ in range(bot.rounds):
+            print(json.dumps(run_round(stage, fault, bot)), flush=True)
 
 
 def run_isolated(directory: Path) -> list[Round]:
@@ -165,8 +203,8 @@ def run_isolated(directory: Path) -> list[Round]:
     return [Round(*json.loads(line)) for line in done.stdout.splitlines()]
 
 
-def cells(rounds: list[Round]) -> list[str]:
-    rounds = rounds + [Round("FAILED", "FAILED", "FAILED")] * (ROUNDS - len(rounds))
+def cells(rounds: list[Round], count: int) -> list[str]:
+    rounds = rounds + [Round("FAILED", "FAILED", "FAILED")] * (count - len(rounds))
     return [column[0] if len(set(column)) == 1 and not column[0][0].isdigit() else ", ".join(column)
             for column in zip(*rounds, strict=True)]
 
@@ -182,13 +220,14 @@ def read_arguments() -> argparse.Namespace:
     parser.add_argument("rows", nargs="*", metavar="ROW", help="default: all")
     parser.add_argument("--jobs", type=int, default=len(FAULTS) * len(SIDES),
                         help="how many runs go side by side; a row has two (default: all)")
-    parser.add_argument("--shards", type=int, default=1, choices=range(1, 5), help="of each process (default: 1)")
+    size = parser.add_mutually_exclusive_group()
+    size.add_argument("--realistic", action="store_true", help="16 shards a process, max_concurrency 1, and 30 s to start")
+    size.add_argument("--shards", type=int, default=1, choices=range(1, 5), help="of each process (default: 1)")
     parser.add_argument("--library", choices=["discord.py", "discord.js"], default="discord.py",
                         help="discord.js must be in NODE_PATH (default: discord.py)")
-    parser.add_argument("--prompt-count", action="store_true",
-                        help="Discord's count of identifies has no lag and no rate limit, as the witness needs it")
     parser.add_argument("--inside", type=Path, help=argparse.SUPPRESS)
     given = parser.parse_args()
+    given.bot = REALISTIC if given.realistic else Bot(shards=given.shards)
     if unknown := [name for name in given.rows if name not in FAULTS]:
         parser.error(f"no such row: {', '.join(unknown)}")
     if given.jobs < 1:
@@ -208,16 +247,19 @@ def main() -> bool:
         return True
     logs = Path(tempfile.mkdtemp(prefix="bench-fixed-"))
     print(f"The logs are in {logs}\n\nSeconds without an answer within {ANSWER_SECONDS} s, for the shards of the faulty "
-          "host and for the others; and doubled messages.\nEach cell has the first and the second round.\n")
+          "host and for the others; and doubled messages.\nEach cell has a figure for each round.\n")
     columns = ["fault", *(column for side in SIDES.values() for column in (f"{side}: dark, s", "others, s", "doubled"))]
     print_line(*columns)
     print_line(*["---"] * len(columns))
     with ThreadPoolExecutor(given.jobs) as pool:
-        rows = {name: [pool.submit(run_isolated, logs / f"{name}.{side}") for side in SIDES]
-                for name in dict.fromkeys(given.rows or FAULTS)}
+        rows: dict[str, list[Future[list[Round]]]] = {name: [] for name in given.rows or FAULTS}
+        for name in sorted(rows, key=lambda name: name not in SLOWEST):
+            for side in SIDES:
+                rows[name].append(pool.submit(run_isolated, logs / f"{name}.{side}"))
+                time.sleep(LAUNCH_SECONDS)
         for name, runs in rows.items():
-            print_line(FAULTS[name].title, *(cell for run in runs for cell in cells(run.result())))
-    return all(len(run.result()) == ROUNDS for runs in rows.values() for run in runs)
+            print_line(FAULTS[name].title, *(cell for run in runs for cell in cells(run.result(), given.bot.rounds)))
+    return all(len(run.result()) == given.bot.rounds for runs in rows.values() for run in runs)
 
 
 if __name__ == "__main__":

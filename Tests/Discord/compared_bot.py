@@ -1,10 +1,12 @@
-"""Answers each message with its text, under `exec` or with the fixed shards in SHARDS.
+"""Answers each message with its text and defers each command, under `exec` or with the fixed shards in SHARDS.
 
-Its token is in LOGIN, where `exec` does not look for one.
+The file START_SECONDS says how long it takes until it logs in.
 """
 
 import json
 import os
+import time
+from pathlib import Path
 
 import discord
 import rollcall_adapters
@@ -21,5 +23,11 @@ async def on_message(message):
         await message.channel.send(message.content)
 
 
+@bot.event
+async def on_interaction(interaction):
+    await interaction.response.defer()
+
+
 print(f"Process {os.getpid()} has started")
+time.sleep(float(Path(os.environ["START_SECONDS"]).read_text()))
 bot.run(os.environ["LOGIN"])

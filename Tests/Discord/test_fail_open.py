@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import subprocess
 import sys
 import time
 
@@ -10,7 +11,9 @@ import networks
 import pytest
 import trustme
 from fakes import PROGRAMS
-from machines import WITNESS_APPLIES, Machines
+from library_pool import interpreter
+from machines import RATE, Machines
+from planes import ROOT
 from shards import SECRET
 from waiting import eventually
 
@@ -19,7 +22,17 @@ long = pytest.mark.long
 
 PAST_THE_LEASE = 14
 """A short lease and its grace last 12 s."""
-DOUBLED_SECONDS_MAX = 15
+DOUBLED_SECONDS_MAX = 2
+"""After the first sign."""
+RUNS_ON = "Without a majority, the bot runs on until it sees a successor answer."
+RELEASE_WITHOUT_SIGNS = "17b0c1f8"
+"""The commit of 0.6.0."""
+
+
+@pytest.fixture(params=["discord.py", "discord.js"])
+def library(request):
+    interpreter(request.param)  # Skips the test if the library is missing.
+    return request.param
 
 
 @pytest.fixture
@@ -145,7 +158,7 @@ def test_a_rebooted_host_does_not_wait_for_its_former_leases(new_stage, hosts):
 
 
 def cut_all(stage):
-    stage.allow_witness().start().wait_witness()
+    stage.start().hosts[0].wait_doctor(RUNS_ON)
     baseline = Baseline(stage)
     for host in stage.hosts:
         host.cut()
@@ -160,27 +173,102 @@ def test_hosts_that_lose_each_other_keep_their_sessions(new_stage):
     baseline.check_after_a_lease()
 
 
-@long
-def test_a_host_that_is_cut_off_closes_its_gate_at_the_takeover(new_stage):
-    # With all hosts cut off at first, the last one has certainly outlived its lease when the takeover comes.
-    baseline = cut_all(stage := new_stage(3))
-    *majority, lone = stage.hosts
-    for host in majority:
-        host.heal()
-    takeover = eventually("another host identifies", within=60, every=0.5,
-                          probe=lambda: judge.lives(stage.fake.events(baseline.since))[0])
-    assert baseline.hosts[takeover.shard] is lone
-    stage.wait_answers(after=DOUBLED_SECONDS_MAX + 3)
-    late = stage.messages(takeover.begin + DOUBLED_SECONDS_MAX)
-    assert {host for message in late for host, _ in message.answers} == set(majority)
+def heal(stage):
+    """Returns the host of each shard, once the bot is ready for the next cut."""
+    stage.mesh.heal()
+    stage.mesh.wait_voters(3)
+    stage.wait_pool(stage.shard_count, within=60)
+    stage.hosts[0].wait_doctor(RUNS_ON)
+    return stage.wait_answers(after=4)
+
+
+def doubled(messages):
+    return [message for message in messages if len(message.answers) > 1]
+
+
+def wait_successor(stage, lone, shard, since):
+    """Returns the time of the first answer from another host."""
+    return eventually(f"another host answers on shard {shard}", within=60, every=0.5, probe=lambda: min(
+        at for each in stage.messages(since) if each.shard == shard for host, at in each.answers if host is not lone))
+
+
+def wait_lost_race(stage, lone, shard, since):
+    """Returns its time. The fake gives half of the losers 10062, which is no sign."""
+    def first():
+        events = stage.fake.events(since)
+        ids = {each["id"] for each in events if each["event"] == "interaction" and each["guild"] == shard}
+        return min(each["at"] for each in events if each["event"] == "acknowledged_again" and each["id"] in ids
+                   and (each["code"], each["remote"]) == (40060, lone.node.host))
+    return eventually(f"{lone.name} loses a race on shard {shard}", first, within=60, every=0.5)
 
 
 @long
-@pytest.mark.parametrize("has_token", [True, False], ids=["with a token", "without"])
-def test_doctor_says_whether_the_witness_applies(new_stage, has_token):
-    stage = new_stage(3)
-    if not has_token:
+def test_without_a_majority_the_bot_outlasts_a_crash_and_an_invalid_session(new_stage, library):
+    baseline = cut_all(stage := new_stage(3, library=library))
+    for _ in range(2):
+        since = time.monotonic()
+        baseline.hosts[0].crash_program()
+        stage.fake.control("op9", shard=1)
+        assert stage.wait_answers(after=1) == baseline.hosts
+        assert sorted(life.shard for life in stage.live() if life.begin > since) == [0, 1]
+        assert judge.identifies(stage.fake.events(since)) == 2
+    heal(stage)
+    assert not doubled(stage.messages(baseline.since))
+
+
+@long
+def test_hosts_that_reboot_without_their_network_start_their_clusters(new_stage, library):
+    stage = new_stage(3, library=library).start()
+    holders = heal(stage)
+    for _ in range(2):
         for host in stage.hosts:
-            del host.bot.environment["DISCORD_TOKEN"]
-    said = stage.allow_witness().start().hosts[0].wait_doctor(WITNESS_APPLIES if has_token else "Set DISCORD_TOKEN")
-    assert (WITNESS_APPLIES in said, "would stop without a majority" in said) == (has_token, not has_token)
+            host.cut()
+        for host in stage.hosts:
+            host.power_off()
+        since = time.monotonic()
+        for host in stage.hosts:
+            host.power_on()
+        assert stage.wait_answers() == holders
+        assert judge.identifies(stage.fake.events(since)) == 3
+        assert all(life.begin - since >= 20 for life in stage.live() if life.begin > since), "it must wait for a majority"
+        assert not doubled(stage.messages(since))
+    heal(stage)
+    Baseline(stage).check_after_a_lease()
+
+
+@long
+@pytest.mark.parametrize(("kind", "wait_sign"), [("message", wait_successor), ("interaction", wait_lost_race)],
+                         ids=["replies", "commands"])
+def test_a_host_that_is_cut_off_answers_until_the_first_sign(new_stage, library, kind, wait_sign):
+    stage = new_stage(3, library=library).start(kind)
+    for _ in range(2):
+        holders = heal(stage)
+        lone, since = holders[0], time.monotonic()
+        lone.cut()
+        signs = {shard: wait_sign(stage, lone, shard, since) for shard, host in holders.items() if host is lone}
+        until = time.monotonic() + DOUBLED_SECONDS_MAX + 3
+        assert lone not in stage.wait_answers(after=DOUBLED_SECONDS_MAX + 6).values()
+        messages = [each for each in stage.messages(since) if each.sent_at < until]
+        assert all(each.sent_at <= signs.get(each.shard, 0) + DOUBLED_SECONDS_MAX for each in doubled(messages)), signs
+        assert sum(not each.answers for each in messages) <= RATE * len(signs), "a shard was dark for over a second"
+    assert not any("DiscordAPIError" in host.bot.log.read_text() for host in stage.hosts), "discord.js has crashed"
+
+
+@long
+def test_with_an_adapter_without_signs_doctor_says_so_and_nothing_doubles(new_stage, library, tmp_path):
+    if subprocess.run(["git", "cat-file", "-e", RELEASE_WITHOUT_SIGNS], cwd=ROOT, timeout=60).returncode:
+        pytest.skip(f"needs a clone with the commit {RELEASE_WITHOUT_SIGNS}")
+    archive = subprocess.check_output(["git", "archive", RELEASE_WITHOUT_SIGNS, "clients"], cwd=ROOT, timeout=60)
+    subprocess.run(["tar", "-x", "-C", tmp_path], input=archive, check=True, timeout=60)
+    stage = new_stage(3, library=library)
+    lone, _, old = stage.hosts
+    old.use_adapters(tmp_path)
+    stage.start()
+    said = lone.wait_doctor(f"A program at {old.node.name} could take over without giving a sign")
+    assert "would stop without a majority" in said and RUNS_ON not in said
+    baseline = Baseline(stage)
+    lone.cut()
+    assert lone not in stage.wait_answers(after=PAST_THE_LEASE).values()
+    stage.wait_answers(after=5)
+    assert "The lease has run out" in lone.bot.log.read_text()
+    assert not doubled(stage.messages(baseline.since))

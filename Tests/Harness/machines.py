@@ -1,7 +1,7 @@
 """Hosts that run one bot, with fixed shards or under Rollcall as the packages set it up. Needs root.
 
 Each host has its own network namespace, name and boot id. A cut separates it from the other hosts, but not from Discord.
-Each shard has one guild, with the same number, and its own identify bucket.
+Each shard has one guild, with the same number, and by default its own identify bucket.
 """
 
 from __future__ import annotations
@@ -31,7 +31,6 @@ RATE = 2
 UNIT = ROOT / "packaging" / "systemd" / "rollcall-bot@.service"
 RESTARTING = ["sh", "-c", 'while true; do "$@"; sleep 5; done', "-"]
 """The unit's Restart=always and RestartSec=5."""
-WITNESS_APPLIES = "Discord has proved a prompt witness"
 
 
 class Node(AgentPlane):
@@ -58,6 +57,8 @@ class Network(CutMesh):
 
 @dataclass
 class Message:
+    """Or a slash command, whose answers include those that have lost the race."""
+
     shard: int
     sent_at: float
     answers: list[tuple[Machine, float]] = field(default_factory=list)
@@ -76,6 +77,7 @@ class Machine:
             'hostname "$1"; mount --bind "$2" /proc/sys/kernel/random/boot_id; shift 2; exec "$@"',
             "-", self.name, str(self._boot_id)]
         self.bot = self._new_bot()
+        self.use_adapters(ROOT)
 
     def _new_bot(self) -> BotProcess:
         stage = self._stage
@@ -85,11 +87,14 @@ class Machine:
             runner, variables = [], {"SHARDS": json.dumps(shards), "SHARD_COUNT": str(stage.shard_count)}
         else:
             runner = under_exec(*re.findall(r'"BOT_OPTIONS=(.*)"', UNIT.read_text())[0].split(), f"--shards={stage.shards}")
-            variables = {"SECRET_KEY": SECRET, "ROLLCALL_DISCORD_URL": f"{discord}/api/v10"}
+            variables = {"SECRET_KEY": SECRET}
         command = ["node", str(PROGRAMS / "compared_bot.js")] if stage.library == "discord.js" else []
         return stage.new_bot(None, PROGRAMS / "compared_bot.py", name=self.name, command=command, discord=discord,
                              prefix=[*self.node.prefix, *RESTARTING, *runner], LOGIN=TOKEN, no_proxy="*",
-                             PYTHONPATH=str(ROOT / "clients" / "adapters"), **variables)
+                             START_SECONDS=str(stage.start_seconds_file), **variables)
+
+    def use_adapters(self, checkout: Path) -> None:
+        self.bot.environment |= {"CLIENTS": f"{checkout}/clients", "PYTHONPATH": f"{checkout}/clients/adapters"}
 
     def start_node(self) -> None:
         if not self._stage.is_fixed:
@@ -104,7 +109,8 @@ class Machine:
         self.bot.start()
 
     def crash_program(self) -> None:
-        os.kill(int(re.findall(r"Process (\d+) has started", self.bot.log.read_text())[-1]), signal.SIGKILL)
+        started, running = re.findall(r"Process (\d+) has started", self.bot.log.read_text()), self._pids()
+        os.kill([pid for pid in map(int, started) if pid in running][-1], signal.SIGKILL)
 
     def cut(self) -> None:
         self._stage.mesh.cut(self._number)
@@ -144,12 +150,15 @@ class Machine:
         for device in ("gossip", "http"):
             subprocess.run(["ip", "-n", self._space, "link", "set", device, state], check=True)
 
+    def _pids(self) -> list[int]:
+        return [int(pid) for pid in subprocess.check_output(["ip", "netns", "pids", self._space]).split()]
+
     def _signal_processes(self, number: int) -> bool:
         """Returns whether the host had any. `exec` puts its programs into process groups of their own."""
-        pids = subprocess.check_output(["ip", "netns", "pids", self._space]).split()
+        pids = self._pids()
         for pid in pids:
             with contextlib.suppress(ProcessLookupError):
-                os.kill(int(pid), number)
+                os.kill(pid, number)
         return bool(pids)
 
 
@@ -157,16 +166,20 @@ class Machines(Stage):
     """Has a process with so many `shards` for each host. `settings` are further flags of the nodes. Call `start` next."""
 
     def __init__(self, directory: Path, hosts: int, *, is_fixed: bool = False, shards: int = 1, library: str = "discord.py",
-                 **settings: Any) -> None:
+                 buckets: int | None = None, **settings: Any) -> None:
         self.is_fixed, self.shards, self.shard_count, self.library = is_fixed, shards, hosts * shards, library
-        fake = dict.fromkeys(["shards", "guilds", "max_concurrency"], self.shard_count)
+        buckets = buckets or self.shard_count
+        self._patience = 40 + 3 * max(shards, self.shard_count // buckets)
+        fake = {"shards": self.shard_count, "guilds": self.shard_count, "max_concurrency": buckets}
         # The limit of a channel would prolong an outage, while a bot answers the messages that it has held.
         super().__init__(directory, nodes=0, mesh=Network, fake=fake | {"host": "0.0.0.0", "route_limit": 1000})
         self.mesh.settings = {
             "token": planes.TOKEN, "shard_secret": SECRET, "read_limit": 0, "bootstrap_expect": hosts,
-            "max_shards": self.shard_count, "max_concurrency": self.shard_count,
+            "max_shards": self.shard_count, "max_concurrency": buckets,
             "without_majority": "witness", "failover": "fast"} | settings
+        self.start_seconds_file = directory / "start-seconds"
         try:
+            self.start_seconds_file.write_text("0")
             self.mesh.wire(hosts)
             self.hosts = [Machine(self, number) for number in range(hosts)]
         except BaseException:
@@ -175,7 +188,7 @@ class Machines(Stage):
         for host in self.hosts:
             self.cleanup.callback(host.power_off)
 
-    def start(self) -> Machines:
+    def start(self, kind: str = "message", rate: float = RATE) -> Machines:
         """Returns when users write in all guilds, and each host answers on its share of them."""
         for host in self.hosts:
             host.start_node()
@@ -183,8 +196,8 @@ class Machines(Stage):
             eventually("the mesh can give out shards", self._has_mesh, within=40, every=0.25)
         for host in self.hosts:
             host.start_bot()
-        self.wait_pool(self.shard_count, within=40 + 6 * self.shards)
-        self.fake.control("talk", rate=RATE * self.shard_count)
+        self.wait_pool(self.shard_count, within=self._patience)
+        self.fake.control("talk", rate=rate * self.shard_count, kind=kind)
         eventually("each host has shards", lambda: set(self.wait_answers().values()) == set(self.hosts), within=60)
         return self
 
@@ -195,22 +208,14 @@ class Machines(Stage):
                    and node.native("/v1/shards")["applications"][0]["coordinator"]
                    for node in self.mesh.nodes if node.bind == Node.bind)
 
-    def allow_witness(self) -> Machines:
-        """Makes Discord's count of identifies prompt and free to read, as the witness needs it. Call this before `start`."""
-        self.fake.control("set", json={"gateway_bot_limit": 0, "count_lag_ms": 0})
-        return self
-
-    def wait_witness(self) -> None:
-        for host in self.hosts:
-            host.wait_doctor(WITNESS_APPLIES)
-
     def messages(self, since: float) -> list[Message]:
         """The messages that users have sent since then, by the fake's log."""
         hosts, messages = {host.node.host: host for host in self.hosts}, {}
         for event in self.fake.events(since):
-            if event["event"] == "message":
+            if event["event"] in ("message", "interaction"):
                 messages[event["id"]] = Message(event["guild"], event["at"])
-            elif event["event"] == "reply" and (message := messages.get(int(event["content"]))):
+            elif event["event"] in ("reply", "acknowledged", "acknowledged_again") and (
+                    message := messages.get(int(event.get("content") or event["id"]))):
                 message.answers.append((hosts[event["remote"]], event["at"]))
         return list(messages.values())
 
@@ -223,4 +228,4 @@ class Machines(Stage):
             found = {message.shard: message.answers[0][0] for message in self.messages(since) if message.answers}
             assert len(found) == self.shard_count, f"only {sorted(found)} do"
             return found
-        return eventually("all shards answer", hosts, within=40, every=0.5)
+        return eventually("all shards answer", hosts, within=self._patience, every=0.5)

@@ -6,13 +6,18 @@ original shows that the test is right.
 
 from __future__ import annotations
 
+import atexit
+import functools
 import os
 import random
+import shutil
 import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import time
+import uuid
 from http.cookiejar import DefaultCookiePolicy
 from pathlib import Path
 from typing import Any
@@ -54,11 +59,21 @@ def agent_binary() -> Path:
     raise AssertionError(f"no member-agent at {', '.join(map(str, candidates))}: build it, or set ROLLCALL_AGENT")
 
 
+@functools.cache
+def _exec_states() -> str:
+    folder = tempfile.mkdtemp(prefix="exec-states-")
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    return folder
+
+
 def clean_environment(extra: dict[str, str] | None = None) -> dict[str, str]:
-    """The environment without settings that a developer may have exported for a real mesh."""
+    """The environment without settings that a developer may have exported for a real mesh.
+
+    Each has its own STATE_DIRECTORY, or `exec` would note its clusters in the developer's home.
+    """
     ours = ("ROLLCALL_", "ARGUS_", "SECRET_KEY", "MAX_SECONDS", "MAX_SHARDS", "BOT_TOKEN", "WEBHOOK_")
     keep = {k: v for k, v in os.environ.items() if not k.startswith(ours)}
-    return keep | (extra or {})
+    return keep | {"STATE_DIRECTORY": f"{_exec_states()}/{uuid.uuid4()}"} | (extra or {})
 
 
 class Plane:

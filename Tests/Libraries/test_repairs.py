@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import signal
 import time
 from collections.abc import Iterator
@@ -12,6 +13,7 @@ from typing import Any
 
 import pytest
 from crew import Crew
+from fakes import BotProcess
 from library_pool import ADAPTER_VARIABLES, bot_command
 from replies import Replies
 from stage import under_exec
@@ -23,13 +25,16 @@ LIBRARIES = ["discord.py", "discord.js"]
 class Cluster(Crew):
     """One host with one process, and room for a standby. Each shard has one guild."""
 
-    def __init__(self, directory: Path, library: str, shards: int) -> None:
+    def __init__(self, directory: Path, library: str, shards: int, flags: tuple[str, ...] = ("--processes=auto",)) -> None:
         super().__init__(directory, library, 1, shards, guilds=shards, max_concurrency=1, move_after=3, failover="fast")
         self.fake.control("set", json={"max_concurrency": 1, "global_limit": 10_000, "resumes_after_timeout": 1})
         self.shards, self._block = shards, directory / "block"
-        self.add_bot(prefix=under_exec("--processes=auto", f"--shards={shards}", "--watchdog=2", "--instance", "host"),
-                     command=bot_command(library, "sharded"), BLOCK=str(self._block), TOGETHER=str(self.notes),
-                     **ADAPTER_VARIABLES)
+        self.add_exec(*flags, "--instance", "host")
+
+    def add_exec(self, *flags: str, wrapper: tuple[str, ...] = ()) -> BotProcess:
+        return self.add_bot(prefix=[*under_exec(f"--shards={self.shards}", "--watchdog=2", *flags), *wrapper],
+                            command=bot_command(self.library, "sharded"), BLOCK=str(self._block), TOGETHER=str(self.notes),
+                            **ADAPTER_VARIABLES)
 
     def holder(self) -> int:
         """The process that takes calls and leads, once no other has a session."""
@@ -108,3 +113,32 @@ def test_a_process_that_wakes_while_its_successor_starts_stays(own: Any, tmp_pat
         bots.fake.control("talk", rate=0)
         eventually("the replies have ended", lambda: not bots.fake.events(time.monotonic() - 3), within=60)
         assert bots.replies().doubled() == 0
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("library", LIBRARIES)
+def test_without_processes_a_hung_program_gets_a_standby_at_a_spare(own: Any, tmp_path: Path, library: str) -> None:
+    bots: Cluster = own(Cluster(tmp_path / "bots", library, shards=2, flags=()))
+    old, sessions, go = bots.holder(), bots.live(), tmp_path / "go"
+    script = 'echo "Held $$."; until [ -e "$0" ]; do sleep 0.2; done; exec "$@"'
+    spare = bots.add_exec("--instance", "spare", wrapper=("sh", "-c", script, str(go)))
+
+    def wait_standby(number: int) -> int:
+        pid = eventually("the spare starts", lambda: re.findall(r"Held (\d+)\.", spare.log.read_text())[number], within=30)
+        assert not has_ended(old) and bots.live() == sessions, "the hung program was stopped first"
+        return int(pid)
+
+    with bots.blocked(old):
+        standby = wait_standby(0)
+    eventually("the standby is stopped", lambda: has_ended(standby), within=30)
+    bots.wait_answers(2)
+    assert bots.holder() == old and bots.live() == sessions
+    bots.fake.control("talk", rate=0)
+    eventually("every message is answered", lambda: bots.replies().lost() == 0)
+
+    with bots.blocked(old):
+        standby = wait_standby(1)
+        go.touch()
+        bots.wait_answers(2)
+    eventually("the old program exits", lambda: has_ended(old), within=45)
+    assert bots.wait_all(1)[0]["pid"] == standby and bots.replies().doubled() == 0

@@ -45,8 +45,6 @@ class Host:
 
     def shell(self, commands: str) -> list[str]:
         commands = re.sub(r"10\.0\.0\.\d", f"{NETWORK}.{self.number}", commands).replace("your-token", TOKEN)
-        # The witness of the service must ask the fake too.
-        commands = commands.replace("BOT_COMMAND=", f"ROLLCALL_DISCORD_URL={self.fake}/api/v10\nBOT_COMMAND=")
         return ["nsenter", f"--target={self.debian.init}", "--all", "--root", "--wd", "runuser", "--login", "bot", "-c",
                 f"set -e; export ROLLCALL_DISCORD_URL={self.fake}/api/v10\n{commands}"]
 

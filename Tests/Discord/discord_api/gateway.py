@@ -187,7 +187,8 @@ class Gateway:
         now = time.monotonic()
         window = self.settings.identify_window_ms / 1000
         is_early = now - self.identified_at.get(bucket, -window) < window
-        self.identified_at[bucket] = now
+        if not is_early or self.settings.refusals_restart_window:
+            self.identified_at[bucket] = now
         self.state.count_identify()  # Assumed: also for one that comes too early.
         if self.settings.remaining < 0:
             return await self.reset_token(connection, **fields)

@@ -168,12 +168,12 @@ class Rest:
         interaction = self.state.interactions.get(request.match_info["token"])
         if interaction is not None and interaction.is_acknowledged:
             code = self.settings.second_answer_code or random.choice((40060, 10062))
-            self.state.log("acknowledged_again", id=interaction.number, code=code)
+            self.state.log("acknowledged_again", id=interaction.number, code=code, remote=request.remote)
             return error(400, code, "Acknowledged before") if code == 40060 else error(404, code, "Unknown interaction")
         if interaction is None or time.monotonic() - interaction.sent_at > self.settings.acknowledge_ms / 1000:
             return error(404, 10062, "Unknown interaction")
         interaction.is_acknowledged = True
-        self.state.log("acknowledged", id=interaction.number)
+        self.state.log("acknowledged", id=interaction.number, remote=request.remote)
         if request.query.get("with_response", "").lower() in ("1", "true"):
             return answer({"interaction": {"id": request.match_info["id"], "type": 2}})
         return web.Response(status=204)

@@ -29,6 +29,8 @@ class Settings:
     max_concurrency: int = 1
     identify_window_ms: int = round(WINDOW_SECONDS * 1000)
     """Each bucket takes one identify in this time."""
+    refusals_restart_window: int = 1
+    """With 1, an early identify restarts that time. Processes that only pace themselves then block each other for ever."""
     total: int = 1000
     remaining: int = 1000
     """The identifies that are left today. The next day begins with `total`."""
