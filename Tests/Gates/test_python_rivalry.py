@@ -91,7 +91,11 @@ def test_one_process_always_stays_and_mostly_only_one(count, seeds):
 
 
 def test_an_answer_waits_a_second_but_not_beyond_an_age_of_two():
-    assert [alone().answer_time(0, now) for now in (0.5, 1.5, 2.5)] == [1.5, 2, 2.5]
+    rivalry = alone()
+    assert rivalry.answer_time(0, 0) == 1.5
+    for is_alone in (False, True):
+        rivalry.on_lease(1, is_alone=is_alone, is_current=True)
+    assert [rivalry.answer_time(0, now) for now in (0.5, 1.5, 2.5)] == [1.5, 2, 2.5]
     assert Rivalry().answer_time(0, 0.5) == 0.5
 
 

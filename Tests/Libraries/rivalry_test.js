@@ -35,7 +35,10 @@ test("a later rank counts until a current lease with a majority", () => {
 });
 
 test("an answer waits for a second, but not beyond an age of two", () => {
-  assert.deepEqual([0, 1500, 2500].map((now) => alone().delayOf(interactionAt(0), now)), [1000, 500, 0]);
+  const rivalry = alone();
+  assert.equal(rivalry.delayOf(interactionAt(0), 0), 1500);
+  for (const isAlone of [false, true]) rivalry.onLease({ rank: 5, alone: isAlone }, true);
+  assert.deepEqual([0, 1500, 2500].map((now) => rivalry.delayOf(interactionAt(0), now)), [1000, 500, 0]);
   assert.equal(new Rivalry().delayOf(interactionAt(0), 0), 0);
 });
 

@@ -4,6 +4,8 @@
 const { LATE_MS } = require("./marks.js");
 
 const WAIT_MS = 1000;
+/** A process that has never had a lease is the likelier one to be out of date. */
+const FIRST_WAIT_MS = 1500;
 const WAIT_AGE_MAX_MS = 2000;
 const UNMARKED_MS = 10_000;
 /** An answer that is still under way so long after a lost race may have been accepted. */
@@ -22,6 +24,7 @@ class Rivalry {
   #isAlone = false;
   #hasGivenWay = false;
   #highestRank = 0;
+  #wait = FIRST_WAIT_MS;
   #marksUnderWay = 0;
   #markEndedAt = -Infinity;
   #unmarkedUntil = -Infinity;
@@ -51,6 +54,7 @@ class Rivalry {
     this.#isAlone = this.#rank > 0 && alone === true;
     if (!this.#isAlone) {
       [this.#hasGivenWay, this.#losses, this.#decisiveLoss, this.#unmarkedUntil] = [false, [], undefined, -Infinity];
+      this.#wait = WAIT_MS;
       if (isCurrent) this.#highestRank = 0;
     }
     this.#compareRanks();
@@ -84,7 +88,7 @@ class Rivalry {
    * @returns {number} how long its first answer waits before `beginAnswer`
    */
   delayOf({ createdAt }, now) {
-    return this.#isAlone ? Math.max(Math.min(WAIT_MS, createdAt + WAIT_AGE_MAX_MS - now), 0) : 0;
+    return this.#isAlone ? Math.max(Math.min(this.#wait, createdAt + WAIT_AGE_MAX_MS - now), 0) : 0;
   }
 
   /**

@@ -11,6 +11,8 @@ import math
 from .marks import LATE_SECONDS
 
 WAIT_SECONDS, AGE_SECONDS_MAX = 1, 2
+FIRST_WAIT_SECONDS = 1.5
+"""A process that has never had a lease is the likelier one to be out of date."""
 UNMARKED_SECONDS = 10
 HOLD_SECONDS_MAX = 3
 """An answer that is still under way so long after a lost race may have been accepted. Its request can hang for minutes."""
@@ -27,6 +29,7 @@ class Rivalry:
         self.has_given_way = False
         self._rank, self._is_alone = 0, False
         self._highest_rank = 0
+        self._wait = FIRST_WAIT_SECONDS
         self._open_marks, self._marked_at, self._unmarked_until = 0, -math.inf, -math.inf
         self._open_answers: list[int] = []
         self._last_accepted = 0
@@ -40,6 +43,7 @@ class Rivalry:
         if not self._is_alone:
             self.has_given_way, self._refuses_after, self._unmarked_until = False, math.inf, -math.inf
             self._losses.clear()
+            self._wait = WAIT_SECONDS
             if is_current:  # A lease that is over does not prove that the rivals are gone.
                 self._highest_rank = 0
         self.on_mark(self._highest_rank)
@@ -58,7 +62,7 @@ class Rivalry:
         self._open_marks, self._marked_at = self._open_marks - 1, now
 
     def answer_time(self, created_at: float, now: float) -> float:
-        return max(now, min(now + WAIT_SECONDS, created_at + AGE_SECONDS_MAX)) if self._is_alone else now
+        return max(now, min(now + self._wait, created_at + AGE_SECONDS_MAX)) if self._is_alone else now
 
     def holds_answer(self, interaction: int, now: float) -> bool:
         return any(lost < interaction and now < deadline for lost, deadline in self._losses.items())
