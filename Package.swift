@@ -160,7 +160,7 @@ let package = Package(
             name: "Integrations",
             dependencies: [
                 "AgentClient", "AgentSettings", "Console", "GossipCore", "GossipRuntime", "Membership",
-                "Operations", "ShardRunner", "Sharding", "ViewerHTTP",
+                "Operations", "Sharding", "ViewerHTTP",
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
@@ -171,7 +171,7 @@ let package = Package(
         .target(
             name: "AgentExec",
             dependencies: [
-                "AgentClient", "AgentSettings", "Console", "GossipCore", "GossipRuntime", "Integrations",
+                "AgentClient", "AgentSettings", "Console", "GossipCore", "GossipRuntime",
                 "Membership", "Operations", "ShardRunner", "Sharding",
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "Logging", package: "swift-log"),
@@ -245,7 +245,8 @@ let package = Package(
             dependencies: ["GossipCore", "GossipRuntime", .product(name: "Logging", package: "swift-log")],
             swiftSettings: testing),
         .testTarget(
-            name: "ShardRunnerTests", dependencies: ["GossipCore", "ShardRunner"], swiftSettings: testing),
+            name: "ShardRunnerTests",
+            dependencies: ["GossipCore", "GossipRuntime", "ShardRunner", "Sharding"], swiftSettings: testing),
         .testTarget(
             name: "CallsTests", dependencies: ["Calls", "GossipCore", "Membership", "Sharding"],
             swiftSettings: testing),

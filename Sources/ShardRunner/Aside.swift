@@ -32,32 +32,34 @@ struct Aside: Sendable {
 
     /// Gives the grant back, once the gate is closed.
     mutating func leave(_ held: inout HeldGrant, _ gate: ProgramGate, at now: Instant) {
-        if let clock = gate.clock, held.warrant.isExclusive(at: now + Self.lead) {
+        if let clock = gate.clock, held.standing != .superseded, held.warrant.isExclusive(at: now + Self.lead)
+        {
             leftFrom = clock.time(at: now + Self.lead)
         }
         held.surrender(from: leftFrom == 0 ? nil : held.shards.map { _ in leftFrom }, at: now)
     }
 
-    /// - Parameter connected: on how many shards it could answer.
     mutating func advance(
-        _ all: inout ProgramShards, _ gate: ProgramGate, connected: Int, at now: Instant,
+        _ all: inout ProgramShards, _ gate: ProgramGate, _ health: ProgramHealth?, at now: Instant,
         _ outbox: inout RunnerOutbox
     ) -> Result? {
-        guard let clock = gate.clock, clock.isSet else { return .stuck }
+        guard gate.hasGate == nil || gate.clock != nil else { return .stuck }
+        let clock = gate.clock ?? DiscordClock()
         let numbers = all.held[0].shards.map(\.number)
         switch all.offerAnswer {
         case .claimed(let grants, let absence?) where grants.map(\.shard) == numbers:
             let end = absence.endedAt > 0 ? absence.endedAt : clock.time(at: now + Self.lead)
-            for case (let shard, let age?) in zip(numbers, absence.ages) {
+            for case (let shard, let age?) in zip(numbers, absence.ages) where clock.isSet {
                 let from = start(age, before: grants[0].end + (.zero - grants[0].span), clock)
                 outbox.actions.append(.tell(.skip(shard: shard, from: from, until: end)))
             }
             all.comeBack(to: grants)
             outbox.log(
                 .notice,
-                "The program has \(all.held.names) back: it answers on more shards than its successor.")
+                "The program has \(all.held.names) back: it is ahead of any successor.")
             return .back
-        case .renewed(let askedAt, _, _, .step(.finish(let absence))):
+        case .renewed(let askedAt, _, _, .step(.finish(let absence)), _):
+            guard clock.isSet else { return .stuck }
             for (shard, age) in zip(numbers, absence.ages) {
                 outbox.actions.append(
                     .tell(.skip(shard: shard, from: start(age ?? 0, before: askedAt, clock), until: nil)))
@@ -70,7 +72,7 @@ struct Aside: Sendable {
         case .refused(let refusal) where refusal.isOfNode: break
         case .some: until = now
         case nil:
-            guard now >= offerAt, all.offer(connected: connected, &outbox) else { break }
+            guard now >= offerAt, all.offer(health, &outbox) else { break }
             offerAt = now + Self.offerPeriod
         }
         return nil

@@ -81,7 +81,9 @@ struct Handover: Sendable {
         } else if held.standing != .superseded {
             return
         }
-        guard all.state.isOpen, gate.clock?.isSet == true, !held.standsBy else { return }
+        // A program that has started alone, and has not logged in yet, waits for its first lease.
+        let isEarly = gate.hasGate == nil && held.hasSigns && held.warrant.unservedSince != nil
+        guard all.state.isOpen, gate.clock?.isSet == true || isEarly, !held.standsBy else { return }
         all.state = .withdrawing(Aside(at: now))
         gate.isAside = true
         outbox.log(
@@ -128,8 +130,7 @@ struct Handover: Sendable {
                 all.state = .finishing(since: aside.since, until: now)
             }
         case .aside(var aside) where mayBegin:
-            let connected = shards.count { health?.state(of: $0.number) == .connected }
-            switch aside.advance(&all, gate, connected: connected, at: now, &outbox) {
+            switch aside.advance(&all, gate, health, at: now, &outbox) {
             case nil: all.state = .aside(aside)
             case .stuck: all.state = .finishing(since: aside.since, until: now)
             case .back:

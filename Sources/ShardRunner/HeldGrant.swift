@@ -66,6 +66,10 @@ struct HeldGrant: Sendable {
     var warrant: Warrant
     /// nil until one was started on it.
     var program: Program?
+    /// `SessionReport.hasSigns`.
+    var hasSigns = false
+    /// Whether its sessions were given back earlier. That request may still arrive, so no renewal is safe.
+    var wasReturned = false
     private let place: Int
     private let isShort: Bool
     private var phase = Phase.beatIsDue
@@ -99,11 +103,24 @@ struct HeldGrant: Sendable {
     var end: Instant {
         max(
             warrant.exclusiveUntil + (hasGate || shards.allSatisfy(\.isStandby) ? terms.hold : .zero),
-            warrant.witnessedUntil > .zero ? warrant.witnessedUntil + ShortLease.lapse : .zero)
+            warrant.aloneUntil > .zero ? warrant.aloneUntil + ShortLease.lapse : .zero)
     }
 
-    /// When the end of the lease begins to harm the program: it has to hold its events, or is told to end.
-    var harmedAt: Instant { warrant.exclusiveUntil + (terms.hold > .zero ? .zero : .zero - patience) }
+    var mayRunAlone: Bool {
+        (warrant.mandate?.kind == .run || warrant.mandate?.kind == .witness && hasSigns) && !standsBy
+    }
+
+    var isBeatAnswered: Bool { if case .resting = phase { true } else { false } }
+
+    /// The program has seen another one answer on this shard.
+    mutating func giveWay(on number: Int, at now: Instant, _ outbox: inout RunnerOutbox) {
+        guard warrant.isAlone(at: now), standing == .held,
+            let index = shards.firstIndex(where: { $0.number == number }),
+            !exchange(&shards[index].hasGivenWay, with: true)
+        else { return }
+        outbox.log(.notice, "Another process answers on shard \(number), so the program has given way there.")
+        if shards.allSatisfy(\.hasGivenWay) { (standing, warrant.mandate) = (.superseded, nil) }
+    }
 
     /// The answer to an earlier beat is not waited for.
     mutating func beatNow() {
@@ -134,7 +151,7 @@ struct HeldGrant: Sendable {
         precondition(times?.count ?? shards.count == shards.count)
         giveUp()
         phase = times.map { .switching(from: $0, since: now, due: now) } ?? .disconnectIsDue
-        parts = []
+        (parts, warrant.mandate) = ([], nil)
     }
 
     // MARK: Requests
@@ -243,12 +260,19 @@ struct HeldGrant: Sendable {
         -> Bool
     {
         let isKept = warrant.keptUntil >= sentAt + terms.span
-        var refusals: [ShardRefusal] = []
+        var (refusals, mandate) = ([ShardRefusal](), Mandate?.none)
+        for case .renewed(_, let isAskedToLeave, _, _, let given) in answers {
+            if wasReturned {
+                lose(by: ShardRefusal(status: 404, text: ""), at: now, &outbox)
+                return false
+            }
+            if !isAskedToLeave { mandate = mandate ?? given }
+        }
         for (index, answer) in answers.enumerated() {
             // A program that has saved waits for the next coordinator.
             shards[index].order = shards[index].isInStep && !isKept ? .step(.wait) : nil
             if case .refused(let refusal) = answer { refusals.append(refusal) }
-            guard case .renewed(let until, let isAskedToLeave, _, let order) = answer else { continue }
+            guard case .renewed(let until, let isAskedToLeave, _, let order, _) = answer else { continue }
             shards[index].renew(until: until, order)
             guard isAskedToLeave, !isDismissed else { continue }
             outbox.log(.notice, "An operator has asked for shard \(shards[index].number) back.")
@@ -257,10 +281,14 @@ struct HeldGrant: Sendable {
         warrant.leaseEnd = shards.map(\.grant.end).min() ?? .zero
         if let refusal = refusals.first(where: { $0.status == 401 || $0.status == 404 }) {
             lose(by: refusal, at: now, &outbox)
-        } else if let refusal = refusals.first, !isKept {
-            outbox.note(refusal)
-        } else {
-            outbox.endTrouble()
+            return false
+        }
+        if let refusal = refusals.first, !isKept { outbox.note(refusal) } else { outbox.endTrouble() }
+        if refusals.isEmpty, mandate?.kind != .unchanged {
+            warrant.onRenewal(with: mandate)
+            for index in shards.indices { shards[index].hasGivenWay = false }
+        } else if isKept || mayRunAlone && refusals.allSatisfy(\.isOfNode) {
+            warrant.onSilence(sentAt: sentAt, runsAlone: !isKept && !refusals.isEmpty, at: now)
         }
         return refusals.isEmpty || isKept
     }
@@ -275,7 +303,13 @@ struct HeldGrant: Sendable {
         } else {
             outbox.note(refusal)
         }
-        if standing == .held, !warrant.isExclusive(at: now) { standing = .superseded } else { giveUp() }
+        warrant.mandate = nil
+        // Under `run`, its own node has renewed the lease.
+        if standing == .held, !warrant.isExclusive(at: now) || warrant.unservedSince != nil {
+            standing = .superseded
+        } else {
+            giveUp()
+        }
     }
 }
 

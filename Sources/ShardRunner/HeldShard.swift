@@ -14,6 +14,9 @@ struct HeldShard: Sendable {
     /// From the last accepted beat.
     var order: Switching.Order?
 
+    /// Whether its program has seen another one answer here since the last renewal.
+    var hasGivenWay = false
+
     init(_ grant: ShardGrant) { self.grant = grant }
 
     var number: Int { grant.shard }

@@ -41,9 +41,11 @@ struct IdentifyPermit: Sendable {
         self.delay = .seconds(delay)
         request = .identify(
             sessions: all[grants].shards.map(\.grant.session),
-            seconds: delay + Self.startSeconds + (all[grants].shards.count - 1) * Self.nextShardSeconds)
+            seconds: delay + Self.seconds(for: all[grants].shards.count))
         (polledAt, earliest) = (now, now)
     }
+
+    static func seconds(for shards: Int) -> Int { startSeconds + (shards - 1) * nextShardSeconds }
 
     /// Asks if that is due, and says whether the program may start now.
     mutating func poll(at now: Instant, _ outbox: inout RunnerOutbox) -> Status {
@@ -52,9 +54,14 @@ struct IdentifyPermit: Sendable {
         polledAt = now
         // Right after a pause, an old answer may still wait in the socket.
         if now - resumedAt >= Self.tolerance { earliest = now }
-        if case .due(let time) = phase, time <= now { phase = .asking(outbox.ask(request)) }
+        if !outbox.asksForTurns { phase = .due(now) }
+        if outbox.asksForTurns, case .due(let time) = phase, time <= now {
+            phase = .asking(outbox.ask(request))
+        }
         return .waiting
     }
+
+    mutating func onOwnTurn(at now: Instant) { (phase, earliest) = (.given, now) }
 
     mutating func take(_ answer: NodeAnswer, to id: RequestID, at now: Instant) {
         guard phase == .asking(id) else { return }

@@ -14,9 +14,9 @@ struct ProgramGate: Sendable {
     private var waiting: Set<Int>
     private let startsAsStandby: Bool
     /// nil before the program has said hello.
-    private var hasGate: Bool?
-    /// The last end that it was told, and the latest one.
-    private var lease: (last: Instant?, latest: Instant) = (nil, .zero)
+    private(set) var hasGate: Bool?
+    /// The last lease that it was told, and the latest end.
+    private var lease: (last: ChannelNews?, latest: Instant) = (nil, .zero)
     /// nil unless the program can stand aside.
     private(set) var clock: DiscordClock?
     var isAside = false
@@ -38,7 +38,7 @@ struct ProgramGate: Sendable {
 
     /// Whether that is so, or the program has confirmed the end of its lease.
     func isClosed(at now: Instant) -> Bool {
-        isAside && (lease.last == .zero && clock?.isAnswered == true || hasRunOut(at: now))
+        isAside && (lease.last == .lease(until: .zero) && clock?.isAnswered == true || hasRunOut(at: now))
     }
 
     mutating func take(
@@ -46,7 +46,7 @@ struct ProgramGate: Sendable {
     ) {
         heardAt = now
         switch message {
-        case .hello(let hasGate, let hasSteps, let hasAges):
+        case .hello(let hasGate, let hasSteps, let hasAges, _):
             (self.hasGate, lease.last, readyAt) = (hasGate, nil, nil)
             clock = hasGate && hasSteps && hasAges && all.host != nil ? DiscordClock() : nil
             if startsAsStandby { waiting = Set(all[grants].shards.map(\.number)) }
@@ -86,7 +86,9 @@ struct ProgramGate: Sendable {
             readyAt = nil
             for index in grants { all.held[index].program?.loadingGuilds = 0 }
         }
-        guard hasGate == true, var end = all[grants].lazy.map(\.warrant.end).min() else { return }
+        guard hasGate == true, var end = all[grants].lazy.map({ $0.warrant.gateEnd(at: now) }).min() else {
+            return
+        }
         if clock != nil {
             end = min(
                 end,
@@ -95,9 +97,14 @@ struct ProgramGate: Sendable {
                     : (heardAt + watchdog + Self.wakeSpan).nextMultiple(of: HeldGrant.beatPeriod))
         }
         end = isAside ? .zero : min(end, limit ?? end)
-        if lease.last != end {
-            lease = (end, max(lease.latest, end))
-            outbox.actions.append(.tell(.lease(until: end)))
+        let warrant = all.held[grants[0]].warrant
+        let rank = isAside ? 0 : warrant.mandate?.rank ?? 0
+        // It would otherwise take back the shards on which it has given way.
+        if warrant.mandate == nil, !isAside { end = min(end, warrant.exclusiveUntil) }
+        let news = ChannelNews.lease(until: end, rank: rank, isAlone: rank > 0 && warrant.isAlone(at: now))
+        if lease.last != news {
+            lease = (news, max(lease.latest, end))
+            outbox.actions.append(.tell(news))
             if isAside { clock?.ask(&outbox) }
         }
         clock?.askIfDue(at: now, &outbox)

@@ -54,7 +54,7 @@ package struct ProgramHealth {
     private var notified: [Int: Source]
     private var check: Source
     /// The time since the program's start, without the pauses of `exec`.
-    private var uptime = Instant.Span.zero
+    private(set) var uptime = Instant.Span.zero
     private var advancedAt: Instant
     private(set) var hasNotified = false
     /// The `uptime` at which the program closed its channel.

@@ -12,7 +12,7 @@ struct ProgramRun: Sendable {
     /// For the next run, on more shards.
     var next: IdentifyPermit?
     var turns: ProgramTurns
-    private var gate: ProgramGate
+    private(set) var gate: ProgramGate
     private var handover: Handover
     /// Requests a second; nil until the program has said how many it wants.
     private(set) var restDemand: Int?
@@ -37,6 +37,7 @@ struct ProgramRun: Sendable {
         gate = ProgramGate(all[grants].shards, watchdog: settings.watchdog)
         handover = Handover(of: grants, finishTimeout: settings.finishTimeout)
         for index in grants { all.held[index].program = HeldGrant.Program() }
+        all.updateShards(of: grants) { $0.hasGivenWay = false }
         self.grants = grants
         startedAt = now
         patience = all[grants].first?.patience ?? .zero
@@ -53,6 +54,7 @@ struct ProgramRun: Sendable {
         switch message {
         case .hello: (isLeader, restShare) = (false, nil)
         case .identify(let shard) where all[grants].shards.contains { $0.number == shard }: turns.want(shard)
+        case .doubled(let shard): all.held[0].giveWay(on: shard, at: now, &outbox)
         case .rest(let demand, _): restDemand = demand
         case .restart where !isEnding && !all[grants].isLost && !all[grants].isDismissed:
             outbox.log(.notice, "The program has asked to be started again.")
@@ -91,11 +93,11 @@ struct ProgramRun: Sendable {
         // Its gate closes on all shards, so beats must not call the others connected.
         for index in grants where stop?.gateEnd != nil { all.held[index].giveUp() }
         // An adapter leads for as long as its gate is open, so it has to resign first.
-        if gate.isAside || all[grants].contains(where: { $0.warrant.witnessedUntil > .zero }) {
-            lead(all, &outbox)
+        if gate.isAside || all.held[grants[0]].warrant.isAlone(at: now) {
+            lead(all, at: now, &outbox)
         }
         gate.advance(grants, of: &all, until: stop?.gateEnd, at: now, &outbox)
-        lead(all, &outbox)
+        lead(all, at: now, &outbox)
         if let news { outbox.actions.append(.tell(news)) }
         if !isEnding, !all.state.hasSwitched { turns.poll(all[grants].shards, at: now, &outbox) }
         if exchange(&end, with: new) != new { outbox.actions.append(.allow(until: new)) }
@@ -104,13 +106,13 @@ struct ProgramRun: Sendable {
 
     /// The program on shard 0 leads until it is stopped or told to switch. No other program has a shard 0 before this one has
     /// ended or switched (INV-3).
-    private mutating func lead(_ all: ProgramShards, _ outbox: inout RunnerOutbox) {
+    private mutating func lead(_ all: ProgramShards, at now: Instant, _ outbox: inout RunnerOutbox) {
         guard let wasLeader = isLeader else { return }
         let held = all[grants]
         let leads =
             !isEnding && !all.state.isSwitching
             && held.shards.contains { $0.number == 0 && !$0.isStandby }
-            && held[0].warrant.witnessedUntil == .zero
+            && !held[0].warrant.isAlone(at: now)
         isLeader = leads
         if leads != wasLeader { outbox.actions.append(.tell(.leader(leads))) }
     }

@@ -84,24 +84,29 @@ struct ProgramShards: Sendable {
 
     /// Asks for the cluster of a program that stands aside.
     /// - Returns: false while the last offer is under way.
-    mutating func offer(connected: Int, _ outbox: inout RunnerOutbox) -> Bool {
+    mutating func offer(_ health: ProgramHealth?, _ outbox: inout RunnerOutbox) -> Bool {
         guard offerID == nil, let host, let former = SessionID(held[0].terms.session) else { return false }
         var claim = ClusterClaim(host: host, size: held[0].shards.count, room: 1)
         // A coordinator that knows no offers gives such a claim nothing.
         claim.abilities = [.shortLease, .returning]
+        let states = held[0].shards.map { isOutdated ? nil : health?.state(of: $0.number) }
         claim.offer = ClusterOffer(
             former: former, shards: held[0].shards.map(\.number), of: held[0].terms.shards,
-            connected: isOutdated ? 0 : connected)
+            connected: states.count { $0 == .connected })
+        // One that has yielded was behind, and the two must not change places again.
+        if held[0].standing == .superseded, states.allSatisfy({ $0 == .starting }), let health {
+            claim.offer?.startingFor = Int(health.uptime.seconds) + 1
+        }
         offerID = outbox.ask(.claim(claim))
         return true
     }
 
     mutating func comeBack(to grants: [ShardGrant]) {
         precondition(held[0].isLost, "INV-3: a program has two grants for one cluster")
-        let program = held[0].program
+        let (program, hasSigns) = (held[0].program, held[0].hasSigns)
         (held[0], offerAnswer) = (HeldGrant(grants, isShort: isShort), nil)
-        held[0].program = program
-        updateShards(of: [0]) { $0.progress = .idle }
+        (held[0].program, held[0].hasSigns) = (program, hasSigns)
+        updateShards(of: [0]) { $0.progress = program?.hasGate == true ? .idle : nil }
     }
 
     /// Whether all shards are given back, and no request can bring another one.

@@ -23,8 +23,18 @@ struct ProgramTurns: Sendable {
 
     mutating func want(_ shard: Int) { waiting[shard] = waiting[shard] ?? .due(.zero) }
 
+    var wanted: [Int] { Array(waiting.keys) }
+
+    mutating func give(to shard: Int, _ outbox: inout RunnerOutbox) {
+        (waiting[shard], isFirst) = (nil, false)
+        outbox.actions.append(.tell(.turn(shard: shard)))
+    }
+
     mutating func poll(_ held: [HeldShard], at now: Instant, _ outbox: inout RunnerOutbox) {
         notePause(at: now)
+        guard outbox.asksForTurns else {
+            return (permit, waiting) = (nil, waiting.mapValues { _ in .due(now) })
+        }
         if permit?.poll(at: now, &outbox) == .waiting { return }
         permit = nil
         guard !waiting.isEmpty else { return }
@@ -45,8 +55,7 @@ struct ProgramTurns: Sendable {
         } else if now - resumedAt < Self.tolerance {
             waiting[shard] = .due(now)
         } else {
-            waiting[shard] = nil
-            outbox.actions.append(.tell(.turn(shard: shard)))
+            give(to: shard, &outbox)
         }
     }
 

@@ -52,7 +52,7 @@ package struct Runner: Sendable {
     var notBefore = Instant.zero
     /// Nor does a standby before this, unless it gets a shard meanwhile.
     var standsByFrom = Instant.zero
-    /// Whether its host can renew its leases, and so start the program again without a coordinator.
+    /// Whether its host can start the program again without a coordinator.
     var isKept = false
     private let settings: Settings
     /// nil unless the program runs.
@@ -100,6 +100,17 @@ package struct Runner: Sendable {
     private(set) var state: ClusterState {
         get { shards.state }
         set { shards.state = newValue }
+    }
+
+    var asksForTurns: Bool {
+        get { outbox.asksForTurns }
+        set { outbox.asksForTurns = newValue }
+    }
+
+    /// As in `Input.ownTurn`.
+    var wantedTurns: [Int?] {
+        if case .awaitingTurn = state { return [nil] }
+        return isStopping || state.hasSwitched ? [] : run?.turns.wanted ?? []
     }
 
     var hasEnded: Bool { if case .ended = state { true } else { false } }
@@ -178,6 +189,10 @@ package struct Runner: Sendable {
             permit.take(answer, to: id, at: now)
             state = .awaitingTurn(permit)
         }
+        if case .awaitingTurn(var permit) = state, case .ownTurn = input {
+            permit.onOwnTurn(at: now)
+            state = .awaitingTurn(permit)
+        }
         guard var run = run.take() else { return }
         take(input, in: &run, at: now)
         if case .exited(let code) = input { state = state(after: run, code, at: now) } else { self.run = run }
@@ -202,13 +217,14 @@ package struct Runner: Sendable {
         case .channelEnded: run.health?.onChannelEnd()
         case .checked(let result): run.health?.onCheck(result)
         case .answer(let id, let answer):
-            if case .renewed(_, _, let share?, _) = answer { run.take(restShare: share, &outbox) }
+            if case .renewed(_, _, let share?, _, _) = answer { run.take(restShare: share, &outbox) }
             run.next?.take(answer, to: id, at: now)
             if !run.isEnding { run.turns.take(answer, to: id, at: now, &outbox) }
         case .signal(let number):
             signalsPassedOn.insert(number)
             outbox.actions.append(.signal(number))
-        case .tick, .exited, .end, .leave: break
+        case .ownTurn(let shard?): run.turns.give(to: shard, &outbox)
+        case .tick, .exited, .end, .leave, .ownTurn: break
         }
         run.report(to: &shards, &outbox)
     }
@@ -308,7 +324,7 @@ package struct Runner: Sendable {
         guard run.isEnding, let permit = run.next, !mustEnd else {
             let outcome =
                 restarts(after: code) ? Outcome.exited(code, after: now - run.startedAt) : .finished(code)
-            guard isKept else { return giveBack(outcome) }
+            guard isKept, state.isOpen else { return giveBack(outcome) }
             shards.updateShards(of: run.grants) {
                 if $0.health != nil, $0.health?.closeCode == nil { $0.health = .starting }
             }

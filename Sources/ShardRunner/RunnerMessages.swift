@@ -66,8 +66,8 @@ package struct ShardRefusal: Error, Hashable {
         self.isHostDrained = isHostDrained
     }
 
-    /// Whether another node may do better.
-    package var isOfNode: Bool { (status == nil || status == 503) && !isHostDrained }
+    /// Whether another node may do better. A proxy answers 502 or 504 for one that is gone.
+    package var isOfNode: Bool { (502...504).contains(status ?? 503) && !isHostDrained }
 }
 
 /// A request of docs/bots.md. The driver answers each one exactly once, if only with a timeout.
@@ -90,7 +90,8 @@ package enum NodeAnswer: Hashable, Sendable {
     case claimed([ShardGrant], Absence? = nil)
     /// `until` counts from the sending of the beat, because the answer may be read much later than it was given.
     case renewed(
-        until: Instant, isAskedToLeave: Bool, restShare: Double? = nil, order: Switching.Order? = nil)
+        until: Instant, isAskedToLeave: Bool, restShare: Double? = nil, order: Switching.Order? = nil,
+        mandate: Mandate? = nil)
     /// To `identify`, `turn`, `disconnect` and `switchOver`.
     case done
     /// To a request for a turn that has a ticket. Only the `TurnLine` sees it.
@@ -106,6 +107,8 @@ extension Runner {
         /// Follows `Action.start` at once. `canNotify` says whether the program has a `NOTIFY_SOCKET`.
         case started(canNotify: Bool)
         case notification(String)
+        /// The host gives a turn to identify itself: to one shard, or else to the whole program.
+        case ownTurn(shard: Int?)
         /// What the program has said on its channel since the last tick.
         case messages([ChannelMessage])
         /// The process that had the channel has closed it.

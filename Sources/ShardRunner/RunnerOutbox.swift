@@ -8,6 +8,8 @@ struct RunnerOutbox: Sendable {
     var actions: [Runner.Action] = []
     /// Whether it is for a cluster of a host. Then a shard that is taken back is usually part of a resize.
     var isOfCluster = false
+    /// False while the host gives the turns to identify.
+    var asksForTurns = true
     private var requestCount: UInt64 = 0
     private var trouble: String?
 

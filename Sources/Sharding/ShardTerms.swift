@@ -10,7 +10,7 @@ package struct ShardTerms: Hashable, Sendable {
     /// Whether a node renews the leases of its bots itself when no coordinator answers, as without a majority
     /// of the voters. Then two bots may run one shard.
     package var runsWithoutMajority = false
-    /// Whether a host runs on after its leases, for as long as Discord counts no identify (docs/fail-open.md).
+    /// Whether a host runs on after its leases, until it sees a successor answer (docs/fail-open.md).
     package var asksWitness = false
 
     package init() {}

@@ -181,7 +181,7 @@ extension TestPool {
             report.standby = StandbyReport(shards: coordinator.resize.counts.current)
         }
         guard
-            case .renewed(_, let order, _)? = coordinator.beat(
+            case .renewed(_, let order, _, _)? = coordinator.beat(
                 session, report, at: NodeID(high: 0, low: 1), now)
         else { return nil }
         return order
@@ -221,7 +221,7 @@ private struct TestPool {
         var report = SessionReport()
         report.switching = Switching(shards: shards)
         guard
-            case .renewed(_, let order, _)? = coordinator.beat(
+            case .renewed(_, let order, _, _)? = coordinator.beat(
                 session, report, at: NodeID(high: 0, low: 1), now)
         else { return nil }
         return .some(order)

@@ -74,7 +74,7 @@ package struct Checkup {
         }
         if status.withoutMajority == "witness", members.count > 1, bots == .up, !lacksWitness {
             notes.append(
-                "Without a majority, the bot runs on until another host takes over: Discord has proved a prompt witness."
+                "Without a majority, the bot runs on until it sees a successor answer."
             )
         }
         let versions = RunningVersions(members)

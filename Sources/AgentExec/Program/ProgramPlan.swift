@@ -3,9 +3,9 @@ import AgentSettings
 import Console
 import GossipCore
 package import GossipRuntime
-package import Integrations
 import Membership
 package import ShardRunner
+import Sharding
 
 /// What `exec` runs, and how.
 package struct ProgramPlan: ExecPlan {
@@ -20,7 +20,6 @@ package struct ProgramPlan: ExecPlan {
     package var client: ShardClient
     /// Discord's global limit, if it is to be shared.
     package var restLimit: Int?
-    package var counter: CountReader?
     /// Whether the program gets DISCORD_TOKEN without quotes and `Bot `. Some libraries without an adapter need the prefix.
     package var cleansToken = false
     /// How many processes fit the limit of open files.
@@ -30,7 +29,7 @@ package struct ProgramPlan: ExecPlan {
     package init(
         source: ProgramSource, runner: Runner.Settings, limit: HostShare.Limit? = nil,
         check: HealthCheck.Target? = nil, instance: String? = nil, environment: [String: String],
-        sidecar: Sidecar, client: ShardClient, restLimit: Int? = nil, counter: CountReader? = nil,
+        sidecar: Sidecar, client: ShardClient, restLimit: Int? = nil,
         filesAllow: Int = .max
     ) {
         self.source = source
@@ -42,7 +41,6 @@ package struct ProgramPlan: ExecPlan {
         self.sidecar = sidecar
         self.client = client
         self.restLimit = restLimit
-        self.counter = counter
         self.filesAllow = filesAllow
     }
 
@@ -71,17 +69,22 @@ package struct ProgramPlan: ExecPlan {
             instance, restLimit, argusIdentity != nil
         )
         settings.fleet = environment["ARGUS_FLEET_GROUP"].flatMap { $0.isEmpty ? nil : $0 }
-        (settings.learnsNodes, settings.hasToken) = (client.nodes.count == 1, counter != nil)
+        settings.learnsNodes = client.nodes.count == 1
         (settings.boot, settings.hardware) = (ThisHost.boot, ThisHost.hardware)
-        settings.bot = counter?.bot ?? 0
+        settings.bot = bot
         (settings.filesAllow, settings.isProbed) = (filesAllow, onReadiness != nil)
         return settings
     }
 
-    package func count() async -> CountReading {
-        // The environment file may have a new token of the same bot.
-        let newest = CountReader(source.environment).flatMap { $0.bot == counter?.bot ? $0 : nil }
-        return await (newest ?? counter)?.read() ?? .tokenRefused
+    private var bot: UInt64 { DiscordToken(in: environment)?.bot ?? 0 }
+
+    /// Its name keeps other bots and copies of this host from using it.
+    package var holdingsPath: String? {
+        let given = environment["STATE_DIRECTORY"]?.split(separator: ":").first.map(String.init)
+        let key = "\(baseName)/\(ThisHost.hardware)/\(client.nodes[0].endpoint)/\(bot)/\(runner.shardsMax)"
+        return
+            (given ?? RunSettings.Host.current(environment: environment).stateDirectory.map { $0 + "-exec" })
+            .map { $0 + "/clusters-" + String(Shards.hash(key), radix: 36) }
     }
 
     package func releaseMemory() { UnusedCode.release() }

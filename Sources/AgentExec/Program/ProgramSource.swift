@@ -43,9 +43,6 @@ package final class ProgramSource: Sendable {
         state = Mutex((file, first))
     }
 
-    /// Of the newest start.
-    package var environment: [String: String] { state.withLock { $0.last.environment } }
-
     /// A mistake in the file fails a standby, whose cluster runs on. Any other start uses the last good reading.
     package func program(isStandby: Bool) throws(Failure) -> ProgramSpec {
         var (file, program) = state.withLock { $0 }

@@ -56,9 +56,11 @@ extension Clusters {
         }
         (entry.fleet, entry.isDown, entry.isIdle, entry.run) = (fleet, isDown, cluster.state == .standby, run)
         entry.block = ShardBlock(
-            application: application, shards: cluster.shards, wasProven: wasProven, witness: cluster.witness,
+            application: application, shards: cluster.shards, wasProven: wasProven, adapter: cluster.adapter,
             incarnation: incarnation, bot: isDown ? former?.block?.bot ?? 0 : cluster.bot)
-        if cluster.state != .up, former?.block?.witness == .noGate { entry.block?.witness = .noGate }
+        if cluster.state != .up, cluster.adapter != .missing, let known = former?.block?.adapter {
+            entry.block?.adapter = known
+        }
         entry.block?.startsWithAdapter = cluster.hasAdapter && !wasProven
         entry.block?.setVersion(of: cluster, after: former?.block, at: moment.wall)
         let isChange = entry != former || !isHere

@@ -12,7 +12,7 @@ private enum Bounds {
     static let textBytes = 256
 }
 
-/// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures, witness 1, version, bot 8, adapter 1 | looks 1 |
+/// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures, kind of adapter 1, version, bot 8, adapter 1 | looks 1 |
 /// started as | greeting 1 | failures: serial 8, identity, cause, exit code, standby 1, version, age varint, output |
 /// turns begun: 16 each | run 8 | serial varint`
 extension HostMessage {
@@ -28,7 +28,7 @@ extension HostMessage {
             writer.shards(cluster.shards)
             writer.byte(cluster.state.rawValue)
             writer.bytes(cluster.figures)
-            writer.byte(cluster.witness.rawValue)
+            writer.byte(cluster.adapter.rawValue)
             writer.text(cluster.version, max: HostedCluster.versionBytesMax)
             writer.word64(cluster.bot)
             writer.byte(cluster.hasAdapter ? 1 : 0)
@@ -91,7 +91,7 @@ extension HostedCluster {
             let state = reader.byte().flatMap(State.init), let figures = reader.bytes(max: Bounds.figureBytes)
         else { return nil }
         self.init(identity: identity, fleet: fleet, shards: shards, state: state, figures: figures)
-        witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
+        adapter = reader.byte().flatMap(AdapterKind.init) ?? .other
         (version, bot) = (reader.text(max: Self.versionBytesMax) ?? "", reader.word64() ?? 0)
         hasAdapter = reader.flag() == true
     }
@@ -99,7 +99,7 @@ extension HostedCluster {
 
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
 /// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter, 64 connected,
-/// 128 restarting) | witness 1, 255 for none | peers | machine, listener 8 |
+/// 128 restarting) | mode 1 (253 stop, 254 needs signs, else 255) | peers | machine, listener 8 |
 /// buckets, identifies varint | bot 8 | peer key, unless it is nil`
 extension HostReply {
     package var encoded: [UInt8] {
@@ -118,7 +118,7 @@ extension HostReply {
             facts.hasAdapter, facts.isConnected, facts.isRestarting,
         ]
         writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
-        writer.byte(facts.witness?.rawValue ?? .max)
+        writer.byte(facts.mustStop ? 253 : facts.needsSigns ? 254 : 255)
         writer.list(facts.peers) { $0.text($1, max: Bounds.textBytes) }
         for hash in [facts.machine, facts.listener] { writer.word64(hash) }
         for number in [facts.buckets, facts.identifiesLeft] { writer.varint(UInt64(number)) }
@@ -134,7 +134,7 @@ extension HostReply {
             let application = reader.text(max: Bounds.textBytes),
             let nodes = reader.varint(), let heartbeat = reader.varint(),
             let shards = reader.varint(max: UInt64(PoolSize.shardsMax)), let flags = reader.byte(),
-            let witness = reader.byte(),
+            let mode = reader.byte(),
             let peers = reader.list(max: HostFacts.peersMax, { $0.text(max: Bounds.textBytes) }),
             let machine = reader.word64(), let listener = reader.word64(), let buckets = reader.varint(),
             buckets > 0, let identifies = reader.varint()
@@ -148,7 +148,7 @@ extension HostReply {
         peerKey = PeerKey(from: &reader)
         (facts.hasMajority, facts.isOnlyVoter) = (flags & 8 != 0, flags & 16 != 0)
         facts.isRestarting = flags & 128 != 0
-        (facts.witness, facts.peers) = (WitnessProof(rawValue: witness), peers)
+        (facts.mustStop, facts.needsSigns, facts.peers) = (mode == 253, mode == 254, peers)
         (facts.machine, facts.listener) = (machine, listener)
         (facts.buckets, facts.identifiesLeft) = (Int(buckets), Int(identifies))
         (facts.application, facts.grantsClusters, facts.isDrained) = (

@@ -36,6 +36,7 @@ package struct HostMessage: Hashable, Sendable {
             switch request {
             case .claim(var claim):
                 if !offersShortLeases { claim.abilities.remove(.shortLease) }
+                if facts.needsSigns, !claim.hasSigns, claim.offer == nil { return nil }
                 return facts.grantsClusters && !isGreeting ? .claim(application, claim) : nil
             case .beat(let session, var report):
                 if !offersShortLeases { report.standby?.wantsShortLease = false }
@@ -75,7 +76,7 @@ package struct HostedCluster: Hashable, Sendable {
     package var state: State
     /// The body of an Argus heartbeat; empty if the former figures stand.
     package var figures: [UInt8]
-    package var witness = WitnessProof.untested
+    package var adapter = AdapterKind.other
     /// The label or the commit of its program; empty if that is unknown, or none runs.
     package var version = ""
     package static let versionBytesMax = 64

@@ -25,8 +25,10 @@ package struct HostFacts: Hashable, Sendable {
     package var hasMajority = true
     /// Whether no other node can give out shards.
     package var isOnlyVoter = false
-    /// nil without `--without-majority witness`.
-    package var witness: WitnessProof?
+    /// Whether a host that is out of reach may be running on, so that a program without signs must not take over.
+    package var needsSigns = false
+    /// `--without-majority stop`, which voids the mandates of a former run.
+    package var mustStop = false
     /// The HTTP addresses of some other voters that accept a `PeerKey`. A host sends them its secret, which a mere member must not get.
     package var peers: [String] = []
     package static let peersMax = 4
@@ -73,16 +75,19 @@ package struct HostFacts: Hashable, Sendable {
                     $0.isRetired || $0.block?.application != id || $0.isUp && $0.block?.wasProven == true
                 }
             }
-        hasAdapter = blocks.contains { $0.wasProven ? $0.witness != .noGate : $0.startsWithAdapter }
+        hasAdapter = blocks.contains { $0.wasProven ? $0.adapter != .missing : $0.startsWithAdapter }
         grantsClusters = picture.status.voting.voters.allSatisfy {
             picture.nodeNotices.level(of: $0) ?? .current >= Feature.clusters.level
         }
         let (own, voting) = (picture.status.own, picture.status.voting)
         (hasMajority, isRestarting) = (picture.status.hasMajority, pool?.restart != nil)
         isOnlyVoter = voting.voters.allSatisfy { $0 == own.id } && voting.quarrel == nil
-        if picture.settings.shardTerms.asksWitness, grantsClusters {
-            witness = WitnessProof(ofPool: blocks.map(\.witness))
-        }
+        let terms = picture.settings.shardTerms
+        mustStop = !terms.asksWitness && !terms.runsWithoutMajority
+        needsSigns =
+            terms.asksWitness && picture.meshLevel >= Feature.signs.level
+            && hasProof && blocks.allSatisfy { $0.adapter == .withSigns }
+            && picture.members.contains { [.suspect, .dead].contains($0.record.state) }
         let others = zip(living, drained).filter {
             $0.id != own.id && $1 != true && voting.voters.contains($0.id)
                 && picture.nodeNotices.level(of: $0.id) ?? .current >= Feature.clusters.level
@@ -96,19 +101,10 @@ package struct HostFacts: Hashable, Sendable {
     }
 }
 
-/// What a host has seen of Discord's count of identifies (docs/fail-open.md).
-package enum WitnessProof: UInt8, Sendable {
-    case untested
-    /// An identify has lowered the count in time.
-    case prompt
-    case late
-    /// The host has no token that Discord accepts.
-    case noToken
+/// What is known of the adapter in a cluster's program. Release 0.6.0 also writes 1 to 3, which count as `other`.
+package enum AdapterKind: UInt8, Sendable {
+    case other
     /// The program cannot hold its events.
-    case noGate
-
-    /// While many shards identify, a count that lags falls all the time. Only the first host sees the lag, so its word counts.
-    package init(ofPool proofs: [WitnessProof]) {
-        self = proofs.contains(.late) ? .late : proofs.contains(.prompt) ? .prompt : .untested
-    }
+    case missing = 4
+    case withSigns
 }

@@ -10,8 +10,8 @@ package struct ShardBlock: Hashable, Sendable {
     package var wasProven = false
     /// Whether its first program, which is still starting, has an adapter.
     var startsWithAdapter = false
-    /// Of its host.
-    package var witness = WitnessProof.untested
+    /// Of the last program that was up.
+    package var adapter = AdapterKind.other
     /// Of its node, when `exec` last reported it.
     var incarnation = Incarnation(0)
     /// The id of the bot that has last connected them; zero if that is unknown.
@@ -41,14 +41,14 @@ package struct ShardBlock: Hashable, Sendable {
     }
 }
 
-/// `application 8 | shards: count, then each, varint | proven 1 | witness 1 | incarnation 8 | bot 8 | version |
+/// `application 8 | shards: count, then each, varint | proven 1 | kind of adapter 1 | incarnation 8 | bot 8 | version |
 /// its time varint | adapter 1`
 extension ShardBlock {
     func write(to writer: inout PayloadWriter) {
         writer.word64(application.number)
         writer.shards(shards)
         writer.byte(wasProven ? 1 : 0)
-        writer.byte(witness.rawValue)
+        writer.byte(adapter.rawValue)
         writer.word64(incarnation.number)
         writer.word64(bot)
         writer.text(version, max: HostedCluster.versionBytesMax)
@@ -63,7 +63,7 @@ extension ShardBlock {
             return nil
         }
         self.init(application: ApplicationID(number: number), shards: shards, wasProven: wasProven)
-        witness = reader.byte().flatMap(WitnessProof.init) ?? .untested
+        adapter = reader.byte().flatMap(AdapterKind.init) ?? .other
         incarnation = Incarnation(reader.word64() ?? 0)
         bot = reader.word64() ?? 0
         version = reader.text(max: HostedCluster.versionBytesMax) ?? ""

@@ -27,13 +27,14 @@ package enum Feature: String, CaseIterable, Sendable {
     case clusters
     case eventAges = "event ages in deploys"
     case comebacks
+    case signs = "signs of a takeover"
 
     package var level: FeatureLevel {
         switch self {
         case .extensibleFormats, .shardStates, .pruning, .history, .actions: FeatureLevel(2)
         case .sharedProblems, .actionsInTurn, .regions, .calls, .standbys: FeatureLevel(3)
         case .clusters: FeatureLevel(4)
-        case .eventAges, .comebacks: FeatureLevel(5)
+        case .eventAges, .comebacks, .signs: FeatureLevel(5)
         }
     }
 }

@@ -184,7 +184,7 @@ enum VoterProblems {
             } else if terms.runsWithoutMajority {
                 " Bots run on, but no new one gets a shard, and new clusters get no number."
             } else if evidence.clustersRunOn {
-                " Its clusters answer unless another host has identified since; the log of \(command: "member-agent exec") says which."
+                " Its clusters run on, and restart, until a successor answers; see the log of \(command: "member-agent exec")."
             } else {
                 """
                  Its bots stop within \(Int(terms.promise.seconds)) s, and no bot gets a shard there. New clusters get no number.
@@ -206,7 +206,7 @@ enum VoterProblems {
             } else if terms.runsWithoutMajority {
                 "Two bots may run one shard: \(node) \(reach)"
             } else if evidence.clustersRunOn {
-                "No cluster can start at \(node): it \(reach)"
+                "No cluster can move to \(node): it \(reach)"
             } else {
                 "The bots of \(node) are stopping: it \(reach)"
             }

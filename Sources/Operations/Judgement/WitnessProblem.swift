@@ -11,44 +11,42 @@ enum WitnessProblem {
         let blocks = evidence.blocks.filter { !$0.isRetired }.compactMap(\.block).filter {
             $0.application == pool.application
         }
-        func problem(of proof: WitnessProof? = nil, _ why: Phrase, _ remedy: Phrase) -> Problem {
-            let shards = blocks.filter { $0.witness == proof }.flatMap(\.shards).sorted()
-            let subject: Phrase =
-                shards.isEmpty ? "The bot\(PoolProblems.suffix(pool))" : Evidence.shards(shards, of: pool)
-            return Problem(
-                .witness, pool.name, .notice, "\(subject) would stop without a majority", why: why,
+        func problem(_ why: Phrase, _ remedy: Phrase) -> Problem {
+            Problem(
+                .witness, pool.name, .notice,
+                "The bot\(PoolProblems.suffix(pool)) would stop without a majority", why: why,
                 remedy: remedy)
         }
-        let proofs = blocks.map(\.witness)
-        if proofs.isEmpty || proofs.contains(.noGate) {
+        if blocks.isEmpty || blocks.contains(where: { $0.adapter == .missing }) {
             return problem(
-                of: .noGate,
-                "Only a program with an adapter, under \(command: "member-agent exec --processes"), can use the witness.",
+                "The witness needs an adapter in every program, under \(command: "member-agent exec --processes").",
                 "")
         }
-        if proofs.contains(.noToken) {
+        guard evidence.picture.meshLevel >= Feature.signs.level else {
             return problem(
-                of: .noToken, "The witness needs a bot token that Discord accepts.",
-                "Set DISCORD_TOKEN in the environment of \(command: "member-agent exec"), and restart it.")
+                "The witness needs release 0.7.0 or later.",
+                "Upgrade all nodes, each exec, and the bot's adapter.")
         }
-        let test: Phrase =
-            "A host tests that when a process starts, at most every ten minutes. If this note stays: \(command: "member-agent restart --all")"
-        return switch WitnessProof(ofPool: proofs) {
-        case .prompt: nil
-        case .late: problem("Discord has counted an identify too late to be a witness.", test)
-        default:
-            problem(
-                "No host has seen yet that Discord counts identifies promptly, which the witness needs.", test
-            )
+        guard blocks.contains(where: \.wasProven), let node = pool.health.standbys.unsignedAt else {
+            return nil
         }
+        return problem(
+            "A program at \(evidence.name(of: node)) could take over without giving a sign, so both would keep answering.",
+            """
+            Upgrade member-agent and the bot's adapter there to 0.7.0 or later, and restart \
+            \(command: "member-agent exec --processes").
+            """)
     }
 }
 
 extension Evidence {
     /// Whether the clusters of this host outlast the loss of the majority.
     var clustersRunOn: Bool {
-        let proofs = blocks.filter { !$0.isRetired }.compactMap(\.block?.witness)
-        return !proofs.isEmpty && picture.status.voting.voters == [picture.status.own.id]
-            || settings.shardTerms.asksWitness && WitnessProof(ofPool: proofs) == .prompt
+        let adapters = blocks.filter { !$0.isRetired }.compactMap(\.block?.adapter)
+        return !adapters.isEmpty
+            && (picture.status.voting.voters == [picture.status.own.id]
+                || settings.shardTerms.asksWitness && picture.meshLevel >= Feature.signs.level
+                    && adapters.allSatisfy { $0 == .withSigns }
+                    && picture.pools.allSatisfy { $0.health.standbys.unsignedAt == nil })
     }
 }

@@ -6,7 +6,7 @@ package import Sharding
 /// A line from a program to `exec` (docs/channel.md).
 package enum ChannelMessage: Hashable, Sendable {
     /// The sender claims the shards of the program. With a gate it follows `lease`, `begin` and `switchOver`.
-    case hello(hasGate: Bool = false, hasSteps: Bool = false, hasAges: Bool = false)
+    case hello(hasGate: Bool = false, hasSteps: Bool = false, hasAges: Bool = false, hasSigns: Bool = false)
     /// How many guilds its library has yet to load; zero when that is ready.
     case loading(guilds: UInt32)
     /// It handles no events from this time on, in Discord's milliseconds.
@@ -30,8 +30,8 @@ package enum ChannelMessage: Hashable, Sendable {
     case rest(demand: Int, isBanned: Bool)
     /// It wants to be stopped and started again.
     case restart
-    /// Discord has said that another process had answered one of its interactions.
-    case doubled
+    /// It has seen another process answer on this shard, and handles no more events there.
+    case doubled(shard: Int)
     /// The connection is for calls, and leads to the node from here on.
     case calls
     /// A type of a later release.
@@ -66,6 +66,7 @@ package enum ChannelMessage: Hashable, Sendable {
         var gate: Bool?
         var steps: Bool?
         var ages: Bool?
+        var signs: Bool?
         var guilds: UInt32?
         var from: UInt64?
     }
@@ -90,7 +91,8 @@ package enum ChannelMessage: Hashable, Sendable {
         switch (fields.type, fields.shard, fields.state) {
         case ("hello", _, _):
             self = .hello(
-                hasGate: fields.gate == true, hasSteps: fields.steps == true, hasAges: fields.ages == true)
+                hasGate: fields.gate == true, hasSteps: fields.steps == true, hasAges: fields.ages == true,
+                hasSigns: fields.signs == true)
         case ("loading", _, _): self = .loading(guilds: fields.guilds ?? 0)
         case ("switched", _, _):
             guard let time = fields.from, (1...PayloadReader.numberMax).contains(time) else { return nil }
@@ -119,7 +121,7 @@ package enum ChannelMessage: Hashable, Sendable {
         case ("restored", let shard?, _): self = .restored(shard: shard)
         case ("finished", _, _): self = .finished
         case ("alive", _, _): self = .alive
-        case ("doubled", _, _): self = .doubled
+        case ("doubled", let shard?, _): self = .doubled(shard: shard)
         case ("calls", _, _): self = .calls
         case ("restart", _, _), ("terminated", _, _): self = .restart
         case ("rest", _, _): self = .rest(demand: Int(fields.demand ?? 0), isBanned: fields.banned == true)
@@ -145,8 +147,8 @@ package enum ChannelNews: Hashable, Sendable {
     case leader(Bool)
     /// Requests a second.
     case restShare(Double)
-    /// It has to hold its events from then on, unless it hears a later time.
-    case lease(until: Instant)
+    /// It has to hold its events from then on, unless it hears a later time. Without a rank, it gives no signs.
+    case lease(until: Instant, rank: UInt64 = 0, isAlone: Bool = false)
     /// The events of this shard are its own from this time on; zero for those that have not come yet.
     case begin(shard: Int, from: UInt64)
     /// Its standbys are ready, and it or they know no steps.

@@ -109,12 +109,14 @@ package final class ChannelSocket {
             }
         case .leader(let isLeader): tell("leader", to: index) { $0.field("is_leader", isLeader) }
         case .restShare(let share): tell("rest", to: index) { $0.field("share", share) }
-        case .lease(let end):
+        case .lease(let end, let rank, let isAlone):
             let left = max((end - Clocks.monotonic()).nanoseconds / 1_000_000, 0)
             let until = Clocks.wall().milliseconds + UInt64(left)
             tell("lease", to: index) { json in
                 json.field("until", until)
                 json.field("milliseconds", left)
+                if rank > 0 { json.field("rank", rank) }
+                if isAlone { json.field("alone", true) }
             }
         case .begin(let shard, let time):
             tell("begin", to: index) { json in
@@ -160,7 +162,8 @@ package final class ChannelSocket {
 
     private func take(_ item: ChannelReader.Item, from index: Int) -> ChannelMessage? {
         switch item {
-        case .message(.hello(let hasGate, let hasSteps, let hasAges)) where !connections[index].isOwner:
+        case .message(.hello(let hasGate, let hasSteps, let hasAges, let hasSigns))
+        where !connections[index].isOwner:
             guard !connections.contains(where: \.isOwner) else {
                 refuse(
                     index,
@@ -170,7 +173,7 @@ package final class ChannelSocket {
             }
             connections[index].isOwner = true
             tell("welcome", to: index)
-            return .hello(hasGate: hasGate, hasSteps: hasSteps, hasAges: hasAges)
+            return .hello(hasGate: hasGate, hasSteps: hasSteps, hasAges: hasAges, hasSigns: hasSigns)
         case .message(let message) where connections[index].isOwner: return message
         case .message(.calls): (connections[index].isClosed, connections[index].isForCalls) = (true, true)
         case .message: refuse(index, "The first message must be hello.")

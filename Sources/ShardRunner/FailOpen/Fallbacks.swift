@@ -4,19 +4,17 @@ import Sharding
 
 /// The ways in which a host keeps its programs running when its node renews no leases (docs/fail-open.md).
 struct Fallbacks: Sendable {
-    var witness: Witness
+    var memory: ClusterMemory
     private(set) var keeper = LeaseKeeper()
     private var routes = NodeRoutes()
     var turns = OwnTurns()
     private let learnsNodes: Bool
-    /// Whether an identify of this host would look like a takeover to the witnesses of others.
-    private var isWatched = false
     /// How many processes it ran when its own node was last heard.
     private var share = 0
     private var lastOrigin = NodeNews.Origin.own
 
     init(_ settings: Host.Settings) {
-        (witness, learnsNodes) = (Witness(hasToken: settings.hasToken), settings.learnsNodes)
+        (memory, learnsNodes) = (ClusterMemory(settings), settings.learnsNodes)
     }
 
     /// At another node a host only replaces its processes, since its own node may be drained or retired.
@@ -27,10 +25,7 @@ struct Fallbacks: Sendable {
     ) {
         if let news {
             keeper.take(news)
-            if !keeper.isAlone { turns.take(news.facts) }
-            (witness.ofPool, isWatched) = (
-                news.facts.witness, news.facts.witness != nil && news.facts.nodes > 1
-            )
+            turns.take(news.facts)
             if news.origin != .peer, news.facts.hasMajority { share = news.facts.isDrained ? 0 : running }
             if news.facts.hasMajority, exchange(&lastOrigin, with: news.origin) != .peer,
                 let peer = routes.peer, news.origin == .peer
@@ -43,10 +38,10 @@ struct Fallbacks: Sendable {
     }
 
     /// Extends the warrant of a program whose beat the only voter has not answered.
-    /// - Returns: whether the reply has renewed it in either way.
     mutating func take(
         _ reply: NodeReply, for program: inout HostedProgram, at now: Instant, _ outbox: inout HostOutbox
-    ) -> Bool {
+    ) {
+        if reply.answer == .done { turns.note(reply.call, at: now) }
         let (wasAlone, end) = (keeper.isAlone, keeper.renewal(after: reply, of: program, at: now))
         if let end { program.runner.held.warrant.keptUntil = end }
         if keeper.isAlone != wasAlone {
@@ -56,24 +51,17 @@ struct Fallbacks: Sendable {
                 : "The node renews no leases. The programs run on, since no other node can give out their shards."
             outbox.effects.append(.log(wasAlone ? .info : .warning, text))
         }
-        return if case .renewed = reply.answer { true } else { end != nil }
     }
 
     /// Call it before the program gets an input.
-    func prepare(_ program: inout HostedProgram, at now: Instant) {
+    func prepare(_ program: inout HostedProgram) {
         (program.common.isKept, program.runner.isKept) = (
-            keeper.isOffered, keeper.keeps(program) && !isWatched
+            keeper.isOffered, keeper.keeps(program) || program.runner.held.mayRunAlone
         )
-        if witness.ofPool != nil || program.runner.held.warrant.witnessedUntil != .zero {
-            program.runner.held.warrant.witnessedUntil = witness.end(for: program.runner.held, at: now)
-        }
+        program.runner.asksForTurns = !turns.areInUse
     }
 
     mutating func forget(_ process: Host.ProcessID) { keeper.forget(process) }
 
-    /// - Returns: the answers to requests for turns that are due.
-    mutating func advance(at now: Instant, _ outbox: inout HostOutbox) -> [NodeReply] {
-        routes.probe(at: now, &outbox)
-        return turns.serve(isAlone: keeper.isAlone && !isWatched, at: now, &outbox)
-    }
+    mutating func advance(at now: Instant, _ outbox: inout HostOutbox) { routes.probe(at: now, &outbox) }
 }

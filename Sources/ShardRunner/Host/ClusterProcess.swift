@@ -1,8 +1,17 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// One attempt to run a cluster, from its grant until its shards are given back. It says whether the cluster is up.
 struct ClusterProcess: Sendable {
+    /// Why its program may not run the cluster.
+    enum Objection {
+        /// It has logged in as another bot than the pool's.
+        case otherBot
+        /// `HostFacts.needsSigns`.
+        case noSigns
+    }
+
     /// A program that does not report counts as up after this time. Argus in it has registered by then.
     static let trustSpan = Instant.Span.seconds(10)
     private static let reportPatience = Instant.Span.seconds(30)
@@ -12,8 +21,7 @@ struct ClusterProcess: Sendable {
     var program: HostedProgram
     /// Whether it has been up for a minute, which ends a row of failures.
     var hasRunWell = false
-    /// Whether its program has logged in as another bot than the pool's.
-    var isOtherBot = false
+    var objection: Objection?
     /// What its program has printed before its end.
     var lastLines = ""
     /// Whether it is up, and nothing is about to change.
@@ -22,7 +30,10 @@ struct ClusterProcess: Sendable {
     }
     /// Whether its program runs, or is about to.
     var takesRoom: Bool { program.runner.outcome == nil }
-    private var told: (state: HostedCluster.State, since: Instant, hasFigures: Bool)?
+    private var told: (state: HostedCluster.State, hasFigures: Bool)?
+    private var upSince: Instant?
+    /// As the log has it.
+    private var reason = Warrant.Reason?.some(.lease)
     private var toldOfAdapter = false
     private var due = (state: Instant.zero, figures: Instant.zero)
     /// Whether its program has run for long, and has reported nothing.
@@ -32,6 +43,7 @@ struct ClusterProcess: Sendable {
         (self.identity, self.shards, self.program) = (identity, shards, program)
     }
 
+    var sessions: [SessionID] { program.runner.held.shards.compactMap { SessionID($0.grant.session) } }
     /// Whether it has the right to its events.
     var holdsCluster: Bool { told.map { $0.state != .lost && $0.state != .standby } ?? false }
     var isDown: Bool { told?.state == .down || told?.state == .lost }
@@ -39,11 +51,13 @@ struct ClusterProcess: Sendable {
 
     /// Tells the node of a change at once, and otherwise along with the beats.
     mutating func report(
-        figuresEvery period: Instant.Span, _ proof: WitnessProof, at now: Instant, _ outbox: inout HostOutbox
+        figuresEvery period: Instant.Span, at now: Instant, _ outbox: inout HostOutbox
     ) {
         warnIfSilent(at: now, &outbox)
+        logWarrant(at: now, &outbox)
+        upSince = connection(at: now) == .down || program.runner.held.standsBy ? nil : upSince ?? now
+        if now - (upSince ?? now) >= Runner.minute { hasRunWell = true }
         guard let state = state(at: now), let fleet = program.fleet else { return told = nil }
-        if let told, isUp, now - told.since >= Runner.minute { hasRunWell = true }
         let hasFigures = program.metrics?.figures != nil
         let isChange = told?.state != state || state == .up && told?.hasFigures != hasFigures
         // Other hosts start their programs ahead of their turns as soon as they hear of an adapter.
@@ -52,20 +66,13 @@ struct ClusterProcess: Sendable {
             exchange(&toldOfAdapter, with: hasAdapter) != hasAdapter || isChange
                 || holdsCluster && now >= min(due.state, due.figures)
         else { return }
-        if state == .lost, !program.runner.held.isLost, program.runner.held.warrant.reason(at: now) == nil {
-            program.carryOut(
-                [
-                    .log(
-                        .warning, "The lease has run out. The program answers nothing until a node renews it."
-                    )
-                ], at: now, &outbox)
-        }
-        told = (state, told?.state == state ? told?.since ?? now : now, hasFigures)
+        told = (state, hasFigures)
         due.state = now.nextMultiple(of: HeldGrant.beatPeriod)
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
         cluster.hasAdapter = hasAdapter
-        cluster.witness =
-            (state == .up || isMute) && !program.runner.held.hasGate ? .noGate : proof
+        cluster.adapter =
+            (state == .up || isMute) && !program.runner.held.hasGate
+            ? .missing : program.runner.held.hasSigns ? .withSigns : .other
         (cluster.version, cluster.bot) = (
             program.metrics == nil ? "" : program.spec.version,
             program.loginID == 0 ? program.spec.bot : program.loginID
@@ -79,14 +86,32 @@ struct ClusterProcess: Sendable {
 
     /// - Returns: nil while another process speaks for the cluster.
     private func state(at now: Instant) -> HostedCluster.State? {
-        let (held, run) = (program.runner.held, program.runner.run)
+        let held = program.runner.held
         if program.runner.state.hasSwitched { return nil }
         if held.standsBy { return .standby }
         if held.isLost || !held.warrant.isExclusive(at: now) { return told == nil ? nil : .lost }
-        guard let run else { return .down }
+        return connection(at: now)
+    }
+
+    private func connection(at now: Instant) -> HostedCluster.State {
+        guard let run = program.runner.run else { return .down }
+        let held = program.runner.held
         if held.shards.allSatisfy({ $0.health == .connected }) { return .up }
         return held.shards.allSatisfy { $0.health == nil } && now - run.startedAt >= Self.trustSpan
             ? .unreported : .down
+    }
+
+    private mutating func logWarrant(at now: Instant, _ outbox: inout HostOutbox) {
+        let held = program.runner.held
+        guard exchange(&reason, with: held.warrant.reason(at: now)) != reason, !held.isLost, !held.standsBy,
+            reason == nil || reason == .alone
+        else { return }
+        let end = held.warrant.mandate?.kind == .witness ? ", until it sees a successor answer" : ""
+        let text =
+            reason == nil
+            ? "The lease has run out. The program answers nothing until a node renews it."
+            : "No majority renews the lease. The cluster runs on, without a leader\(end)."
+        program.carryOut([.log(.warning, text)], at: now, &outbox)
     }
 
     private mutating func warnIfSilent(at now: Instant, _ outbox: inout HostOutbox) {

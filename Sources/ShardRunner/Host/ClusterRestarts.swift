@@ -59,10 +59,10 @@ struct ClusterRestarts: Sendable {
         defer { records[process.identity] = record }
         let outcome = program.runner.outcome ?? .lost
         if case .lostOffline = outcome { record.isMute = process.isMute && program.runner.failure != nil }
-        guard case .lost = outcome, process.isOtherBot else {
+        guard case .lost = outcome, let objection = process.objection else {
             return policy.onEnd(outcome, &record.backoff, mayGiveUp: mayGiveUp, at: now, &log)
         }
         record.backoff.notBefore = now + RestartPolicy.pauseMax
-        return policy.hasRun ? nil : 1
+        return policy.hasRun || objection == .noSigns ? nil : 1
     }
 }

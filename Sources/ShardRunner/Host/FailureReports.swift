@@ -15,7 +15,7 @@ struct FailureReports: Sendable {
 
     mutating func onExit(of process: ClusterProcess, code: Int32, at now: Instant) {
         let runner = process.program.runner
-        guard let cause = process.isOtherBot ? .otherBot : runner.failure?.cause else { return }
+        guard let cause = process.objection == .otherBot ? .otherBot : runner.failure?.cause else { return }
         serial &+= 1
         var failure = ProgramFailure(
             serial: serial, identity: process.identity, cause: cause,

@@ -4,49 +4,51 @@ import Sharding
 
 /// The clusters of an `exec` with `--processes`: it claims them while it has room, and runs a process for each.
 struct HostClusters: Sendable {
-    private enum Phase: Equatable {
+    enum Phase: Equatable {
         case running
         case ending(code: Int32)
         case ended
     }
 
     /// The `ProcessID` of the requests that belong to no process.
-    private static let own = 0
+    static let own = 0
     /// A node notices within this time that it has lost its majority.
     private static let doubtSpan = Instant.Span.seconds(15)
 
-    private let settings: Host.Settings
+    let settings: Host.Settings
     /// `ClusterClaim.host`.
-    private var host: UInt64
-    private var fallbacks: Fallbacks
-    private var phase = Phase.running
-    private var processes: [ClusterProcess] = []
+    var host: UInt64
+    var fallbacks: Fallbacks
+    var phase = Phase.running
+    var processes: [ClusterProcess] = []
     /// Those that are not `isSteady`.
-    private var restless: Set<Host.ProcessID> = []
+    var restless: Set<Host.ProcessID> = []
     /// Those that have switched or got SIGTERM, and still run.
-    private var ending: Set<Host.ProcessID> = []
-    private var lastID = own
-    private var share: HostShare
+    var ending: Set<Host.ProcessID> = []
+    var lastID = own
+    var share: HostShare
     private var intake = ClusterIntake()
-    private var line = TurnLine()
-    private var restarts: ClusterRestarts
-    private var proof: ProgramProof
-    private var silentStarts = SilentStarts()
-    private var failures: FailureReports
-    private var facts: HostFacts?
-    private var fleet: String?
+    var line = TurnLine()
+    var restarts: ClusterRestarts
+    var proof: ProgramProof
+    var silentStarts = SilentStarts()
+    var failures: FailureReports
+    var facts: HostFacts?
+    var fleet: String?
     private var factsDueAt = Instant.zero
     private var hasToldName = false
     /// The indexes whose programs have ended with 0. Each costs the room for one process.
-    private var finished: Set<Int> = []
+    var finished: Set<Int> = []
     /// The sessions of ended programs that no coordinator has taken back yet.
     private var unreturned: [(session: String, dueAt: Instant)] = []
     /// Those that one has just taken back. If it loses its majority now, their slots may still name them.
     private var returned: [(session: String, at: Instant)] = []
     /// Whether any program of the pool has said hello.
-    private var hasAdapter = false
+    var hasAdapter = false
+    /// Of the last hello on this host.
+    var hasSigns: Bool?
     /// Whether any program of this host has reported at all.
-    private var hasReports = false
+    var hasReports = false
     private var status: [Int] = []
 
     init(_ settings: Host.Settings, _ limit: HostShare.Limit, run: UInt64) {
@@ -75,22 +77,16 @@ struct HostClusters: Sendable {
 
     mutating func handle(_ event: Host.Event, at now: Instant, _ outbox: inout HostOutbox) {
         guard phase != .ended else { return }
+        fallbacks.memory.start(at: now)
         switch event {
-        case .counted(let reading):
-            fallbacks.witness.take(reading, at: now)
-            silentStarts.take(reading)
-            fallthrough
         case .tick: for place in processes.indices { hand(.tick, to: place, at: now, &outbox) }
         case .end: end(code: 0, at: now, &outbox)
         case .leave: end(code: 0, by: .leave, at: now, &outbox)
         case .signal(let number):
             for place in processes.indices { hand(.signal(number), to: place, at: now, &outbox) }
         case .program(let id, let input):
-            if case .messages(let messages) = input, messages.contains(.doubled) {
-                fallbacks.witness.onDoubled(at: now)
-            }
             if let place = place(of: id) { hand(input, to: place, at: now, &outbox) }
-            if case .messages = input, !fallbacks.keeper.isAlone, outbox.turns?.isEmpty ?? true { return }
+            if case .messages = input, outbox.turns?.isEmpty ?? true { return }
         case .launched(let id, let version, let bot):
             if let place = place(of: id) { processes[place].program.spec = (version, bot) }
             return
@@ -102,6 +98,7 @@ struct HostClusters: Sendable {
             return
         case .replies(let replies, let news):
             let peer = outbox.peer
+            fallbacks.memory.take(replies, news, isEnding: phase != .running, at: now)
             fallbacks.take(replies, news, running: running, at: now, &outbox)
             for place in processes.indices where peer != nil && outbox.peer == nil {
                 processes[place].program.runner.held.beatNow()
@@ -120,20 +117,25 @@ struct HostClusters: Sendable {
         processes.indices.first { processes[$0].program.id == id }
     }
 
-    private var running: Int { processes.indices.count { processes[$0].takesRoom } }
-    private var room: Int { share.capacity(running: running + finished.count) - running - finished.count }
+    var running: Int { processes.indices.count { processes[$0].takesRoom } }
+    var room: Int { share.capacity(running: running + finished.count) - running - finished.count }
 
     // MARK: The node
 
     private mutating func take(_ news: NodeNews, _ outbox: inout HostOutbox) {
         let facts = news.facts
         // A later boot of this host has the same name, and so may replace the leases of this one.
-        if news.origin == .own, settings.instance == nil, let boot = settings.boot {
+        if news.origin == .own, settings.instance == nil, host != fallbacks.memory.former.host,
+            let boot = settings.boot
+        {
             host = ClusterClaim.host(
                 instance: "\(facts.machine)/\(settings.hardware)/\(settings.name)", run: boot)
         }
         if self.facts == nil { intake.hurry() }
-        if facts.isRestarting, self.facts?.isRestarting == false { restarts.onRepair() }
+        if facts.isRestarting, self.facts?.isRestarting == false {
+            restarts.onRepair()
+            if running == 0 { hasSigns = nil }
+        }
         for place in processes.indices where facts.isRestarting {
             processes[place].program.runner.onRestart()
         }
@@ -142,9 +144,9 @@ struct HostClusters: Sendable {
             processes[place].program.fleet = fleet
         }
         intake.grantsClusters = facts.grantsClusters
-        if facts.grantsClusters, !fallbacks.keeper.isAlone { outbox.turns = outbox.turns ?? [] }
+        if facts.grantsClusters { outbox.turns = outbox.turns ?? [] }
         hasAdapter = hasAdapter || facts.hasAdapter
-        outbox.facts = facts
+        if facts.identifiesLeft > 0 || facts.hasMajority { outbox.facts = facts }
         share.take(facts)
         if let text = share.newShortage() { outbox.effects.append(.log(.warning, text)) }
         silentStarts.take(facts)
@@ -172,10 +174,8 @@ struct HostClusters: Sendable {
             if !reply.lifelines.isEmpty, processes[place].takesRoom {
                 outbox.effects.append(.tie(id.process, lifelines: reply.lifelines))
             }
-            if fallbacks.take(reply, for: &processes[place].program, at: now, &outbox) { decide(place) }
-            hand(
-                .answer(id.request, fallbacks.turns.answer(reply.answer, to: reply.call, at: now)), to: place,
-                at: now, &outbox)
+            fallbacks.take(reply, for: &processes[place].program, at: now, &outbox)
+            hand(.answer(id.request, reply.answer), to: place, at: now, &outbox)
         } else if id.process == Self.own, let cluster = intake.take(reply.answer, to: id.request, at: now) {
             outbox.effects.append(.tie(lastID + 1, lifelines: reply.lifelines))
             begin(cluster, at: now, &outbox)
@@ -186,13 +186,11 @@ struct HostClusters: Sendable {
         while let cluster = intake.gathered(size: settings.runner.shardsMax, at: now) {
             begin(cluster, at: now, &outbox)
         }
-        if facts?.grantsClusters != true || fallbacks.keeper.isAlone {
+        if facts?.grantsClusters != true {
             for call in outbox.turns.take() ?? [] { outbox.ask(call) }
         }
-        // A program that leaves the line asks again at once, and that request must not go to a node that gives no turns.
+        advanceAlone(at: now, &outbox)
         hand(line.advance(processes, at: now, &outbox), at: now, &outbox)
-        hand(fallbacks.advance(at: now, &outbox), at: now, &outbox)
-        fallbacks.witness.advance(processes, at: now, &outbox)
         for place in processes.indices.reversed() where processes[place].program.runner.hasEnded {
             restless.remove(processes[place].program.id)
             fallbacks.forget(processes.remove(at: place).program.id)
@@ -224,6 +222,7 @@ struct HostClusters: Sendable {
             outbox.effects.append(.status("Processes: \(status[0]). Room for \(status[1]) more."))
         }
         if case .ending(let code) = phase, processes.isEmpty, intake.isIdle {
+            fallbacks.memory.review([], host: host, fleet: fleet, isLast: true, at: now, &outbox)
             phase = .ended
             outbox.effects.append(.exit(code))
         }
@@ -269,161 +268,12 @@ struct HostClusters: Sendable {
         claim.laterRoom = max(share.capacityMax - running - finished.count - room, 0) + ending.count
         claim.wantsTrial = needsTrial && processes.isEmpty && proof.wantsTrial(at: now)
         claim.hasFailedTrial = needsTrial && proof.hasFailed
-        claim.hasAdapter = hasAdapter
+        (claim.hasAdapter, claim.hasSigns) = (hasAdapter, hasSigns ?? hasAdapter)
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],
             share.mayAsk(running: holding, at: now) ? [] : .returning,
         ]
         return claim
-    }
-
-    // MARK: Processes
-
-    private mutating func begin(_ grants: [ShardGrant], at now: Instant, _ outbox: inout HostOutbox) {
-        let (shards, first) = (grants.map(\.shard), grants[0])
-        let size = settings.runner.shardsMax
-        let block = first.shard / size * size..<min((first.shard / size + 1) * size, first.shards)
-        let identity = ShardBlock.identity(
-            of: first.isTrial ? Array(block) : shards, size: size, count: first.shards,
-            application: facts?.application ?? ShardApplication.defaultName)
-        let (record, isWanted) = (restarts[identity], phase == .running && room > 0)
-        let expectsReports = (hasReports || hasAdapter || facts?.hasProof == true) && record?.isMute != true
-        var runner = Runner(
-            settings.runner, cluster: grants, of: host, expectsReports: expectsReports
-        )
-        if let record, !first.isStandby { runner.notBefore = record.backoff.notBefore }
-        if first.isStandby { runner.standsByFrom = standbyStart(of: shards, at: now) }
-        let taken = finished.union(processes.filter(\.takesRoom).map(\.program.index))
-        let index = ([record?.index ?? 0] + (0...taken.count)).first { !taken.contains($0) } ?? 0
-        lastID += 1
-        var program = HostedProgram(
-            lastID, runner, cluster: identity, index: index, crashes: record?.crashes ?? 0, settings,
-            host: host
-        )
-        program.fleet = fleet
-        processes.append(ClusterProcess(identity, shards: shards, program))
-        hand(isWanted ? .tick : .end, to: processes.count - 1, at: now, &outbox)
-    }
-
-    /// Standbys that share a bucket identify one after the other anyway. Loading all at once would only slow the running bots.
-    private func standbyStart(of shards: [Int], at now: Instant) -> Instant {
-        guard let count = share.buckets else { return now }
-        let buckets = Set(shards.map { $0 % count })
-        return processes.filter {
-            $0.takesRoom && $0.shards.contains { buckets.contains($0 % count) }
-        }
-        .reduce(now) { max($0, $1.program.runner.standsByFrom + .seconds(5)) }
-    }
-
-    private mutating func hand(
-        _ input: Runner.Input, to place: Int, at now: Instant, _ outbox: inout HostOutbox
-    ) {
-        let tookRoom = processes[place].takesRoom
-        if tookRoom, processes[place].program.metrics == nil {
-            let record = restarts[processes[place].identity]
-            // An adapter asks for each turn, so its program needs none to start. A new version may lack the adapter.
-            processes[place].program.runner.mayStartEarly =
-                hasAdapter && (record?.wasSilent != true || record?.isMute != true && silentStarts.areAllowed)
-        }
-        processes[place].program.common.isRoomComing = !ending.isEmpty
-        fallbacks.prepare(&processes[place].program, at: now)
-        processes[place].program.handle(input, at: now, &outbox)
-        proof.observe(&processes[place].program, at: now, &outbox)
-        if processes[place].program.runner.hasRun {
-            restarts.policy.hasRun = true
-        } else if tookRoom {
-            checkBot(of: place, at: now, &outbox)
-        }
-        if case .exited(let code) = input {
-            failures.onExit(of: processes[place], code: code, at: now)
-            if processes[place].program.runner.mayStartEarly, !processes[place].program.hasSaidHello {
-                silentStarts.onSilentEnd(shards: processes[place].shards.count)
-                fallbacks.witness.isAsked = true
-            }
-        }
-        hasAdapter = hasAdapter || processes[place].program.hasSaidHello
-        hasReports = hasReports || processes[place].program.runner.run?.health?.hasNotified == true
-        processes[place].report(
-            figuresEvery: facts?.figurePeriod ?? HeldGrant.beatPeriod, fallbacks.witness.proof, at: now,
-            &outbox)
-        if processes[place].isSteady {
-            restless.remove(processes[place].program.id)
-            ending.remove(processes[place].program.id)
-        } else {
-            restless.insert(processes[place].program.id)
-            let (id, run) = (processes[place].program.id, processes[place].program.runner.run)
-            if processes[place].program.runner.state.hasSwitched || run?.isEnding == true {
-                ending.insert(id)
-            } else {
-                ending.remove(id)
-            }
-        }
-        if tookRoom, !processes[place].takesRoom, phase == .running { onEnd(of: place, at: now, &outbox) }
-    }
-
-    /// Why this bot may not have the pool's shards; nil if it may.
-    private func objection(toBot bot: UInt64) -> String? {
-        guard let owner = facts?.bot, owner != 0, bot != 0, bot != owner else { return nil }
-        return """
-            The token is that of bot \(bot), but these shards belong to bot \(owner). Check the token, or give this bot an \
-            application of its own on the nodes. To replace the other bot, stop it, and run `member-agent forget-cluster` for its clusters.
-            """
-    }
-
-    private mutating func checkBot(of place: Int, at now: Instant, _ outbox: inout HostOutbox) {
-        // A program may take its token from elsewhere than its environment.
-        let bot =
-            hasAdapter || processes[place].program.hasSaidHello
-            ? processes[place].program.loginID : processes[place].program.spec.bot
-        guard !processes[place].isOtherBot, let text = objection(toBot: bot) else {
-            return
-        }
-        processes[place].isOtherBot = true
-        processes[place].program.carryOut([.log(.error, text)], at: now, &outbox)
-        processes[place].program.runner.held.dismiss()
-        processes[place].program.handle(.tick, at: now, &outbox)
-    }
-
-    private mutating func onEnd(of place: Int, at now: Instant, _ outbox: inout HostOutbox) {
-        var log = RunnerOutbox()
-        // Another cluster runs well, or has not failed yet.
-        let mayGiveUp = !processes.contains {
-            now - ($0.program.metrics?.startedAt ?? now) > Runner.minute
-                || $0.program.metrics != nil && $0.program.crashes == 0
-        }
-        let code = restarts.onEnd(of: processes[place], mayGiveUp: mayGiveUp, at: now, &log)
-        if code == 0 {
-            finished.insert(processes[place].program.index)
-            log.log(
-                .notice,
-                "The program ended with 0, so this host runs one process less. `--restart always` starts it again."
-            )
-        }
-        processes[place].program.carryOut(log.actions, at: now, &outbox)
-        proof.onEnd(of: processes[place].program, at: now)
-        fallbacks.turns.forget(processes[place].program.id)
-        line.forget(processes[place].program.id)
-        if code != nil { processes[place].program.runner.decide(restartAt: nil) }
-        if fallbacks.keeper.isAlone { decide(place) }
-        if let code, code != 0 { end(code: code, at: now, &outbox) }
-    }
-
-    /// An ended program starts again on its former leases only if no coordinator could grant new ones.
-    private mutating func decide(_ place: Int) {
-        guard processes[place].program.runner.isUndecided else { return }
-        let time = fallbacks.keeper.isAlone ? restarts[processes[place].identity]?.backoff.notBefore : nil
-        processes[place].program.runner.decide(restartAt: time)
-        processes[place].hasRunWell = false
-    }
-
-    private mutating func end(
-        code: Int32, by input: Runner.Input = .end, at now: Instant, _ outbox: inout HostOutbox
-    ) {
-        if phase == .running {
-            phase = .ending(code: code)
-            if running > 0 { outbox.effects.append(.log(.info, "Stopping all programs")) }
-        }
-        for place in processes.indices { hand(input, to: place, at: now, &outbox) }
     }
 }

@@ -24,7 +24,8 @@ extension Host {
         package var boot: UInt64?
         /// What a copy of this host would not share, such as the addresses of its network cards.
         package var hardware = ""
-        package var hasToken = false
+        /// The last `Effect.store` of a former run, unless that is over a day old.
+        package var holdings: [UInt8] = []
         /// Whether a scheduler reads `Host.readiness`, so that the program has to show that it works.
         package var isProbed = false
         /// The id in the bot's token at the start of `exec`; zero without one.
@@ -55,8 +56,6 @@ extension Host {
         case lastLines(ProcessID, String)
         /// Follows each `ask`, `exchange` and `report` exactly once, with a reply for each call.
         case replies([NodeReply], NodeNews?)
-        /// Follows each `count` exactly once.
-        case counted(CountReading)
     }
 
     package enum Effect: Sendable {
@@ -65,8 +64,8 @@ extension Host {
         case exchange(NodeExchange)
         /// `POST /place`, for the program of an `exec` without `--processes`.
         case report(body: [UInt8], fleet: String?)
-        /// Ask Discord how many identifies are left.
-        case count
+        /// Keep these bytes for the next run.
+        case store([UInt8])
         /// `Runner.Input.started` or `exited` has to follow at once.
         case start(ProcessID, Launch)
         /// Move the end of a running program.

@@ -54,6 +54,9 @@ package struct HostShare: Sendable {
         if facts.shards != nil { (shards, buckets, doubtsSize) = (facts.shards, facts.buckets, false) }
     }
 
+    /// The size of the pool as a former run knew it.
+    mutating func assume(shards count: Int) { shards = shards ?? count }
+
     mutating func take(_ answer: NodeAnswer, at now: Instant) {
         switch answer {
         case .granted(let grant): (shards, answeredAt) = (grant.shards, answeredAt ?? now)

@@ -57,8 +57,10 @@ struct HostedProgram: Sendable {
         if case .exited = input { metrics = nil }
         if case .messages(let messages) = input {
             for message in messages {
-                if case .hello(_, _, let hasAges) = message {
-                    (hasSaidHello, common.hasAges) = (true, hasAges)
+                if case .hello(_, _, let hasAges, let hasSigns) = message {
+                    (hasSaidHello, common.hasAges, runner.held.hasSigns) = (
+                        true, hasAges, hasAges && hasSigns
+                    )
                 }
                 if case .bot(let id) = message, loginID == 0 { loginID = id }
                 if case .figures(let figures) = message { metrics?.take(figures) }
@@ -74,7 +76,7 @@ struct HostedProgram: Sendable {
             case .ask(let number, let request): outbox.ask(call(number, request, at: now))
             case .start(let grants, let patience, let until):
                 (metrics, starts) = (ProgramMetrics(on: grants, restarts: crashes, at: now), starts + 1)
-                loginID = 0
+                (loginID, hasSaidHello) = (0, false)
                 let launch = Host.Launch(
                     cluster: cluster, fleet: fleet, index: index, grants: grants, patience: patience,
                     until: until, pool: outbox.facts)
@@ -102,6 +104,9 @@ struct HostedProgram: Sendable {
                 health?.reported, gate.hasGate, gate.loadingGuilds
             )
             if cluster != nil {
+                (report.hasSigns, report.ownTurns) = (
+                    runner.held.hasSigns, runner.held.warrant.ownTurns
+                )
                 (report.progress, report.isLeaving) = (
                     gate.progress, runner.leavesBy != nil
                 )

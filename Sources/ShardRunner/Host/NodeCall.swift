@@ -162,11 +162,11 @@ extension NodeAnswer {
             }
             for index in grants.indices { grants[index].isTrial = cluster.isTrial }
             self = .claimed(grants, cluster.absence)
-        case .renewed(let promise, let order, let share):
+        case .renewed(let promise, let order, let share, let mandate):
             let mustLeave = if case .leave = order { true } else { false }
             self = .renewed(
                 until: sentAt + promise, isAskedToLeave: mustLeave, restShare: share.map { Double($0) / 100 },
-                order: order)
+                order: order, mandate: mandate)
         case .done, .permit, .resize: self = .done
         case .inLine(let milliseconds):
             self = .inLine(until: sentAt + .milliseconds(Int(UInt32(clamping: milliseconds))))

@@ -1,3 +1,4 @@
+import GossipCore
 import Membership
 
 /// Limits the starts without a turn after a program has ended before its hello. Most such programs never reached Discord, and
@@ -5,25 +6,25 @@ import Membership
 struct SilentStarts: Sendable {
     /// The identifies that such programs may have made.
     private var doubted = 0
-    /// Those of them since `lastCount`.
-    private var recent = 0
     private var allowance = 0
-    private var lastCount: CountReading.Count?
+    private var buckets = 1
+    /// The least time that a program on this host has needed to reach its login.
+    private var loginSpan: Instant.Span?
 
-    var areAllowed: Bool { doubted < allowance }
+    var areAllowed: Bool { doubted == 0 || doubted < allowance }
 
     /// All hosts together risk a quarter of the day's budget.
     mutating func take(_ facts: HostFacts) {
         if facts.identifiesLeft > 0 { allowance = facts.identifiesLeft / (4 * max(facts.nodes, 1)) }
+        if facts.shards != nil { buckets = facts.buckets }
         if facts.isConnected { doubted = 0 }
     }
 
-    /// A count that stays across a silent run shows that the program does not identify.
-    mutating func take(_ reading: CountReading) {
-        guard case .count(let count, _) = reading else { return }
-        if exchange(&lastCount, with: count)?.left == count.left { doubted = max(doubted - recent, 0) }
-        recent = 0
-    }
+    mutating func onHello(after span: Instant.Span) { loginSpan = min(loginSpan ?? span, span) }
 
-    mutating func onSilentEnd(shards: Int) { (doubted, recent) = (doubted + shards, recent + shards) }
+    /// A library identifies after its login, and then once a bucket in 5 s.
+    mutating func onSilentEnd(shards: Int, after span: Instant.Span) {
+        let time = span - (loginSpan ?? .zero)
+        if time >= .zero { doubted += min(shards, buckets * (Int(time.seconds) / 5 + 1)) }
+    }
 }

@@ -67,6 +67,8 @@ struct TurnLine: Sendable {
         return false
     }
 
+    mutating func forgetAll() { entries = [:] }
+
     mutating func forget(_ process: Host.ProcessID) {
         entries = entries.filter { $1.call.id.process != process }
     }

@@ -8,6 +8,8 @@ package protocol ExecPlan: Sendable {
     var environment: [String: String] { get }
     var check: HealthCheck.Target? { get }
     var node: any NodeLink { get }
+    /// Of the `HoldingsFile`; nil if there is no place for it.
+    var holdingsPath: String? { get }
     /// Is called at each tick; nil without `--ready-http`.
     var onReadiness: (@Sendable (HostReadiness) -> Void)? { get }
 
@@ -16,8 +18,6 @@ package protocol ExecPlan: Sendable {
     func settings(firstName: ProcessName) -> Host.Settings
     /// Is called for each start.
     func program(for launch: Host.Launch, named name: ProcessName) throws(Failure) -> ProgramSpec
-    /// Asks Discord how many identifies are left.
-    func count() async -> CountReading
     /// Is called once a minute.
     func releaseMemory()
 }

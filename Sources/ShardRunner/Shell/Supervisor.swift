@@ -17,6 +17,7 @@ package final class Supervisor {
     private let inbox: EventInbox
     private let log = Logger(label: "member-agent")
     private let children = ChildProcesses()
+    private let holdings: HoldingsFile
     private var host: Host
     private var service: ServiceManager
     private var programs: [Host.ProcessID: RunningProgram] = [:]
@@ -63,6 +64,8 @@ package final class Supervisor {
         (self.plan, self.inbox, names) = (plan, inbox, [plan.name(after: nil)])
         var settings = plan.settings(firstName: names[0])
         settings.runner.hasTerminal = (0...2).contains { isatty($0) == 1 }
+        holdings = HoldingsFile(at: plan.holdingsPath)
+        settings.holdings = holdings.read(at: Clocks.wall())
         self.settings = settings
         host = Host(settings, run: .random(in: 0 ... .max))
         service = ServiceManager(plan.environment)
@@ -78,6 +81,7 @@ package final class Supervisor {
         }
         while exitCode == nil { step(beside: node) }
         while node?.stop() == false { attend(node) }
+        holdings.flush()
         return exitCode ?? 0
     }
 
@@ -147,7 +151,7 @@ package final class Supervisor {
         case .exchange(let exchange): request { await $0.send(exchange) }
         case .report(let body, let fleet):
             request { .replies([], await $0.report(body, fleet: fleet).map { NodeNews($0) }) }
-        case .count: request { [plan] _ in .counted(await plan.count()) }
+        case .store(let bytes): holdings.store(bytes, at: Clocks.wall())
         case .start(let id, let launch): return .program(id, start(id, launch))
         case .allow(let id, let end): programs[id]?.program.run(until: end)
         case .terminate(let id): programs[id]?.program.terminate()

@@ -24,6 +24,8 @@ package struct ClusterClaim: Hashable, Sendable {
     package var hasFailedTrial = false
     /// Whether a program of the pool has said hello, so that one can stand by.
     package var hasAdapter = false
+    /// `SessionReport.hasSigns`.
+    package var hasSigns = false
     /// nil unless it wants only the cluster of a process that stands aside.
     package var offer: ClusterOffer?
 
@@ -41,8 +43,11 @@ package struct ClusterClaim: Hashable, Sendable {
     /// Whether a lease is this host's, and no program can run on it. No two running hosts have one `--instance`.
     func mayReplace(_ lease: Lease) -> Bool {
         lease.holder.instance == host
-            ? lease.phase == .over && !lease.grant.isTold : lease.holder.instance ^ host <= Self.runMask
+            ? lease.phase == .over && !lease.grant.isTold : isOfHost(lease.holder.instance)
     }
+
+    /// Also true for a former run of this host.
+    func isOfHost(_ other: UInt64) -> Bool { other ^ host <= Self.runMask }
 
     func accepts(_ shards: [Int]) -> Bool { !avoided.contains(where: shards.contains) }
 
@@ -75,14 +80,15 @@ package struct ClusterGrant: Hashable, Sendable {
 }
 
 /// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | flags 1 | offer`
-/// The flags are 1 wants a trial, 2 has failed one, and 4 has an adapter.
+/// The flags are 1 wants a trial, 2 has failed one, 4 has an adapter, and 8 has signs.
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
         writer.word64(host)
         for number in [size, room, load, min(laterRoom, PoolSize.shardsMax)] { writer.varint(UInt64(number)) }
         writer.byte(abilities.rawValue)
         writer.shards(Array(avoided.prefix(Self.avoidedMax)))
-        writer.byte((wantsTrial ? 1 : 0) | (hasFailedTrial ? 2 : 0) | (hasAdapter ? 4 : 0))
+        let flags = [wantsTrial, hasFailedTrial, hasAdapter, hasSigns]
+        writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
         offer?.write(to: &writer)
     }
 
@@ -97,7 +103,7 @@ extension ClusterClaim {
         self.init(host: host, size: Int(size), room: Int(room))
         let flags = reader.byte() ?? 0
         (laterRoom, wantsTrial, hasFailedTrial) = (Int(later), flags & 1 != 0, flags & 2 != 0)
-        (hasAdapter, offer) = (flags & 4 != 0, ClusterOffer(from: &reader))
+        (hasAdapter, hasSigns, offer) = (flags & 4 != 0, flags & 8 != 0, ClusterOffer(from: &reader))
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }
 }

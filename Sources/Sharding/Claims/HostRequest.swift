@@ -41,8 +41,10 @@ extension ShardAnswer {
         let answer: CoordinatorAnswer =
             switch self {
             case .claimed(let grant): .claimed(grant)
-            case .renewed(let promise, let order, let share):
-                .renewed(promise: UInt64(promise.nanoseconds / 1_000_000), order, restShare: share)
+            case .renewed(let promise, let order, let share, let mandate):
+                .renewed(
+                    promise: UInt64(promise.nanoseconds / 1_000_000), order, restShare: share,
+                    mandate: mandate)
             case .done: .ended
             case .inLine(let milliseconds): .turn(milliseconds)
             case .notFound: .notFound
@@ -59,8 +61,10 @@ extension ShardAnswer {
         var reader = PayloadReader(encoded)
         switch CoordinatorAnswer(from: &reader) {
         case .claimed(let grant): self = .claimed(grant)
-        case .renewed(let promise, let order, let share):
-            self = .renewed(promise: .milliseconds(Int(UInt32(clamping: promise))), order, restShare: share)
+        case .renewed(let promise, let order, let share, let mandate):
+            self = .renewed(
+                promise: .milliseconds(Int(UInt32(clamping: promise))), order, restShare: share,
+                mandate: mandate)
         case .ended: self = .done
         case .turn(let milliseconds): self = .inLine(milliseconds: milliseconds)
         case .notFound: self = .notFound

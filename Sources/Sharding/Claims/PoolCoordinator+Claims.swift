@@ -135,9 +135,6 @@ extension PoolCoordinator {
         }
         if let repaired { repairs[repaired]?.onStandby(at: claim.host) }
         addStandbys(on: shards, for: request, claim, connect, at: now)
-        for shard in shards where isStraddling && leases.isFree(shard % resize.counts.groups) {
-            standbys.onVacancy(of: shard)
-        }
         return standbyGrant(of: request)
     }
 

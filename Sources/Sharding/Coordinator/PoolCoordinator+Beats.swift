@@ -7,6 +7,7 @@ extension PoolCoordinator {
     mutating func beat(
         _ session: SessionID, _ report: SessionReport, at node: NodeID, _ now: Instant
     ) -> CoordinatorAnswer? {
+        hostTurns.onBeat(of: session, turns: report.ownTurns)
         if case .pledged(let attempt, _) = report.progress, lease(of: session)?.phase != .held {
             return missing(session) == nil ? nil : dismissal(of: session, pledgedTo: attempt)
         }
@@ -48,7 +49,8 @@ extension PoolCoordinator {
             let order = order ?? standbyOrder(for: lease, report, at: now)
             return .renewed(
                 promise: promiseMilliseconds(of: lease), order ?? lease.grant.leave.map { .leave($0.reason) },
-                restShare: report.rest.flatMap { restShare(on: session.shard, $0, at: now) })
+                restShare: report.rest.flatMap { restShare(on: session.shard, $0, at: now) },
+                mandate: mandate(for: lease, report))
         case .hasMoved:
             leases.move(session.shard, to: resize.counts.generation)
             resize.noteChange(at: now)
@@ -134,8 +136,7 @@ extension PoolCoordinator {
     /// Its process handles no more events, and does not identify.
     mutating func onSurrender(_ session: SessionID, at now: Instant) {
         pacer.end(session, at: now)
-        surrendered.insert(session.shard)
-        receivers.onSurrender(session)
+        if !standbys.table.isEmpty { standbys.onSurrender(of: resize.counts.successors(of: session.shard)) }
         leases.updateGrant(on: session.shard) { $0.keptUntil = nil }
     }
 

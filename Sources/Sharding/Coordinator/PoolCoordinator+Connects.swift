@@ -9,6 +9,7 @@ extension PoolCoordinator {
     ) -> CoordinatorAnswer? {
         guard connects.count < PoolSize.shardsMax || connects[request] != nil else { return .later(5_000) }
         if let claim {
+            hostTurns.onClaim(claim)
             connects.removeAll { $1.isGivenUp && $1.claim?.host == claim.host }
         } else if resize.isUnderWay, connects[request] == nil {
             forgetGivenUp(of: asker.node)
@@ -107,7 +108,6 @@ extension PoolCoordinator {
         spares.onGrant(to: connect.spare)
         expectTurn(at: now)
         released.remove(shard)
-        surrendered.remove(shard)
         supervisor.onGrant(of: shard, to: connect.spare)
         if supervisor.discountSpare(at: connect.asker.node) { changed.insert(ShardRow.poolKey) }
     }

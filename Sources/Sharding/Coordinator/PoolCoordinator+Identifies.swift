@@ -67,8 +67,8 @@ extension PoolCoordinator {
         if !pacer.isCovered(now) { needsRenewal = true }
     }
 
-    /// After the only voter's reboot, the first turn waits only for the hosts that have run on. One that keeps its leases may
-    /// have given turns itself, and one that is not heard yet would take an identify for a takeover (docs/fail-open.md).
+    /// After the only voter's reboot, the first turn waits only for the hosts that have run on. They may have given turns
+    /// themselves (docs/fail-open.md).
     mutating func openTurnsEarly(at now: Instant) {
         guard let end = mayOpenUntil, leases.isRead else { return }
         let hasSurvivor = (0..<leases.reach).contains { shard in

@@ -60,8 +60,7 @@ struct PoolCoordinator: Sendable {
     var receivers = Receivers()
     var clocks = ShardClocks()
     var kept = KeptLeases()
-    /// The shards whose last process has said that it handles no more events.
-    var surrendered: Set<Int> = []
+    var hostTurns = HostTurns()
     /// Nothing is granted before this.
     let grantsFrom: Instant
     /// Until then a promise of a former coordinator may run that is longer than those of this node.
@@ -213,6 +212,7 @@ struct PoolCoordinator: Sendable {
             if supervisor.health != former { changed.insert(ShardRow.poolKey) }
             repair(failing, at: now)
             countGuilds(at: now)
+            holdSharesBack(at: now)
         }
         if resize.isUnderWay { moveShards(at: now) }
         watchUse(at: now)
@@ -265,6 +265,7 @@ struct PoolCoordinator: Sendable {
         record.idle = idleMilliseconds(at: now)
         kept.update(&record, leases, conditions)
         if conditions.mayExtendRegisters { record.guilds = knownGuilds }
+        hostTurns.charge(&record)
         budget.draw(
             from: &record, for: &pacer, wanted: connects.count, conditions, at: now)
     }
@@ -292,6 +293,7 @@ struct PoolCoordinator: Sendable {
         size = record.size
         resize.adopt(record, at: askedAt)
         leases.grow(to: Int(clamping: record.reach))
+        hostTurns.onDecision()
         budget.adopt(record, for: &pacer, askedAt: askedAt)
     }
 

@@ -94,8 +94,12 @@ extension PoolHealth {
         guard hasStandbys else { return }
         standbys.write(to: &writer)
         for place in sparePlaces { writer.varint(UInt64(place.room)) }
-        if standbys.isRoomComing || standbys.hosts != nil { writer.byte(standbys.isRoomComing ? 1 : 0) }
+        // With flag 2, no hosts precede the node.
+        let lacksHosts = standbys.hosts == nil && standbys.unsignedAt != nil
+        let flags: UInt8 = (standbys.isRoomComing ? 1 : 0) | (lacksHosts ? 2 : 0)
+        if flags != 0 || standbys.hosts != nil { writer.byte(flags) }
         standbys.hosts?.write(to: &writer)
+        if let node = standbys.unsignedAt { writer.node(node) }
     }
 
     init(from reader: inout PayloadReader) {
@@ -124,7 +128,10 @@ extension PoolHealth {
         }
         standbys = StandbySummary(from: &reader)
         for place in sparePlaces.indices { sparePlaces[place].room = Int(reader.varint() ?? 0) }
-        standbys.isRoomComing = reader.flag() == true
-        standbys.hosts = HostRoom(from: &reader)
+        let flags = reader.byte() ?? 0
+        (standbys.isRoomComing, standbys.hosts) = (
+            flags & 1 != 0, flags & 2 == 0 ? HostRoom(from: &reader) : nil
+        )
+        standbys.unsignedAt = reader.node()
     }
 }

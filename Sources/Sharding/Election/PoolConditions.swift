@@ -18,7 +18,7 @@ package struct PoolConditions: Sendable {
     package var allowsStandbys = true
     /// Whether it has `Feature.clusters`, so that any coordinator can finish a `JointSwitch`.
     package var allowsJointSwitch = true
-    /// Whether it has `Feature.eventAges`, and so `Feature.comebacks`.
+    /// Whether it has `Feature.eventAges`, and so `Feature.comebacks` and `Feature.signs`.
     package var allowsAges = true
     /// This node, if no other one votes.
     var onlyVoter: NodeID?

@@ -90,6 +90,8 @@ package struct IdentifyPacer: Sendable {
     private(set) var permits: Int?
     /// Identifies of the day that are still in the register.
     private var leftInRegister: UInt64 = 0
+    /// Those of them that silent hosts may be spending.
+    var heldBack: UInt64 = 0
     /// By when the bots of the last 15 minutes have identified.
     private var identifiedBy: [Instant] = []
 
@@ -102,7 +104,7 @@ package struct IdentifyPacer: Sendable {
     var left: UInt64? { permits.map { leftInRegister + UInt64($0) } }
 
     /// Identifies that can still be given out today; nil until the register has a budget.
-    var available: UInt64? { left.map { $0 - min(leftInRegister, Self.reserve) } }
+    var available: UInt64? { left.map { $0 - min(leftInRegister, Self.reserve + heldBack) } }
 
     /// How many identifies Discord may not have counted yet when it was asked at this instant.
     func uncounted(at instant: Instant) -> Int { identifiedBy.count { $0 + Self.countLag >= instant } }
@@ -362,10 +364,10 @@ package struct IdentifyPacer: Sendable {
         record.turns = mayRest && isIdle ? 0 : UInt64(cover.nanoseconds / 1_000_000)
         // The register may cover less as soon as this is decided.
         coveredUntil = min(coveredUntil, now + .milliseconds(Int(clamping: record.turns)))
-        guard let left = record.identifiesLeft, left > Self.reserve else { return }
+        guard let left = record.identifiesLeft, left > Self.reserve + heldBack else { return }
         let missing = max(next.map(\.shards).reduce(0, +), wanted, Self.batch) - (permits ?? 0)
         guard missing > 0 else { return }
-        let taken = min(UInt64(missing), left - Self.reserve)
+        let taken = min(UInt64(missing), left - Self.reserve - heldBack)
         record.discord?.identifiesLeft = left - taken
         record.assumed?.spend(taken)
     }

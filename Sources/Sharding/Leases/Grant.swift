@@ -26,6 +26,8 @@ struct Grant: Sendable {
     /// Ascending. In a switch they come and go one by one, as their slots are written.
     var shards: [Int] = []
     var holder: Holder
+    /// Counts the shards that were granted in this term, up to its last one. It is zero for a grant of an earlier term.
+    var serial: UInt64 = 0
     private(set) var process: ProcessID
     private(set) var phase = Phase.held
     /// When the shards may go to another grant: after every promise that was made on them, and the grace.
@@ -35,7 +37,7 @@ struct Grant: Sendable {
     let isShort: Bool
     /// Whether a bot may know of it: an answer was sent, in this term or an earlier one.
     var isTold: Bool
-    /// Whether its process may run on as Discord's witness allows. Then it lapses, and ends only for a spare.
+    /// Whether its process may run on until it sees a successor. Then it lapses, and ends only for a spare.
     var mayRunOn = false
     /// Until when its host may have renewed it itself; nil if it is known not to do that (`KeptLeases`).
     var keptUntil: Instant?

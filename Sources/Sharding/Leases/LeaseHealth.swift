@@ -5,7 +5,7 @@ struct LeaseHealth: Sendable {
     private var reported: GatewayState?
     /// The shard's state in the last Argus snapshot of the bot's cluster.
     private var snapshot: (isUp: Bool, at: Instant)?
-    private var firstBeatAt: Instant?
+    private(set) var firstBeatAt: Instant?
     /// Whether the bot is still starting. A set-up that blocks its event loop looks like a hang.
     private(set) var isStarting = false
     /// Whether the last beat was the first to say `connected`.

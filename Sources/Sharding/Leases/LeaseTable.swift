@@ -13,6 +13,7 @@ struct LeaseTable: Sendable {
     /// No lapsed grant goes to a spare before this.
     private var nextReclaim = Instant.zero
     private var grants = Grants()
+    private var serial: UInt64 = 0
     private var slots: SlotRegisters
     /// Requests whose grants were ended in this term.
     private var ended = EndedRequests()
@@ -122,6 +123,8 @@ struct LeaseTable: Sendable {
             seat.formerDeadline = max(former.deadline, former.seat.formerDeadline)
         }
         grants.add(seat, to: grant)
+        serial += 1
+        updateGrant(on: shard) { [serial] in $0.serial = serial }
         if grant.holder.instance != 0 { instances[grant.holder.instance] = shard }
         slots.enqueue(shard)
     }

@@ -187,12 +187,12 @@ struct BotRequests: Sendable {
         case .claimed(let grant):
             guard !request.isParked else { return (nil, nil) }
             verdict = .claimed(grant)
-        case .renewed(let promise, let order, let restShare):
+        case .renewed(let promise, let order, let restShare, let mandate):
             let promise = Instant.Span.milliseconds(Int(clamping: promise))
             if request.question.isPeriodic, promise <= ShortLease.promise {
                 self[route: request.application].hasShortLeases = true
             }
-            verdict = .renewed(promise: promise, order, restShare: restShare)
+            verdict = .renewed(promise: promise, order, restShare: restShare, mandate: mandate)
         case .ended: verdict = .done
         case .notFound: verdict = .notFound
         case .noShards: verdict = .noShards
@@ -242,7 +242,7 @@ struct BotRequests: Sendable {
     private mutating func remember(_ answer: ShardAnswer, to question: ShardQuestion, at now: Instant) {
         switch (question, answer) {
         case (_, .connected(let session, _, _, _, let promise, _, _)),
-            (.beat(let session, _), .renewed(let promise, _, _)):
+            (.beat(let session, _), .renewed(let promise, _, _, _)):
             confirmed?.confirm(session, for: promise, at: now)
         case (.beat(let session, _), .notFound), (.beat(let session, _), .noShards):
             confirmed?.forget(session)
@@ -252,10 +252,10 @@ struct BotRequests: Sendable {
 
     /// The answer to a bot when no coordinator has answered.
     private mutating func lastAnswer(to question: ShardQuestion, at now: Instant) -> ShardAnswer {
-        guard case .beat(let session, _) = question,
+        guard case .beat(let session, let report) = question,
             let promise = confirmed?.renew(session, at: now)
         else { return .unavailable(retryAfter: 1) }
-        return .renewed(promise: promise)
+        return .renewed(promise: promise, mandate: report.canYield ? Mandate(.unchanged) : nil)
     }
 
     /// Gives back what a request to connect may have got, because its bot is told to ask again: the answer may be

@@ -38,10 +38,14 @@ package struct SessionReport: Hashable, Sendable {
     package var isTrial = false
     /// Whether its adapter knows lists of events with ages. An `exec` or a node that does not know them drops this flag.
     package var hasAges = false
-    /// Whether its `exec` and its node know `SwitchStep.yield`.
+    /// Whether its `exec` and its node know `SwitchStep.yield` and `Mandate`.
     package var canYield = false
+    /// Whether its adapter gives and reads signs. Before its hello, the last one at its host counts.
+    package var hasSigns = false
     /// nil unless its adapter switches in steps. It follows the flags.
     package var progress: SwitchProgress?
+    /// The turns that its host has given to its cluster since the last renewal. It ends a beat.
+    package var ownTurns = 0
 
     package init() {}
 }

@@ -9,7 +9,8 @@ package enum ShardAnswer: Hashable, Sendable {
     /// To a claim.
     case claimed(ClusterGrant)
     /// 204 to `/beat`: run on for so long from the moment that the beat was sent. `restShare` is as in `RestShares`.
-    case renewed(promise: Instant.Span, Switching.Order? = nil, restShare: Int? = nil)
+    case renewed(
+        promise: Instant.Span, Switching.Order? = nil, restShare: Int? = nil, mandate: Mandate? = nil)
     /// 204 to `/disconnect`.
     case done
     /// 503 with `Retry-After`, in seconds.

@@ -107,7 +107,7 @@ package enum CoordinatorAnswer: Hashable, Sendable {
         SessionID, shards: UInt64, promise: UInt64, sleep: UInt64, handover: [UInt8] = [],
         isStandby: Bool = false)
     case claimed(ClusterGrant)
-    case renewed(promise: UInt64, Switching.Order? = nil, restShare: Int? = nil)
+    case renewed(promise: UInt64, Switching.Order? = nil, restShare: Int? = nil, mandate: Mandate? = nil)
     case ended
     /// No such session holds a shard.
     case notFound
@@ -238,10 +238,14 @@ extension ShardQuestion {
             if report.cluster != 0 {
                 let flags = [
                     report.isKept, report.isStopping, report.isLeaving, report.isRoomComing, report.isTrial,
-                    report.hasAges, report.canYield,
+                    report.hasAges, report.canYield, report.hasSigns,
                 ]
                 writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
                 report.progress?.write(to: &writer)
+                if report.ownTurns > 0 {
+                    if report.progress == nil { writer.fixed(SwitchProgress.absent) }
+                    writer.varint(UInt64(report.ownTurns))
+                }
             }
         case .claim(let request, let claim):
             writer.byte(10)
@@ -332,6 +336,8 @@ extension ShardQuestion {
                 flags & 16 != 0, flags & 32 != 0, flags & 64 != 0
             )
             if report.cluster != 0 { report.progress = SwitchProgress(from: &reader) }
+            report.hasSigns = flags & 128 != 0
+            if report.cluster != 0 { report.ownTurns = Int(reader.varint(max: UInt64(UInt16.max)) ?? 0) }
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }
@@ -370,11 +376,12 @@ extension CoordinatorAnswer {
             for number in [shards, promise, sleep] { writer.varint(number) }
             writer.bytes(handover)
             writer.byte(isStandby ? 1 : 0)
-        case .renewed(let promise, let order, let restShare):
+        case .renewed(let promise, let order, let restShare, let mandate):
             writer.byte(2)
             writer.varint(promise)
             Switching.Order.write(order, to: &writer)
-            if let restShare { writer.varint(UInt64(restShare)) }
+            if restShare != nil || mandate != nil { writer.varint(UInt64(restShare ?? 0)) }
+            mandate?.write(to: &writer)
         case .ended: writer.byte(3)
         case .notFound: writer.byte(4)
         case .noShards: writer.byte(5)
@@ -412,7 +419,9 @@ extension CoordinatorAnswer {
                 return nil
             }
             let share = reader.varint(max: UInt64(RestDemand.limits.upperBound) * 100)
-            self = .renewed(promise: promise, order, restShare: share.flatMap { $0 > 0 ? Int($0) : nil })
+            self = .renewed(
+                promise: promise, order, restShare: share.flatMap { $0 > 0 ? Int($0) : nil },
+                mandate: Mandate(from: &reader))
         case 3: self = .ended
         case 4: self = .notFound
         case 5: self = .noShards

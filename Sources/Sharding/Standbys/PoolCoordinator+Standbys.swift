@@ -117,14 +117,11 @@ extension PoolCoordinator {
                 now - standby.heardAt < Self.switchSpan,
                 Standbys.fits(standby.session, standby.terms, resize), let begin = begin(on: shard, at: now)
             else { continue }
-            // A holder that is only cut off would not notice a standby, which has identified already.
-            let group = resize.joint == nil ? shard % counts.groups : shard
-            if terms.asksWitness, leases.isFree(group), !surrendered.contains(group), !standby.followsVacancy
+            // A host of 0.6.0 that is only cut off notices nothing but a further identify.
+            if terms.asksWitness, !conditions.allowsAges, begin == 0, standby.report?.gateway == .connected,
+                !standby.hasHolderEnded, leases.grant(of: standby.session) == nil
             {
-                // In a resize, its process may already answer for the guilds of another holder.
-                if !resize.isUnderWay || leases.grant(of: standby.session) == nil {
-                    standbys.drop(shard, hasFailed: false, &leases, at: now)
-                }
+                standbys.drop(shard, hasFailed: false, &leases, at: now)
             } else {
                 promote(standby, from: begin, at: now)
             }
@@ -138,7 +135,6 @@ extension PoolCoordinator {
         guard leases.grant(of: standby.session)?.phase ?? .held == .held else {
             return standbys.drop(shard, hasFailed: false, &leases, at: now)
         }
-        surrendered.remove(shard)
         let holder = Grant.Holder(
             instance: standby.terms.instance, cluster: report.standby?.cluster ?? standby.terms.cluster,
             node: standby.node)
@@ -209,6 +205,7 @@ extension PoolCoordinator {
         let successors = standbys.table.values.filter { !$0.isTrial }
         summary.count = successors.count
         summary.ready = successors.count { $0.isReady(at: now) }
+        summary.unsignedAt = unsignedNode(at: now)
         summary.failure = standbys.failure
         summary.isRoomComing = leases.held.contains { leases[$0]?.report.isRoomComing == true }
         summary.room = spares.counts(ableTo: .succeed, at: now).values.reduce(0, +)

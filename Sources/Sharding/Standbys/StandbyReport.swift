@@ -44,6 +44,8 @@ package struct StandbySummary: Hashable, Sendable {
     package var isRoomComing = false
     package var hosts: HostRoom?
     package var failure: Failure?
+    /// Under `witness`, a node with a bot that could take over without a sign.
+    package var unsignedAt: NodeID?
 
     package init() {}
 

@@ -23,8 +23,8 @@ struct Standbys: Sendable {
         var permitted: UInt64?
         /// What its holder has left for it.
         var step: SwitchStep?
-        /// Whether its guilds had no holder when it began, so that its identify warns one that is only cut off.
-        var followsVacancy = false
+        /// Whether its holder has said that it handles no more events.
+        var hasHolderEnded = false
         /// `SessionReport.isTrial`. It never takes over, and its end is no failure of the pool.
         var isTrial = false
 
@@ -98,7 +98,9 @@ struct Standbys: Sendable {
 
     mutating func pass(_ step: SwitchStep, to shard: Int) { table[shard]?.step = step }
 
-    mutating func onVacancy(of shard: Int) { table[shard]?.followsVacancy = true }
+    mutating func onSurrender(of shards: some Sequence<Int>) {
+        for shard in shards { table[shard]?.hasHolderEnded = true }
+    }
 
     /// - Returns: the shard for which this place is to stand by.
     mutating func take(for cluster: UInt64, _ bot: Spare, among spares: Spares, _ now: Instant) -> Int? {

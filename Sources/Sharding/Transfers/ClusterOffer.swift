@@ -10,6 +10,8 @@ package struct ClusterOffer: Hashable, Sendable {
     let count: Int
     /// On how many of them it could answer.
     let connected: Int
+    /// The seconds since its start, if that is still under way; otherwise zero.
+    package var startingFor = 0
 
     package init(former: SessionID, shards: [Int], of count: Int, connected: Int) {
         (self.former, self.shards, self.count, self.connected) = (former, shards, count, connected)
@@ -24,12 +26,12 @@ package struct Absence: Hashable, Sendable {
     package var endedAt: UInt64 = 0
 }
 
-/// `session 16 | shards: count, then each, varint | pool's size, connected varint`
+/// `session 16 | shards: count, then each, varint | pool's size, connected, starting for varint`
 extension ClusterOffer {
     func write(to writer: inout PayloadWriter) {
         writer.session(former)
         writer.shards(shards)
-        for number in [count, connected] { writer.varint(UInt64(number)) }
+        for number in [count, connected, startingFor] { writer.varint(UInt64(number)) }
     }
 
     init?(from reader: inout PayloadReader) {
@@ -38,6 +40,7 @@ extension ClusterOffer {
             shards == Set(shards).sorted(), let connected = reader.varint(max: UInt64(shards.count))
         else { return nil }
         self.init(former: former, shards: shards, of: Int(count), connected: Int(connected))
+        startingFor = Int(reader.varint(max: UInt64(UInt32.max)) ?? 0)
     }
 }
 

@@ -12,15 +12,16 @@ extension PoolCoordinator {
         guard conditions.allowsAges, !resize.isUnderWay, offer.count == resize.counts.current,
             offer.former.generation == resize.counts.generation
         else { return .noShards }
-        let mayComeBack =
-            offer.connected > 0
-            && !offer.shards.contains {
-                let heard = leases[$0].flatMap {
-                    $0.phase == .freeing || $0.grant.hasLapsed(at: now) ? nil : $0.grant.id
-                }
-                return terms.asksWitness && receivers.mayRunOn($0, besides: [offer.former.grant, heard])
+        let mayComeBack = offer.connected > 0 || offer.startingFor > 0
+        for lease in leases[offer.shards] where mayComeBack {
+            // A successor that is cut off may have given itself turns.
+            if leases.reclaim(lease.session.shard, at: now) || leases.isFree(lease.session.shard),
+                lease.grant.mayRunOn,
+                lease.phase == .held
+            {
+                receivers.note(lease.session, since: lease.seat.heardAt)
             }
-        for shard in offer.shards where mayComeBack { leases.reclaim(shard, at: now) }
+        }
         promoteStandbys(at: now)
         let present = leases[offer.shards].filter { $0.phase != .freeing }
         let holders = present.filter { $0.switchedAt == nil }
@@ -35,7 +36,12 @@ extension PoolCoordinator {
             !answered.isEmpty && $0.health.connectedAt != nil
                 && now - ($0.health.darkSince ?? .zero) < conditions.moveAfter
         }
-        guard mayComeBack, offer.connected > answered.count + reconnecting,
+        let isAhead =
+            answered.isEmpty
+            && holders.allSatisfy {
+                !$0.report.hasGate && now - ($0.health.firstBeatAt ?? now) < .seconds(offer.startingFor)
+            }
+        guard mayComeBack, offer.connected > answered.count + reconnecting || isAhead,
             !present.contains(where: { $0.grant.id == offer.former.grant }),
             holders.allSatisfy({ $0.grant.shards.allSatisfy(offer.shards.contains) })
         else {
@@ -48,7 +54,7 @@ extension PoolCoordinator {
         for lease in holders where lease.phase == .held && lease.session.shard == lease.grant.shards[0] {
             callOffRepair(on: lease.session.shard, at: now)
             standbys.transfers.want(lease.grant, for: .comeback, at: now)
-            displace(lease.grant, by: offer.connected)
+            displace(lease.grant, by: max(offer.connected, 1))
         }
         guard holders.isEmpty else { return nil }
         grant(

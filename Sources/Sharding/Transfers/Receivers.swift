@@ -7,7 +7,6 @@ struct Receivers: Sendable {
         var grant: SessionID
         /// nil if it may have earlier events too.
         var since: Instant?
-        var hasSurrendered = false
     }
 
     private static let keptMax = 4
@@ -19,18 +18,6 @@ struct Receivers: Sendable {
         guard entries.last?.grant != session.grant else { return }
         byShard[session.shard] =
             entries.suffix(Self.keptMax - 1) + [Entry(grant: session.grant, since: since)]
-    }
-
-    mutating func onSurrender(_ session: SessionID) {
-        guard let last = byShard[session.shard]?.lastIndex(where: { $0.grant == session.grant }) else {
-            return
-        }
-        byShard[session.shard]?[last].hasSurrendered = true
-    }
-
-    /// Whether a process outside these grants may still answer, as one that is cut off does until somebody identifies.
-    func mayRunOn(_ shard: Int, besides grants: [SessionID?]) -> Bool {
-        byShard[shard]?.last.map { !$0.hasSurrendered && !grants.contains($0.grant) } ?? true
     }
 
     /// - Parameter request: the new grant of the process, which does not count.

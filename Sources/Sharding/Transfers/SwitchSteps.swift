@@ -121,6 +121,9 @@ extension HandledEvents {
 
 /// `kind 1, from 0 | attempt 8 | the events of a holder that has saved, or a standby's shard varint`
 extension SwitchProgress {
+    /// Every release reads this as no progress, so a further field can follow.
+    static let absent = [UInt8](repeating: .max, count: 9)
+
     func write(to writer: inout PayloadWriter) {
         switch self {
         case .idle: writer.byte(0)

@@ -26,7 +26,7 @@ final class ClusterSessions: Sendable {
             if now - min(now, state.sweptAt) > Self.sweepNanoseconds { state.sweep(at: now) }
             switch (request, answer) {
             case (.connect, .connected(let session, _, _, _, let promise, _, _)),
-                (.beat(_, let session, _), .renewed(let promise, _, _)):
+                (.beat(_, let session, _), .renewed(let promise, _, _, _)):
                 guard let cluster = named ?? state.clusters[session] else { return nil }
                 state.clusters[session] = cluster
                 state.sessions[cluster, default: [:]][session] = now + UInt64(max(promise.nanoseconds, 0))

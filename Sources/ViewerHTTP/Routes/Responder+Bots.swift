@@ -195,7 +195,7 @@ extension Responder {
     private static func reply(_ answer: ShardAnswer, to route: Route) -> Reply {
         switch answer {
         case .done: .noContent
-        case .renewed(let promise, let order, let restShare):
+        case .renewed(let promise, let order, let restShare, _):
             Reply(
                 status: .noContent,
                 headers: [runSeconds(promise)]

@@ -126,7 +126,7 @@ struct MembersCommand: AsyncParsableCommand {
         let bots =
             status.withoutMajority == "run"
             ? "two bots may run one shard"
-            : status.withoutMajority == "witness" ? "no cluster can start or move" : "bots lose their shards"
+            : status.withoutMajority == "witness" ? "no cluster can move" : "bots lose their shards"
         let voters = Figures.plural(status.voters?.count ?? 0, "voter", "voters")
         return TerminalText("Epoch \(epoch), \(voters), ")
             + (status.hasMajority == false

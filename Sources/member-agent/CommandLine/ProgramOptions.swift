@@ -5,7 +5,6 @@ import ArgumentParser
 import Console
 import GossipCore
 import GossipRuntime
-import Integrations
 import Logging
 import Membership
 import NIOCore
@@ -189,7 +188,7 @@ struct ProgramOptions: ParsableArguments {
             source: source, runner: runner, limit: limit, check: check,
             instance: instance ?? environment["ROLLCALL_INSTANCE"].flatMap { $0.isEmpty ? nil : $0 },
             environment: environment, sidecar: sidecar, client: client,
-            restLimit: restLimit == 0 ? nil : restLimit, counter: CountReader(environment),
+            restLimit: restLimit == 0 ? nil : restLimit,
             filesAllow: filesAllow)
     }
 

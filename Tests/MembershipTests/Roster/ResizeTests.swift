@@ -51,7 +51,7 @@ struct ResizeTests {
                     report.switching = bots[index].switching
                     let answer = world.answer(host, .beat(pool, session, report))
                     if answer == .notFound || answer == .noShards { bots[index].session = nil }
-                    if case .renewed(_, let order, _)? = answer { bots[index].follow(order) }
+                    if case .renewed(_, let order, _, _)? = answer { bots[index].follow(order) }
                 } else if case .connected(let session, let shard, let shards, _, _, _, let isStandby)? =
                     world.answer(
                         host,

@@ -6,15 +6,6 @@ import Sharding
 /// The twin of a `HostedBot`: the same bot under the same faults, with fixed shards under systemd. It is the measure of INV-21
 /// (docs/invariants.md, Fail open). Times are true milliseconds.
 struct FixedShards {
-    /// The exceptions of INV-21, as a burden on the twin of a host that reaches no majority.
-    enum Handicap: Comparable {
-        case none
-        /// Its processes run on, and none starts or identifies.
-        case noStarts
-        /// They hold their events, and end after `holdSpan`.
-        case paused
-    }
-
     private struct Process {
         let shards: [Int]
         /// Its own, and those on which a fault has met its counterpart.
@@ -33,8 +24,8 @@ struct FixedShards {
     /// A process outlasts its last beat by 55 s, and the voters may need the margin to recover.
     private static let holdSpan: UInt64 = 40_000
 
-    /// By host.
-    var handicaps: [Handicap]
+    /// The exception of INV-21: on these hosts nothing starts, and processes hold their events and end after `holdSpan`.
+    var stoppedHosts: Set<Int> = []
     private var processes: [Process]
     private var discord = SimulatedDiscord()
     /// The first event of `HostedBot.discord` that has a counterpart here.
@@ -51,7 +42,6 @@ struct FixedShards {
             Process(shards: $1.numbers, hosts: [$0.host], program: $1.twin)
         }
         (count, firstEvent) = (world.shards, world.hosted.discord.events.count)
-        handicaps = world.hosts.map { _ in .none }
         lines = Array(repeating: ([], [], 0), count: world.buckets)
         luck = Array(repeating: 0, count: count)
     }
@@ -67,6 +57,11 @@ struct FixedShards {
 
     mutating func crash(_ shard: Int, at now: UInt64) { end(place(of: shard), until: now + Self.restartSpan) }
 
+    mutating func invalidate(_ shard: Int, at now: UInt64) {
+        let place = place(of: shard)
+        processes[place].program?.invalidate(shard, at: now)
+    }
+
     mutating func block(_ shard: Int, until end: UInt64) {
         let place = place(of: shard)
         processes[place].program?.block(until: end)
@@ -81,9 +76,7 @@ struct FixedShards {
         for shard in processes[place].shards { lines[shard % lines.count].waiting.remove(shard) }
     }
 
-    private func handicap(of place: Int) -> Handicap {
-        processes[place].hosts.map { handicaps[$0] }.max() ?? .none
-    }
+    private func isStopped(_ place: Int) -> Bool { !stoppedHosts.isDisjoint(with: processes[place].hosts) }
 
     /// Call it ten times a second.
     mutating func step(beside bot: HostedBot, at now: UInt64) {
@@ -93,7 +86,7 @@ struct FixedShards {
             guard var program = processes[place].program.take() else { continue }
             let isSilent = processes[place].hosts.contains { bot.execs[$0].isUplinkSilent }
             program.setUplink(isSilent: isSilent, refused: bot.refusedShards, at: now)
-            program.take(.lease(until: handicap(of: place) == .paused ? .zero : GatedProgram.never), at: now)
+            program.take(.lease(until: isStopped(place) ? .zero : GatedProgram.never), at: now)
             for event in events { program.receive(event) }
             let (messages, handled) = program.step(at: now, clock: .zero)
             for event in handled { _ = discord.onHandled(event, at: now) }
@@ -104,26 +97,28 @@ struct FixedShards {
     }
 
     private mutating func supervise(_ place: Int, beside bot: HostedBot, at now: UInt64) {
-        let (process, handicap) = (processes[place], handicap(of: place))
-        var isOff = process.hosts.contains { bot.execs[$0].isPoweredOff }
-        if handicap != .none, !isOff { processes[place].hadHandicap = true }
-        if handicap == .paused {
+        let (process, isStopped) = (processes[place], isStopped(place))
+        var isOff = process.hosts.contains { bot.execs[$0].isPoweredOff || bot.execs[$0].isStopping }
+        if isStopped, !isOff { processes[place].hadHandicap = true }
+        if isStopped {
             let since =
                 process.pause.flatMap { now - $0.lastAt < Self.margin * 1_000 ? $0.since : nil } ?? now
             processes[place].pause = (since, now)
-            isOff = isOff || now - since > Self.holdSpan
+            isOff =
+                isOff
+                || now - since > (process.program?.hasSaidHello == false ? Self.restartSpan : Self.holdSpan)
         }
         if isOff {
             end(place, until: now)
         } else if processes[place].program?.exit(at: now, clock: .zero) != nil {
             end(place, until: now + Self.restartSpan)
-        } else if process.program == nil, now >= process.restartsAt, handicap == .none {
+        } else if process.program == nil, now >= process.restartsAt, !isStopped {
             processes[place].program = GatedProgram(fixedTo: process.shards, of: count, bot.code, at: now)
         }
     }
 
     private mutating func advanceLine(_ bucket: Int, at now: UInt64) {
-        guard let shard = lines[bucket].waiting.filter({ handicap(of: place(of: $0)) == .none }).min() else {
+        guard let shard = lines[bucket].waiting.filter({ !isStopped(place(of: $0)) }).min() else {
             return lines[bucket].served = []
         }
         for earlier in lines[bucket].served { luck[earlier] += 100 }
@@ -146,18 +141,16 @@ struct FixedShards {
 }
 
 extension ProductWorld {
-    /// Which exception of INV-21 applies to a host now.
-    /// - Parameters:
-    ///   - voters: as before the faults.
-    ///   - hasWitness: whether it can rely on Discord's count.
-    func handicap(of host: Int, voters: [Int], hasWitness: Bool) -> FixedShards.Handicap {
-        let isServed = hosts.indices.contains {
-            ($0 == host || !hosted.isLoopbackOnly) && hosts[$0].side == hosts[host].side
-                && hosts[$0].reachesMajority
+    /// The hosts that cannot know whether others have their shards, and so stop under `stop`.
+    /// - Parameter voters: as before the faults.
+    func hostsInDoubt(voters: [Int]) -> Set<Int> {
+        Set(hosts.indices).filter { host in
+            let isServed = hosts.indices.contains {
+                ($0 == host || !hosted.isLoopbackOnly) && hosts[$0].side == hosts[host].side
+                    && hosts[$0].reachesMajority
+            }
+            return !isServed && (voters != [host] || !hosted.execs[host].wasServed)
         }
-        if isServed { return .none }
-        guard voters == [host] else { return hasWitness ? .noStarts : .paused }
-        return mesh.options.settings.shardTerms.asksWitness && hosts.count > 1 ? .noStarts : .none
     }
 
     /// Runs until the bot and its twin have been at rest for so many seconds.

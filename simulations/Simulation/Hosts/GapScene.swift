@@ -14,7 +14,7 @@ enum GapScene: CaseIterable {
     case clone
     /// A host is cut off while a standby for its cluster has identified elsewhere.
     case standby
-    /// The count has stuck, and only error 40060 shows the takeover.
+    /// The bot has only commands, and the host that is cut off is the quicker one to answer them.
     case secondSign
     /// After an outage of Discord, one library takes long to resume.
     case resume
@@ -51,6 +51,7 @@ enum GapScene: CaseIterable {
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 1) }
         (world.sink, world.hosted.hasShortLeases) = (sink, scene == .unheardStandby || scene == .rebootOfTwo)
         world.note("\(scene)")
+        if scene == .secondSign { world.hosted.code = GatedProgram.Code(lagMax: 1, answers: .commands) }
         world.run(seconds: 20)
         let home = world.voters.first ?? 0
         let away = (home + 1) % hosts
@@ -170,7 +171,7 @@ enum GapScene: CaseIterable {
             return "no holder is known"
         }
         world.hosted.code.loadSpan = 20_000
-        world.hosted.discord.allow(doubled: OutagesRun.doubledMax)
+        world.hosted.discord.allow(doubled: SimulatedDiscord.doubledInTakeover)
         for second in 0..<180 {
             if second == 10 { world.partition(sides: world.hosts.indices.map { $0 == first.host ? 1 : 0 }) }
             let order = StandbyOrder(serial: 1, node: world.mesh.hosts[away].id)
@@ -187,21 +188,15 @@ enum GapScene: CaseIterable {
             world.run(seconds: 20)
             guard world.hosted.programs.contains(where: { $0.program.isStandby && $0.at.host != first.host })
             else { return "no standby has started" }
-            // No further program identifies soon, which would warn the holder.
-            for host in world.hosts.indices {
-                world.hosted.execs[host].code = GatedProgram.Code(startSpan: 50_000)
-            }
         } else {
-            world.hosted.discord.count.stuckAt = world.milliseconds
+            world.hosted.code.answerSpan = 400
         }
-        world.hosted.discord.allow(doubled: OutagesRun.doubledMax)
+        world.hosted.discord.allow(doubled: SimulatedDiscord.doubledInTakeover)
         world.partition(sides: world.hosts.indices.map { $0 == first.host ? 1 : 0 })
-        if self == .secondSign {
-            world.run(seconds: 120) { $0.hosted.discord.doubled[0] >= 5 }
-            guard world.hosted.discord.doubled[0] >= 5 else { return "the host has not run on" }
-            world.say(.doubled, first)
-        }
         world.run(seconds: 240)
+        guard world.hosted.discord.doubled.contains(where: { $0 > 0 }) else {
+            return "the host has not run on"
+        }
         return world.hosted[first] == nil && world.hosted.isCalm ? nil : "the cluster has not moved"
     }
 }

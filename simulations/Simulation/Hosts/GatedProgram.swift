@@ -12,6 +12,9 @@ struct GatedProgram {
         var hasTime = true
     }
 
+    /// How a bot answers its users.
+    enum Answers: CaseIterable { case messages, commands, both, nothing }
+
     /// How a version of the bot behaves.
     struct Code {
         /// From the start to its hello; nil if it hangs before that.
@@ -33,6 +36,9 @@ struct GatedProgram {
         var hasSteps = true
         /// False for an adapter of 0.6.0, which also does not wait for late messages.
         var hasAges = true
+        var answers = Answers.messages
+        /// The least time that it needs to answer a command.
+        var answerSpan: UInt64 = 0
         /// How long each of its hooks takes, to save and to restore.
         var hookSpan: UInt64 = 0
         /// How long its hook to restore blocks the event loop.
@@ -51,6 +57,10 @@ struct GatedProgram {
         /// Since when its packets to Discord vanish, and whether it had a session then.
         var cut: (at: UInt64, hadSession: Bool)?
         var gate: EventGate
+        var rivalry = Rivalry()
+        var hasSaidDoubled = false
+        /// The ranks in the messages of other processes, with the time of their arrival.
+        var marks: [(rank: UInt64, arrival: UInt64)] = []
         /// With the time of their arrival, which may lie ahead.
         var events: [(event: Event, arrival: UInt64)] = []
     }
@@ -77,7 +87,7 @@ struct GatedProgram {
     private var shards: [Shard]
     private let lag: UInt64
     private var leaseEnd = Instant.zero
-    private var hasSaidHello = false
+    private(set) var hasSaidHello = false
     private var loading: UInt32 = 1
     private var said: [ChannelMessage] = []
     /// What it says when its hooks or handlers have ended.
@@ -159,7 +169,9 @@ struct GatedProgram {
     var served: [Int] {
         switchedAt != nil || isHung || leaseEnd == .zero
             ? []
-            : shards.filter { !$0.gate.isStandby && $0.connectedAt != nil && $0.cut == nil }.map(\.number)
+            : shards.filter {
+                !$0.gate.isStandby && $0.connectedAt != nil && $0.cut == nil && !$0.rivalry.hasGivenWay
+            }.map(\.number)
     }
 
     /// Whether its gate lets events through, and it has not been told to end.
@@ -184,15 +196,19 @@ struct GatedProgram {
             inbox.append(news)
         case .lease where now < blockedUntil || inbox.contains { if case .skip = $0 { true } else { false } }:
             inbox.append(news)
-        case .lease(let end):
-            (leaseEnd, inbox) = (end, inbox.filter { if case .lease = $0 { false } else { true } })
+        case .lease:
+            inbox.removeAll { if case .lease = $0 { true } else { false } }
+            follow(news, at: now)
         case .leader(let leads): isLeader = leads
         case .restShare: break
         }
     }
 
     private mutating func follow(_ news: ChannelNews, at now: UInt64) {
-        if case .lease(let end) = news { return leaseEnd = end }
+        if case .lease(let end, let rank, let isAlone) = news {
+            for index in shards.indices { shards[index].rivalry.onLease(rank: rank, isAlone: isAlone) }
+            return leaseEnd = end
+        }
         for index in shards.indices {
             let number = shards[index].number
             switch news {
@@ -247,13 +263,63 @@ struct GatedProgram {
         }
     }
 
+    /// Another process has posted a marked message in this guild.
+    mutating func receive(rank: UInt64, in guild: Int, at now: UInt64) {
+        for index in shards.indices
+        where guild % count == shards[index].number && shards[index].cut == nil
+            && shards[index].connectedAt != nil
+        {
+            shards[index].marks.append((rank, now + lag + Self.transit))
+        }
+    }
+
+    /// Answers the events that it has just handled.
+    /// - Returns: its marked messages.
+    mutating func answer(_ events: [Event], _ discord: inout SimulatedDiscord, at now: UInt64) -> [(
+        rank: UInt64, guild: Int
+    )] {
+        guard code.answers != .nothing, !isHung, now >= blockedUntil else { return [] }
+        var marks: [(rank: UInt64, guild: Int)] = []
+        for index in shards.indices {
+            for event in events where event.guild % count == shards[index].number {
+                var chance = SeededGenerator(seed: UInt64(event.number))
+                if code.answers == .commands || code.answers == .both && chance.below(2) == 0 {
+                    chance = SeededGenerator(seed: startedAt << 24 + UInt64(event.number))
+                    shards[index].rivalry.answer(event, at: now + code.answerSpan + UInt64(chance.below(300)))
+                } else if code.hasAges {
+                    marks.append((shards[index].rivalry.mark(at: now), event.guild))
+                }
+            }
+            shards[index].rivalry.advance(&discord, at: now)
+        }
+        return marks
+    }
+
+    /// Discord has refused an identify, because another one came too shortly before.
+    mutating func onInvalidSession(of shard: Int, at now: UInt64) {
+        promised.append((.identify(shard: shard), now + 2_000))
+    }
+
+    /// Discord ends a session, which cannot be resumed.
+    mutating func invalidate(_ shard: Int, at now: UInt64) {
+        guard let index = shards.firstIndex(where: { $0.number == shard && $0.cut == nil }),
+            shards[index].connectedAt.take() != nil
+        else { return }
+        said.append(.state(shard: shard, .disconnected(closeCode: nil)))
+        onInvalidSession(of: shard, at: now)
+    }
+
     /// - Returns: what it says on its channel, and the events that it handles.
     mutating func step(at now: UInt64, clock: Instant) -> (messages: [ChannelMessage], handled: [Event]) {
         guard !isHung, now >= blockedUntil, now - startedAt >= code.startSpan ?? .max else { return ([], []) }
         if isStandby, loading == 0, now - blockedUntil >= 1_000 { blockedUntil = now + code.standbyBlock }
         if !exchange(&hasSaidHello, with: true) {
             said +=
-                [.hello(hasGate: true, hasSteps: code.hasSteps, hasAges: code.hasAges), .bot(code.bot)]
+                [
+                    .hello(
+                        hasGate: true, hasSteps: code.hasSteps, hasAges: code.hasAges, hasSigns: code.hasAges),
+                    .bot(code.bot),
+                ]
                 + shards.map { .identify(shard: $0.number) }
         }
         let hasPulse = code.hasSteps && loading == 0 && shards.contains(where: \.gate.isStandby)
@@ -294,8 +360,18 @@ struct GatedProgram {
                 shards[index].gate.receive(
                     EventGate.Event(number: event.number, guild: event.guild, mark: mark), at: now)
             }
+            while let (rank, arrival) = shards[index].marks.first, arrival <= now {
+                shards[index].rivalry.read(rank)
+                shards[index].marks.removeFirst()
+            }
+            let hasGivenWay = shards[index].rivalry.hasGivenWay
+            if !exchange(&shards[index].hasSaidDoubled, with: hasGivenWay), hasGivenWay {
+                said.append(.doubled(shard: shards[index].number))
+            }
             for (released, isOwn) in shards[index].gate.drain(hasLease: clock < leaseEnd, at: now) {
-                if let event = gated.removeValue(forKey: released.number), isOwn { handled.append(event) }
+                if let event = gated.removeValue(forKey: released.number), isOwn, !hasGivenWay {
+                    handled.append(event)
+                }
             }
         }
         return handled

@@ -19,6 +19,7 @@ extension ProductWorld {
     mutating func startExec(_ host: Int) {
         guard hosted.execs[host].host == nil else { return }
         hosted.execs[host].host = ShardRunner.Host(hosted.execs[host].settings, run: random.next())
+        hosted.execs[host].wasServed = false
     }
 
     /// The guards end the programs, and the kernel closes the lifelines.
@@ -37,7 +38,7 @@ extension ProductWorld {
     }
 
     mutating func powerOn(_ host: Int) {
-        hosted.execs[host].isPoweredOff = false
+        (hosted.execs[host].isPoweredOff, hosted.execs[host].isStopping) = (false, false)
         if !mesh.hosts[host].isUp { startNode(host) }
         startExec(host)
     }
@@ -66,7 +67,9 @@ extension ProductWorld {
         for host in hosted.execs.indices {
             leaders += hosted.execs[host].programs.count { $0.program.leads(at: mesh.monotonic(at: host)) }
         }
-        if leaders > 1 { checker.fail("INV-19: two programs lead", now) }
+        if leaders > 1, !mesh.options.settings.shardTerms.runsWithoutMajority {
+            checker.fail("INV-19: two programs lead", now)
+        }
     }
 
     private mutating func step(_ address: HostedBot.Address, _ events: [GatedProgram.Event]) {
@@ -80,7 +83,17 @@ extension ProductWorld {
             isSilent: hosted.execs[address.host].isUplinkSilent, refused: hosted.refusedShards, at: time)
         for event in events { program.receive(event) }
         let (messages, handled) = program.step(at: time, clock: clock)
+        let marks =
+            mesh.options.settings.shardTerms.asksWitness
+            ? program.answer(handled, &hosted.discord, at: time) : []
         hosted[address] = program
+        for (rank, guild) in marks {
+            for host in hosted.execs.indices where host != address.host {
+                for place in hosted.execs[host].programs.indices {
+                    hosted.execs[host].programs[place].program.receive(rank: rank, in: guild, at: time)
+                }
+            }
+        }
         for event in handled where !hosted.discord.onHandled(event, at: time) {
             checker.fail("INV-19: an event of guild \(event.guild) from \(event.at) ms has two handlers", now)
         }
@@ -110,16 +123,16 @@ extension ProductWorld {
             return hosted.execs[host].waiting.append(event)
         }
         let (time, clock) = (milliseconds, mesh.monotonic(at: host))
+        if case .replies(let replies, _) = event {
+            if replies.contains(where: { $0.answer == .done }) { hosted.execs[host].permittedAt = time }
+            for case .renewed in replies.lazy.map(\.answer) { hosted.execs[host].wasServed = true }
+        }
         let effects = hosted.execs[host].host?.handle(event, at: clock) ?? []
         for effect in effects {
             switch effect {
             case .ask(let call): post(.call(call), from: host)
             case .exchange(let exchange): post(.exchange(exchange), from: host)
-            case .count:
-                let reading =
-                    hosted.execs[host].isUplinkSilent
-                    ? .silent : hosted.discord.count.read(at: time, clock: clock)
-                hosted.execs[host].waiting.append(.counted(reading))
+            case .store(let bytes): hosted.execs[host].settings.holdings = bytes
             case .start(let id, let launch): start(launch, at: (host, id))
             case .terminate(let id):
                 if let program = hosted[(host, id)], program.switchedAt != nil, program.busyUntil > time {
@@ -127,14 +140,8 @@ extension ProductWorld {
                 }
                 hosted[(host, id)]?.terminate(at: time)
             case .allow(let id, let until): hosted[(host, id)]?.until = until
-            case .tell(let id, let news):
-                if case .turn(let shard) = news {
-                    checker.onIdentify(shard, buckets: buckets, at: Double(time) / 1_000)
-                    if !hosted.execs[host].isUplinkSilent, hosted[(host, id)]?.isHung == false {
-                        hosted.discord.count.identifies.append(time)
-                    }
-                }
-                hosted[(host, id)]?.take(news, at: time)
+            case .tell(let id, .turn(let shard)): identify(shard, at: (host, id))
+            case .tell(let id, let news): hosted[(host, id)]?.take(news, at: time)
             case .tie(let id, let offers):
                 for session in offers.compactMap({ SessionID($0) }) {
                     hosted.execs[host].lifelines[id, default: [:]][session] = mesh.hosts[host].boots
@@ -161,6 +168,24 @@ extension ProductWorld {
             default: break
             }
         }
+    }
+
+    /// Hosts without a coordinator cannot agree on turns, and Discord refuses the second of two. Any other such pair is a fault.
+    private mutating func identify(_ shard: Int, at address: HostedBot.Address) {
+        let (time, bucket) = (milliseconds, shard % buckets)
+        let wasServed = hosted.execs[address.host].permittedAt == time
+        let terms = mesh.options.settings.shardTerms
+        if let last = hosted.discord.identified.updateValue((time, address.host, wasServed), forKey: bucket),
+            time - last.at < 5_000, last.host != address.host,
+            !last.wasServed || !wasServed, terms.asksWitness || terms.runsWithoutMajority
+        {
+            note("identifies refused", "shard \(shard) at host \(address.host)")
+            checker.identifiesMax -= 1
+            hosted[address]?.onInvalidSession(of: shard, at: time)
+            return
+        }
+        checker.onIdentify(shard, buckets: buckets, at: Double(time) / 1_000)
+        hosted[address]?.take(.turn(shard: shard), at: time)
     }
 
     private mutating func start(_ launch: ShardRunner.Host.Launch, at address: HostedBot.Address) {

@@ -90,7 +90,11 @@ extension ProductWorld {
             var turn = IdentifyTurn(span: .seconds(1))
             turn.isFirst = isFirst
             return SessionID(text).map { .identify(Self.application, $0, turn) }
-        case .claim, .beat, .disconnect, .switchOver: preconditionFailure("these travel in exchanges")
+        case .beat(let text, _, _, _): return SessionID(text).map { .beat(Self.application, $0, call.report) }
+        case .disconnect(let text): return SessionID(text).map { .disconnect(Self.application, $0) }
+        case .switchOver(let text, let time):
+            return SessionID(text).map { .switchOver(Self.application, $0, from: time) }
+        case .claim: preconditionFailure("a claim travels in an exchange")
         }
     }
 

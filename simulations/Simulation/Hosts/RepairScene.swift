@@ -12,15 +12,23 @@ enum RepairScene: CaseIterable {
     case heldPort
     /// An operator deploys while the standby for a hung process starts.
     case deploy
+    /// Without `--processes`, a program blocks until its standby has started, and later hangs.
+    case singleProgram
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
-        let hosts = scene == .newCoordinator ? 3 : 1
+        let hosts = scene == .newCoordinator ? 3 : scene == .singleProgram ? 2 : 1
         var world = ProductWorld(seed: seed, hosts: hosts, shards: 2)
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 2) }
         (world.sink, world.hosted.hasShortLeases, world.hosted.discord.hasReactions) = (sink, true, true)
         world.run(seconds: 15)
-        for host in 0..<hosts { world.startExec(host) }
+        for host in 0..<hosts {
+            if scene == .singleProgram {
+                world.hosted.execs[host].settings.limit = nil
+                world.run(seconds: 5)
+            }
+            world.startExec(host)
+        }
         for _ in 0..<(scene == .heldPort ? 1 : 2) {
             world.rest(for: 10, within: 100)
             if let fault = scene.play(&world) { world.checker.fail("INV-16: \(fault)", world.now) }
@@ -48,9 +56,27 @@ enum RepairScene: CaseIterable {
         return world.operations[0].rollout?.state == .done ? nil : world.operations[0].rollout?.message
     }
 
+    private func blockThenHang(_ old: HostedBot.Address, _ world: inout ProductWorld) -> String? {
+        let end = world.milliseconds + 42_000
+        world.hosted.code.startSpan = 20_000
+        world.hosted[old]?.block(until: end)
+        world.run(seconds: 40)
+        guard world.hosted.programs.contains(where: { $1.isStandby && $1.numbers.count == 2 }) else {
+            return "no standby has started"
+        }
+        world.run(seconds: 20)
+        guard world.hosted[old]?.served.count == 2, world.hosted.isCalm else {
+            return "a program that woke was replaced"
+        }
+        world.hosted[old]?.isHung = true
+        world.run(seconds: 75)
+        return world.hosted.isCalm ? nil : "a hung program was not replaced"
+    }
+
     private func play(_ world: inout ProductWorld) -> String? {
         guard let old = world.hosted.programs.first?.at else { return "no program runs" }
         if self == .deploy { return deploy(beside: old, &world) }
+        if self == .singleProgram { return blockThenHang(old, &world) }
         guard self != .heldPort else {
             world.hosted[old]?.isHung = true
             world.hosted.code = GatedProgram.Code(startSpan: nil, life: 1_000)

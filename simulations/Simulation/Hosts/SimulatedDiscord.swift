@@ -5,8 +5,14 @@ struct SimulatedDiscord {
     /// An answer that takes longer counts as none.
     static let deadline: UInt64 = 3_000
 
+    /// In a takeover under `witness`: the first answer, and 2 s more.
+    static let doubledInTakeover = 3
+
     private(set) var events: [(event: GatedProgram.Event, handledAt: UInt64?)] = []
-    var count = SimulatedCount()
+    /// The interactions that have got their one answer.
+    var acknowledged: Set<Int> = []
+    /// By bucket: the last identify, even if it was refused, and whether its host had a coordinator.
+    var identified: [Int: (at: UInt64, host: Int, wasServed: Bool)] = [:]
     /// Whether a third of the events are reactions, which only a switch in steps hands over exactly.
     var hasReactions = false
     /// For each guild, how many messages had a second handler since a story has last set this to zero.

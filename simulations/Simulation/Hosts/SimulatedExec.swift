@@ -34,8 +34,14 @@ struct SimulatedExec {
     /// Until then `exec` stands still, and its events wait.
     var pausedUntil: UInt64 = 0
     var waiting: [ShardRunner.Host.Event] = []
+    /// When a coordinator has last given it a turn to identify.
+    var permittedAt: UInt64 = 0
+    /// Whether a coordinator has renewed one of its leases since it started.
+    var wasServed = false
     var isUplinkSilent = false
     var isPoweredOff = false
+    /// Whether its host is shutting down.
+    var isStopping = false
     /// Whether its service manager starts it again as soon as it has ended.
     var isRestarting = false
     /// Replaces `HostedBot.code` on this host.
@@ -47,7 +53,7 @@ struct SimulatedExec {
         runner.restartsAlways = true
         var settings = ShardRunner.Host.Settings(runner, limit: .automatic(cap: processesMax), name: name)
         (settings.instance, settings.fleet) = (isNamed ? name : nil, fleet)
-        (settings.learnsNodes, settings.hasToken, settings.boot) = (true, true, 1)
+        (settings.learnsNodes, settings.boot) = (true, 1)
         self.settings = settings
     }
 }

@@ -29,6 +29,7 @@ struct TwinPlan {
     var stopSeconds = 60
     var hasShortLeases = true
     var asksWitness = false
+    var answers = GatedProgram.Answers.messages
     var rounds = 2
     var faults: [Fault]
     /// How many messages of a guild may never get an answer; nil for any number.
@@ -86,6 +87,8 @@ struct TwinPlan {
                 Fault(kind: kind, delay: delay, seconds: seconds, shard: random.below(plan.shards)))
             delay += random.below(seconds)
         }
+        if plan.hosts == 3, plan.asksWitness { plan.hosts = draw(3, 3, 5) }
+        plan.answers = GatedProgram.Answers.allCases[random.below(3)]
         return plan
     }
 }

@@ -28,6 +28,7 @@ struct TwinRun {
         (world.hosted.hasShortLeases, world.sink) = (plan.hasShortLeases, sink)
         var code = GatedProgram.Code(
             loadSpan: 2_000, stopSpan: UInt64(plan.stopSeconds) * 1_000, resumeSpan: 120_000)
+        code.answers = plan.answers
         // The first start is quick, since it is not compared.
         world.hosted.code = code
         code.startSpan = UInt64(plan.startSeconds) * 1_000
@@ -47,7 +48,8 @@ struct TwinRun {
     private mutating func playRound() {
         let (voters, first) = (world.voters, world.hosted.discord.events.count)
         (world.twin, world.hosted.code) = (FixedShards(of: world), code)
-        world.hosted.discord.allow(doubled: plan.asksWitness ? OutagesRun.doubledMax * plan.faults.count : 0)
+        world.hosted.discord.allow(
+            doubled: plan.asksWitness ? SimulatedDiscord.doubledInTakeover * plan.faults.count : 0)
         for second in 0...(plan.faults.map { $0.delay + $0.seconds }.max() ?? 0) {
             for fault in plan.faults where fault.delay == second { strike(fault) }
             while let place = active.firstIndex(where: { $0.fault.delay + $0.fault.seconds == second }) {
@@ -55,10 +57,8 @@ struct TwinRun {
                 world.sink?("\(world.now) repair of \(kind)")
                 applyFaults()
             }
-            let handicaps = world.hosts.indices.map {
-                active.isEmpty ? .none : world.handicap(of: $0, voters: voters, hasWitness: false)
-            }
-            world.twin?.handicaps = handicaps
+            let stopped = active.isEmpty || plan.asksWitness ? [] : world.hostsInDoubt(voters: voters)
+            world.twin?.stoppedHosts = stopped
             world.run(seconds: 1)
         }
         world.rest(for: 6, within: 900)

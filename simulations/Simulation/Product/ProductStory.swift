@@ -33,6 +33,8 @@ enum ProductStory: String, CaseIterable {
     case repairs
     /// Faults that only a repair ends.
     case lastingFaults
+    /// `AloneScene`.
+    case alone
     /// Moments of a host that random faults seldom meet.
     case gaps
     /// What users expect of a process manager and of a deploy.
@@ -72,6 +74,7 @@ enum ProductStory: String, CaseIterable {
             case .deploys: DeployScene.run(seed: seed, sink: sink)
             case .resumes: ResumeScene.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
+            case .alone: AloneScene.run(seed: seed, sink: sink)
             case .outages: OutagesRun.run(seed: seed, sink: sink)
             case .twin: TwinRun.run(.draw(seed: seed), seed: seed, sink: sink)
             case .repairs:

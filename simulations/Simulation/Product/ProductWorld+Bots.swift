@@ -150,7 +150,7 @@ extension ProductWorld {
                 preparesFor: isStandby ? UInt64(shards) : 0)
             bots[bot].due[.identify] = now + sleep - 5
             if bots[bot].program?.kind == .exec { startProgram(of: bot) }
-        case .renewed(let promise, let order, _):
+        case .renewed(let promise, let order, _, _):
             bots[bot].run?.endsAt = sentAt + promise.seconds
             if let order { bots[bot].follow(order, at: now) }
             let isCalm =

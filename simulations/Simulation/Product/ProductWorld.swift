@@ -56,7 +56,7 @@ struct ProductWorld {
     init(
         seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false,
         identifies: Int? = nil, geography: Geography? = nil, level: FeatureLevel = .current,
-        asksWitness: Bool = false
+        asksWitness: Bool = false, runsWithoutMajority: Bool = false
     ) {
         (self.shards, self.buckets, self.geography) = (shards, buckets, geography)
         random = SeededGenerator(seed: seed)
@@ -67,6 +67,7 @@ struct ProductWorld {
         ]
         options.settings.applications[0].identifies = identifies
         options.settings.shardTerms.asksWitness = asksWitness
+        options.settings.shardTerms.runsWithoutMajority = runsWithoutMajority
         options.settings.mainRegion = geography?.main
         mesh = World(options: options)
         geography?.place(&mesh.hosts)

@@ -239,7 +239,7 @@ extension ShardWorld {
             facts.count("401")
             retry(bot)
         case (.connecting, _): retry(bot)
-        case (_, .renewed(let promise, let order, _)):
+        case (_, .renewed(let promise, let order, _, _)):
             renewed(bot, promise)
             if let order, case .running = bots[bot].state { follow(order, bot) }
         case (.waiting, _): reconnect(bot)

@@ -1,0 +1,76 @@
+import Dispatch
+import GossipCore
+import GossipRuntime
+import Logging
+import SystemPackage
+
+#if canImport(Glibc)
+    import Glibc
+#elseif canImport(Musl)
+    import Musl
+#else
+    import Darwin
+#endif
+
+/// Keeps `Host.Effect.store` for the next run: `checksum, time 8 | bytes`. It is written in place, which needs no room on a full
+/// disk, and on a queue of its own, so that a slow disk delays no beat.
+final class HoldingsFile: @unchecked Sendable {
+    /// In milliseconds. A clock may be behind after a boot.
+    private static let ages: Range<Int64> = -3_600_000..<86_400_000
+    private static let bytesMax = 1 << 20
+
+    private let path: String?
+    private let queue = DispatchQueue(label: "holdings")
+    /// Only the queue uses it.
+    private var hasWarned = false
+
+    init(at path: String?) { self.path = path }
+
+    /// - Returns: nothing if the file is missing, damaged or too old.
+    func read(at now: WallTime) -> [UInt8] {
+        var reader = PayloadReader(path.flatMap { try? FileAccess.read($0, bytesMax: Self.bytesMax) } ?? [])
+        guard let sum = reader.word64(), let time = reader.word64(),
+            let bytes = reader.bytes(max: Self.bytesMax),
+            sum == Self.checksum(bytes, time),
+            Self.ages.contains(Int64(truncatingIfNeeded: now.milliseconds &- time))
+        else { return [] }
+        return bytes
+    }
+
+    func store(_ bytes: [UInt8], at now: WallTime) {
+        queue.async { [self] in
+            var reason = "neither STATE_DIRECTORY nor HOME is set"
+            if let path {
+                do { if !bytes.isEmpty { return try Self.write(bytes, now.milliseconds, to: path) } } catch {
+                    reason = "\(path): \(error)"
+                }
+                // It must not keep naming a cluster that was given up.
+                unlink(path)
+            }
+            guard !bytes.isEmpty, !exchange(&hasWarned, with: true) else { return }
+            Logger(label: "member-agent").notice(
+                "Cannot note the clusters of this host (\(reason)). After a reboot, they start only with a majority."
+            )
+        }
+    }
+
+    func flush() { queue.sync {} }
+
+    private static func write(_ bytes: [UInt8], _ time: UInt64, to path: String) throws {
+        var writer = PayloadWriter()
+        for word in [checksum(bytes, time), time] { writer.word64(word) }
+        writer.bytes(bytes)
+        try FileAccess.makeDirectory(FilePath(path).removingLastComponent().string)
+        guard FileAccess.exists(path) else { return try FileAccess.writeSecret(writer.bytes, to: path) }
+        let file = try FileDescriptor.open(path, .writeOnly, options: [.closeOnExec, .noFollow])
+        try file.closeAfter {
+            try file.writeAll(writer.bytes)
+            guard fsync(file.rawValue) == 0 else { throw Errno(rawValue: errno) }
+        }
+    }
+
+    /// FNV-1a, from the time.
+    private static func checksum(_ bytes: [UInt8], _ time: UInt64) -> UInt64 {
+        bytes.reduce(time) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    }
+}
