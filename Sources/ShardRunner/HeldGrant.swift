@@ -300,7 +300,7 @@ struct HeldGrant: Sendable {
             }
         } else if refusal.status == 404, let shard = shards.first(where: \.isOffline) {
             outbox.log(.warning, "Shard \(shard.number) was taken away while it was not connected.")
-        } else {
+        } else if !wasReturned {
             outbox.note(refusal)
         }
         warrant.mandate = nil

@@ -86,6 +86,9 @@ struct ProgramRun: Sendable {
         let wasAside = gate.isAside
         let news = handover.advance(&all, &gate, health, mayBegin: !isEnding && !mustStop, at: now, &outbox)
         if wasAside { report(to: &all, &outbox) }
+        if mustStop, case .aside = all.state {
+            outbox.log(.info, "Stopping the program, which has stood aside")
+        }
         if mustStop { stop = ProgramStop(all[grants], timeout: settings.stopTimeout, at: now) }
         let finishEnd = all.state.departure.map { $0.until + settings.stopTimeout + patience }
         let needsLease = !all.state.hasSwitched

@@ -264,7 +264,7 @@ def test_with_an_adapter_without_signs_doctor_says_so_and_nothing_doubles(new_st
     lone, _, old = stage.hosts
     old.use_adapters(tmp_path)
     stage.start()
-    said = lone.wait_doctor(f"A program at {old.node.name} could take over without giving a sign")
+    said = lone.wait_doctor(f"An exec or adapter at {old.node.name} is too old for the witness")
     assert "would stop without a majority" in said and RUNS_ON not in said
     baseline = Baseline(stage)
     lone.cut()

@@ -184,7 +184,7 @@ enum VoterProblems {
             } else if terms.runsWithoutMajority {
                 " Bots run on, but no new one gets a shard, and new clusters get no number."
             } else if evidence.clustersRunOn {
-                " Its clusters run on, and restart, until a successor answers; see the log of \(command: "member-agent exec")."
+                " Its clusters may run on until a successor answers; the log of \(command: "member-agent exec") says which do."
             } else {
                 """
                  Its bots stop within \(Int(terms.promise.seconds)) s, and no bot gets a shard there. New clusters get no number.

@@ -31,7 +31,7 @@ enum WitnessProblem {
             return nil
         }
         return problem(
-            "A program at \(evidence.name(of: node)) could take over without giving a sign, so both would keep answering.",
+            "An exec or adapter at \(evidence.name(of: node)) is too old for the witness, or runs single shards. A host that is cut off would not see it take over.",
             """
             Upgrade member-agent and the bot's adapter there to 0.7.0 or later, and restart \
             \(command: "member-agent exec --processes").

@@ -33,9 +33,14 @@ struct ClusterMemory: Sendable {
     }
 
     /// Call it before anything else.
-    mutating func start(at now: Instant) {
+    mutating func start(at now: Instant, _ outbox: inout HostOutbox) {
         guard startedAt == nil else { return }
         (startedAt, servedAt) = (now, now)
+        if !former.clusters.isEmpty {
+            let text =
+                "If no majority answers within \(Int(Self.bootPatience.seconds)) s, this host starts the clusters that it last held."
+            outbox.effects.append(.log(.info, text))
+        }
         for var cluster in former.clusters {
             // The node has seen the last run end, and has given its sessions back.
             if former.boot == boot { cluster.wasReturned = true }

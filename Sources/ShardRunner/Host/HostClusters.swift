@@ -77,7 +77,7 @@ struct HostClusters: Sendable {
 
     mutating func handle(_ event: Host.Event, at now: Instant, _ outbox: inout HostOutbox) {
         guard phase != .ended else { return }
-        fallbacks.memory.start(at: now)
+        fallbacks.memory.start(at: now, &outbox)
         switch event {
         case .tick: for place in processes.indices { hand(.tick, to: place, at: now, &outbox) }
         case .end: end(code: 0, at: now, &outbox)
@@ -252,6 +252,12 @@ struct HostClusters: Sendable {
             // A claim would take the lapsed lease from the process that is about to renew it.
             let held = processes[place].program.runner.held
             if !held.isLost, !held.warrant.isExclusive(at: now) { return nil }
+            // Nor may it overtake the first offer of a process that stands aside.
+            if held.standing == .superseded,
+                let since = processes[place].program.runner.state.departure?.since, now - since < .seconds(2)
+            {
+                return nil
+            }
             if processes[place].holdsCluster, !processes[place].program.runner.isStopping {
                 (holding, load) = (holding + 1, load + processes[place].shards.count)
             }

@@ -28,12 +28,17 @@ final class HoldingsFile: @unchecked Sendable {
 
     /// - Returns: nothing if the file is missing, damaged or too old.
     func read(at now: WallTime) -> [UInt8] {
-        var reader = PayloadReader(path.flatMap { try? FileAccess.read($0, bytesMax: Self.bytesMax) } ?? [])
+        guard let path, let content = try? FileAccess.read(path, bytesMax: Self.bytesMax) else { return [] }
+        var reader = PayloadReader(content)
         guard let sum = reader.word64(), let time = reader.word64(),
             let bytes = reader.bytes(max: Self.bytesMax),
             sum == Self.checksum(bytes, time),
             Self.ages.contains(Int64(truncatingIfNeeded: now.milliseconds &- time))
-        else { return [] }
+        else {
+            Logger(label: "member-agent").notice(
+                "Ignoring \(path), which is damaged or over a day old. Clusters start only with a majority.")
+            return []
+        }
         return bytes
     }
 
@@ -49,7 +54,7 @@ final class HoldingsFile: @unchecked Sendable {
             }
             guard !bytes.isEmpty, !exchange(&hasWarned, with: true) else { return }
             Logger(label: "member-agent").notice(
-                "Cannot note the clusters of this host (\(reason)). After a reboot, they start only with a majority."
+                "Cannot note the clusters of this host (\(reason)). The next `exec` starts them only with a majority. Set STATE_DIRECTORY to a writable directory."
             )
         }
     }

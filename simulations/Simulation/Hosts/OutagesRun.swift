@@ -36,12 +36,13 @@ struct OutagesRun {
     private init(seed: UInt64, sink: ((String) -> Void)?) {
         var random = SeededGenerator(seed: ~seed)
         func draw(_ choices: Int...) -> Int { choices[random.below(choices.count)] }
-        let modes: [Mode] = [.witness, .stop, .witness, .oldAdapter, .witness, .run]
+        let modes: [Mode] = [.witness, .stop, .run, .oldAdapter, .witness, .witness]
         (fault, mode) = (Fault.allCases[Int(seed % 12)], modes[Int(seed / 12 % 6)])
         let (hosts, size) = (draw(1, 2, 2, 3, 3, 3, 5), draw(1, 1, 2, 4, 16))
         let shards = min(size * hosts * draw(1, 1, 2), 32)
         world = ProductWorld(
-            seed: seed, hosts: hosts, shards: shards, buckets: shards > 6 ? 16 : draw(1, 16),
+            seed: seed, hosts: hosts, shards: shards,
+            buckets: shards > 6 && seed % 72 < 60 ? 16 : draw(1, 16),
             asksWitness: mode == .witness || mode == .oldAdapter, runsWithoutMajority: mode == .run)
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: size) }
         (world.hosted.hasShortLeases, world.hosted.isLoopbackOnly, world.sink) = (
@@ -81,7 +82,7 @@ struct OutagesRun {
         burdenTwin(voters: voters)
         strikeAgain(victim)
         burdenTwin(voters: voters)
-        let isReplaced = world.hasMajority && world.hostsInDoubt(voters: voters).contains(victim.host)
+        let replaced = world.hasMajority ? world.hostsInDoubt(voters: voters) : []
         world.run(seconds: seconds)
         world.sink?("\(world.now) repair")
         world.heal()
@@ -89,7 +90,7 @@ struct OutagesRun {
         world.powerOn(victim.host)
         world.twin?.stoppedHosts = []
         world.rest(for: 20, within: 400)
-        compare(programs, replacedHost: isReplaced ? victim.host : nil)
+        compare(programs, replaced: replaced)
     }
 
     private mutating func burdenTwin(voters: [Int]) {
@@ -99,14 +100,14 @@ struct OutagesRun {
 
     /// A cluster whose twin has run on loses neither a second nor its process, unless a majority has replaced its host.
     private mutating func compare(
-        _ programs: [(at: HostedBot.Address, program: GatedProgram)], replacedHost: Int?
+        _ programs: [(at: HostedBot.Address, program: GatedProgram)], replaced: Set<Int>
     ) {
         let results = world.twin.take()?.compare(with: world.hosted, at: world.milliseconds) ?? []
         for (address, program) in programs {
             for (own, fixed, hadHandicap) in program.numbers.map({ results[$0] }) {
                 world.facts.count(fixed == 0 ? "shards that had to run on" : "shards that could go dark")
                 let name = "INV-21: \(program.identity) of host \(address.host)"
-                let isSpared = fixed == 0 && address.host != replacedHost
+                let isSpared = fixed == 0 && !replaced.contains(address.host)
                 let margins = hadHandicap || fault == .powerCutAlone || fault == .rebootAlone ? 2 : 1
                 if own > (isSpared ? 0 : fixed + FixedShards.margin * margins) {
                     world.checker.fail(
