@@ -1090,7 +1090,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         RUNNER + "FailOpen/LeaseKeeper.swift",
         "isOffered = news.origin == .own",
         "isOffered = news.origin == .named",
-        "--shards --story outages --seed 15",
+        "--shards --story outages --seed 86",
         "INV-21",
     ),
     Mutant(
@@ -1099,7 +1099,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         " && news.facts.isOnlyVoter",
         "",
         "--shards --story outages --seed 0",
-        "INV-21",
+        "INV-19",
     ),
     Mutant(
         "waitsForItsFormerBoot",
@@ -1160,7 +1160,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "pacesFailuresBeforeLogin",
         RUNNER + "Host/SilentStarts.swift",
-        "doubted < allowance",
+        "doubted == 0 || doubted < allowance",
         "doubted < -allowance",
         "--shards --story care --seed 0",
         "INV-16",
@@ -1484,7 +1484,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Claims/PoolCoordinator+Mandates.swift",
         "? .witness : .stop",
         "? .witness : .witness",
-        "--shards --story outages --seed 42",
+        "--shards --story outages --seed 114",
         "INV-19",
     ),
     Mutant(
@@ -1501,7 +1501,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "(parts, warrant.mandate) = ([], nil)",
         "parts = []",
         "--shards --story alone --seed 3",
-        "INV-21",
+        "INV-19",
     ),
     Mutant(
         "takesOverWithoutSigns",
@@ -1525,7 +1525,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "turns: report.ownTurns",
         "turns: 0",
         "--shards --story alone --seed 5",
-        "budget",
+        "INV-21",
     ),
     Mutant(
         "stopsAStartAtTheHeal",

@@ -1,5 +1,7 @@
 import GossipCore
+import Membership
 import ShardRunner
+import Sharding
 
 /// Moments under `witness` that random faults seldom meet (docs/fail-open.md). Three hosts share one cluster of two shards.
 enum AloneScene: CaseIterable {
@@ -81,7 +83,9 @@ enum AloneScene: CaseIterable {
             world.run(seconds: 700)
             let alone = world.checker.identifies.count
             world.heal()
-            world.run(seconds: 900)
+            world.run(seconds: 40)
+            let left = world.mesh.picture(world.coordinator ?? 0)?.pools.first?.budget?.left ?? 40
+            guard Int(left) + alone <= 40 else { return "the budget lacks the turns of the host" }
             return (10...20).contains(alone) ? nil : "\(alone) identifies are not the host's share"
         case .slowStart:
             world.hosted.code.startSpan = 120_000
