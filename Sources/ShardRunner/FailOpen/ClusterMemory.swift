@@ -25,6 +25,7 @@ struct ClusterMemory: Sendable {
     private var orphans: [Orphan] = []
     private var stored: (holdings: Holdings, at: Instant)
     private var reviewAt = Instant.zero
+    private var hasToldOfWait = false
     private let boot: UInt64
 
     init(_ settings: Host.Settings) {
@@ -33,14 +34,9 @@ struct ClusterMemory: Sendable {
     }
 
     /// Call it before anything else.
-    mutating func start(at now: Instant, _ outbox: inout HostOutbox) {
+    mutating func start(at now: Instant) {
         guard startedAt == nil else { return }
         (startedAt, servedAt) = (now, now)
-        if !former.clusters.isEmpty {
-            let text =
-                "If no majority answers within \(Int(Self.bootPatience.seconds)) s, this host starts the clusters that it last held."
-            outbox.effects.append(.log(.info, text))
-        }
         for var cluster in former.clusters {
             // The node has seen the last run end, and has given its sessions back.
             if former.boot == boot { cluster.wasReturned = true }
@@ -96,6 +92,13 @@ struct ClusterMemory: Sendable {
         guard isLast || now >= reviewAt else { return }
         reviewAt = now + .seconds(1)
         forgetOrphans(runIn: processes)
+        if !orphans.isEmpty, servedAt == startedAt, now - servedAt >= Self.patience,
+            !exchange(&hasToldOfWait, with: true)
+        {
+            let text =
+                "Waiting for a majority. After \(Int(Self.bootPatience.seconds)) s, this host starts the clusters that it last held."
+            outbox.effects.append(.log(.info, text))
+        }
         let running = processes.filter { $0.takesRoom || $0.program.runner.isUndecided }.compactMap(
             Self.record)
         let clusters = running + orphans.map(\.cluster)

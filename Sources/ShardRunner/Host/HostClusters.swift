@@ -77,7 +77,7 @@ struct HostClusters: Sendable {
 
     mutating func handle(_ event: Host.Event, at now: Instant, _ outbox: inout HostOutbox) {
         guard phase != .ended else { return }
-        fallbacks.memory.start(at: now, &outbox)
+        fallbacks.memory.start(at: now)
         switch event {
         case .tick: for place in processes.indices { hand(.tick, to: place, at: now, &outbox) }
         case .end: end(code: 0, at: now, &outbox)
