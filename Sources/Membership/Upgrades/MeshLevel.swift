@@ -47,7 +47,8 @@ struct MeshLevel: Sendable {
     mutating func review(_ progress: UpgradeProgress, _ voting: VotingStatus, at now: Instant) -> EntryKey? {
         nextDeadline = nil
         guard let common = progress.lowestKnown, common > level, voting.hasMajority else {
-            (pending, isNewMesh) = (nil, false)
+            // A founder may lack its majority or its own notice for a moment.
+            (pending, isNewMesh) = (nil, isNewMesh && progress.lowestKnown ?? .current > level)
             return nil
         }
         let due =

@@ -27,13 +27,26 @@ struct MoveManner: Sendable {
 
     func usesStandbys(in pool: ShardPool) -> Bool { standbys[pool.application] == true }
 
-    /// - Returns: false while it waits for room.
+    private func isPatient(_ input: ActionInput, _ log: ActionLog) -> Bool {
+        log.waited(at: input.now) < min(Self.reconnectSpan, input.options.timeout / 2)
+    }
+
+    /// - Returns: false while it waits for room, or for a beat.
     mutating func decide(
         for targets: [ShardPool.Holder], in pool: ShardPool, _ input: ActionInput, _ log: inout ActionLog
     ) -> Bool {
         if standbys[pool.application] != nil { return true }
         let reason = Rollout.whyNoStandbys(for: targets, in: pool, input.goal, input.options, input.check)
         if reason == .noRoom, log.awaitsRoom(in: pool, input) { return false }
+        // The figures of a new process can overtake the beat that tells of its adapter.
+        if reason == .noAdapter, isPatient(input, log),
+            input.check.picture.clusters(of: pool).contains(where: {
+                $0.block?.adapter == .withSigns && $0.block?.shards.contains(targets[0].shard) == true
+            })
+        {
+            log.wait = .unheardShards(mayForce: false)
+            return false
+        }
         standbys[pool.application] = reason == nil
         log.steps.append(Rollout.manner(reason))
         return true
@@ -55,7 +68,7 @@ struct MoveManner: Sendable {
         }
         let name = pool.name(of: process)
         if awaitsConnections, !holder.isRetry,
-            log.waited(at: input.now) < min(Self.reconnectSpan, input.options.timeout / 2)
+            isPatient(input, log)
         {
             log.wait = .shards(name, .reconnect)
             return nil
