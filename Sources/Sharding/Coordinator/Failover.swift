@@ -118,10 +118,13 @@ struct Failover: Sendable {
     }
 
     /// If all shards fail at one host, only a move tells that host from Discord. One shard is tried, once, and late enough
-    /// that its session could hardly be resumed anyway. If it connects, the failure is local.
+    /// that its session could hardly be resumed anyway. One that has just come there has none. If it connects, the failure is local.
     private func trial(among cut: [Lease], _ patience: Instant.Span, at now: Instant) -> Lease? {
         guard moves.isEmpty, Set(cut.map(\.holder.node)).count == 1 else { return nil }
-        return cut.first { mayMove($0, at: now) && now - ($0.health.darkSince ?? now) >= patience * 4 }
+        return cut.first {
+            mayMove($0, at: now)
+                && now - ($0.health.darkSince ?? now) >= patience * ($0.health.failedSince == nil ? 4 : 1)
+        }
     }
 
     /// Whether its process keeps crashing before this shard has had a turn, so that no back-off sees the loop.

@@ -109,7 +109,7 @@ struct FixedShards {
                 || now - since > (process.program?.hasSaidHello == false ? Self.restartSpan : Self.holdSpan)
         }
         if isOff {
-            end(place, until: now)
+            end(place, until: max(now, process.restartsAt))
         } else if processes[place].program?.exit(at: now, clock: .zero) != nil {
             end(place, until: now + Self.restartSpan)
         } else if process.program == nil, now >= process.restartsAt, !isStopped {

@@ -65,6 +65,13 @@ struct TwinPlan {
         TwinPlan(
             hosts: 2, shards: 8, shardsEach: 8, faults: [Fault(kind: .refusedShard, seconds: 60)],
             isCrowded: true),
+        TwinPlan(
+            hosts: 2, shards: 4, shardsEach: 2, buckets: 16, rounds: 1,
+            faults: [
+                Fault(kind: .hostOff, seconds: 17, shard: 3),
+                Fault(kind: .silentUplink, delay: 6, seconds: 86),
+                Fault(kind: .diskFull, seconds: 5, shard: 3),
+            ]),
     ]
 
     /// One to three overlapping faults of 5 s to 10 min.
