@@ -1506,8 +1506,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "takesOverWithoutSigns",
         RUNNER + "Host/HostClusters+Processes.swift",
-        "facts?.needsSigns == true",
-        "facts == nil",
+        "guard facts?.needsSigns == true",
+        "guard facts?.needsSigns == nil",
         "--shards --story alone --seed 4",
         "INV-19",
     ),
@@ -1558,5 +1558,21 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "lease.report.cluster != 0",
         "--shards --story lastingFaults --seed 4",
         "INV-16",
+    ),
+    Mutant(
+        "forgetsSharesWithTheCoordinator",
+        SHARDS + "Identifies/HostTurns.swift",
+        "record.hostShares = byHost",
+        "record.hostShares = []",
+        "--shards --story alone --seed 7",
+        "INV-21",
+    ),
+    Mutant(
+        "waitsForASessionThatIsGone",
+        SHARDS + "Coordinator/Failover.swift",
+        "failedSince == nil ? 4 : 1",
+        "failedSince == nil ? 4 : 4",
+        "--shards --story twin --seed 771560",
+        "INV-21",
     ),
 ]

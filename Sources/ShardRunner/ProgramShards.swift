@@ -88,7 +88,7 @@ struct ProgramShards: Sendable {
         guard offerID == nil, let host, let former = SessionID(held[0].terms.session) else { return false }
         var claim = ClusterClaim(host: host, size: held[0].shards.count, room: 1)
         // A coordinator that knows no offers gives such a claim nothing.
-        claim.abilities = [.shortLease, .returning]
+        (claim.abilities, claim.ownTurns) = ([.shortLease, .returning], held[0].warrant.ownTurns)
         let states = held[0].shards.map { isOutdated ? nil : health?.state(of: $0.number) }
         claim.offer = ClusterOffer(
             former: former, shards: held[0].shards.map(\.number), of: held[0].terms.shards,

@@ -25,16 +25,16 @@ struct MandateTests {
 
     @Test("The share of a silent host is held back until it is heard, or for a day")
     func silentHost() {
-        var turns = HostTurns()
+        var turns = HostTurns(PoolRecord(coordinator: NodeID(high: 1, low: 1), boot: 1, hold: 1))
         let sessions = (1...3).map { SessionID(high: UInt64($0) << 32, low: 0) }
         for session in sessions {
             let grant = Grant(
                 of: session, to: .init(instance: session.high, cluster: 1), isShort: true, isTold: true,
                 until: .zero)
-            turns.holdBack(100, for: grant, at: .zero)
+            turns.holdBack(100, for: grant, at: WallTime(milliseconds: 0))
         }
-        var held = [turns.heldBack(at: .zero)]
-        turns.onBeat(of: sessions[0], turns: 0)
+        var held = [turns.heldBack(at: WallTime(milliseconds: 0))]
+        turns.onBeat(of: sessions[0], at: nil, turns: 0)
         turns.onClaim(ClusterClaim(host: sessions[1].high + 1, size: 1, room: 1))
         for seconds in [86_399, 86_400] { held.append(turns.heldBack(at: Instant.zero + .seconds(seconds))) }
         #expect(held == [300, 100, 0])

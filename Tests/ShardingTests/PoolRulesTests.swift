@@ -31,13 +31,16 @@ struct PoolRulesTests {
         var block = SlotBlock(term: 1)
         for _ in 0..<5_000 {
             let isSet = random.below(2) == 0
-            switch random.below(7) {
+            switch random.below(8) {
             case 0: record.resize(to: 1 + random.below(3), isLive: isSet)
             case 1: record.phase = .steady
             case 2: record.idle = isSet ? UInt64(random.below(300)) : nil
             case 3: record.assumed = isSet ? AssumedBudget() : nil
             case 4: record.tail = isSet ? [0, 200] : []
             case 5: record.discord = isSet ? info(resetAfter: 1) : nil
+            case 6:
+                record.hostShares =
+                    isSet ? [.init(host: 7, count: 200, until: WallTime(milliseconds: 9))] : []
             default: record.mayHaveLostGrants = isSet
             }
             block.slots[random.below(SlotBlock.shards)] = ShardSlot(

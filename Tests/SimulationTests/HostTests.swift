@@ -191,7 +191,7 @@ struct HostTests {
         arguments: RolloutScene.allCases.indices)
     func rollouts(seed: Int) { #expect(ProductStory.rollouts.perform(seed: UInt64(seed)).violation == nil) }
 
-    @Test("A host without a majority runs on, and gives way on proof", arguments: [0, 2, 3, 4, 5, 6, 8, 15])
+    @Test("A host without a majority runs on, and gives way on proof", arguments: [0, 2, 3, 4, 5, 6, 7, 9, 17])
     func alone(seed: UInt64) { #expect(ProductStory.alone.perform(seed: seed).violation == nil) }
 
     @Test("A repair costs no more than its fault", arguments: TwinPlan.repairs.indices)

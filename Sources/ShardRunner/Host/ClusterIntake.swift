@@ -14,6 +14,8 @@ struct ClusterIntake: Sendable {
     var outbox = RunnerOutbox()
     /// `HostFacts.grantsClusters`.
     var grantsClusters = true
+    /// `ClusterClaim.ownTurns`.
+    var ownTurns = 0
     /// The first one is the claim. An earlier release counts room by requests, so it gets one for each further shard.
     private var slots = [Slot.due(.zero)]
     private var lastClaim: ClusterClaim?
@@ -57,6 +59,7 @@ struct ClusterIntake: Sendable {
         switch answer {
         case .claimed(let grants, _):
             outbox.endTrouble()
+            ownTurns = 0
             hurry()
             return grants
         case .granted(let grant):
@@ -70,7 +73,8 @@ struct ClusterIntake: Sendable {
             if refusal.status != 503 || refusal.isHostDrained || now - since > ProgramShards.resizePatience {
                 outbox.note(refusal)
             }
-        case .refused, .renewed, .done, .inLine: break
+        case .refused: ownTurns = 0
+        case .renewed, .done, .inLine: break
         }
         return nil
     }

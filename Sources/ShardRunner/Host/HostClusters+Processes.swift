@@ -61,6 +61,7 @@ extension HostClusters {
         let (hadHello, age) = (
             processes[place].program.hasSaidHello, now - (processes[place].program.metrics?.startedAt ?? now)
         )
+        let hadRun = processes[place].program.runner.hasRun
         if !hadHello {
             let isBare =
                 processes[place].program.runner.run?.health?.hasNotified == true
@@ -89,7 +90,13 @@ extension HostClusters {
             }
         }
         if !hadHello, processes[place].program.hasSaidHello {
-            onHello(of: place, after: age, at: now, &outbox)
+            (hasAdapter, hasSigns) = (true, processes[place].program.runner.held.hasSigns)
+            silentStarts.onHello(after: age)
+            if hasSigns == false { rejectIfUnsigned(place, at: now, &outbox) }
+        } else if !hadHello, !hadRun, !processes[place].program.runner.connected.isEmpty,
+            processes[place].program.runner.run?.health?.hasNotified == true
+        {
+            rejectIfUnsigned(place, at: now, &outbox)
         }
         hasReports = hasReports || processes[place].program.runner.run?.health?.hasNotified == true
         processes[place].report(
@@ -137,14 +144,11 @@ extension HostClusters {
         if let text = objection(toBot: bot) { reject(place, for: .otherBot, text, at: now, &outbox) }
     }
 
-    private mutating func onHello(
-        of place: Int, after span: Instant.Span, at now: Instant, _ outbox: inout HostOutbox
-    ) {
-        (hasAdapter, hasSigns) = (true, processes[place].program.runner.held.hasSigns)
-        silentStarts.onHello(after: span)
-        guard hasSigns == false, facts?.needsSigns == true else { return }
+    /// The program has shown that it gives no signs.
+    private mutating func rejectIfUnsigned(_ place: Int, at now: Instant, _ outbox: inout HostOutbox) {
+        guard facts?.needsSigns == true else { return }
         let text = """
-            The adapter is older than 0.7.0, so a host that is out of reach would keep answering beside this program. Upgrade \
+            The adapter is missing or older than 0.7.0, so a host that is out of reach would keep answering beside this program. Upgrade \
             the adapter, or run `member-agent forget` for a node that is gone for good.
             """
         // The next start may find a newer one.

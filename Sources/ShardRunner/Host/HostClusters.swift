@@ -193,6 +193,7 @@ struct HostClusters: Sendable {
         hand(line.advance(processes, at: now, &outbox), at: now, &outbox)
         for place in processes.indices.reversed() where processes[place].program.runner.hasEnded {
             restless.remove(processes[place].program.id)
+            intake.ownTurns += processes[place].program.runner.held.warrant.ownTurns
             fallbacks.forget(processes.remove(at: place).program.id)
         }
         outbox.greets = facts == nil && settings.learnsNodes
@@ -273,7 +274,7 @@ struct HostClusters: Sendable {
         (claim.load, claim.avoided) = (load, restarts.avoided(at: now) + failing)
         claim.laterRoom = max(share.capacityMax - running - finished.count - room, 0) + ending.count
         claim.wantsTrial = needsTrial && processes.isEmpty && proof.wantsTrial(at: now)
-        claim.hasFailedTrial = needsTrial && proof.hasFailed
+        (claim.hasFailedTrial, claim.ownTurns) = (needsTrial && proof.hasFailed, intake.ownTurns)
         (claim.hasAdapter, claim.hasSigns) = (hasAdapter, hasSigns ?? hasAdapter)
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],

@@ -26,6 +26,8 @@ package struct ClusterClaim: Hashable, Sendable {
     package var hasAdapter = false
     /// `SessionReport.hasSigns`.
     package var hasSigns = false
+    /// `SessionReport.ownTurns` of the clusters that it has lost since its last claim was answered.
+    package var ownTurns = 0
     /// nil unless it wants only the cluster of a process that stands aside.
     package var offer: ClusterOffer?
 
@@ -79,7 +81,8 @@ package struct ClusterGrant: Hashable, Sendable {
     package var absence: Absence?
 }
 
-/// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | flags 1 | offer`
+/// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | flags 1 | own turns varint |
+/// offer`
 /// The flags are 1 wants a trial, 2 has failed one, 4 has an adapter, and 8 has signs.
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
@@ -89,6 +92,7 @@ extension ClusterClaim {
         writer.shards(Array(avoided.prefix(Self.avoidedMax)))
         let flags = [wantsTrial, hasFailedTrial, hasAdapter, hasSigns]
         writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
+        writer.varint(UInt64(ownTurns))
         offer?.write(to: &writer)
     }
 
@@ -103,6 +107,7 @@ extension ClusterClaim {
         self.init(host: host, size: Int(size), room: Int(room))
         let flags = reader.byte() ?? 0
         (laterRoom, wantsTrial, hasFailedTrial) = (Int(later), flags & 1 != 0, flags & 2 != 0)
+        ownTurns = Int(reader.varint(max: UInt64(UInt32.max)) ?? 0)
         (hasAdapter, hasSigns, offer) = (flags & 4 != 0, flags & 8 != 0, ClusterOffer(from: &reader))
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }

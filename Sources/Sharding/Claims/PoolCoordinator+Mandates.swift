@@ -41,8 +41,8 @@ extension PoolCoordinator {
                 lease.report.canYield || lease.seat.heardAt == nil,
                 lease.grant.deadline - now < ShortLease.grace
             else { continue }
-            hostTurns.holdBack(share(of: lease), for: lease.grant, at: now)
+            hostTurns.holdBack(share(of: lease), for: lease.grant, at: conditions.time)
         }
-        pacer.heldBack = hostTurns.heldBack(at: now)
+        pacer.heldBack = hostTurns.heldBack(at: conditions.time)
     }
 }

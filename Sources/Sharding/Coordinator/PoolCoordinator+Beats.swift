@@ -7,7 +7,7 @@ extension PoolCoordinator {
     mutating func beat(
         _ session: SessionID, _ report: SessionReport, at node: NodeID, _ now: Instant
     ) -> CoordinatorAnswer? {
-        hostTurns.onBeat(of: session, turns: report.ownTurns)
+        hostTurns.onBeat(of: session, at: leases.grant(of: session)?.holder.instance, turns: report.ownTurns)
         if case .pledged(let attempt, _) = report.progress, lease(of: session)?.phase != .held {
             return missing(session) == nil ? nil : dismissal(of: session, pledgedTo: attempt)
         }

@@ -60,7 +60,7 @@ struct PoolCoordinator: Sendable {
     var receivers = Receivers()
     var clocks = ShardClocks()
     var kept = KeptLeases()
-    var hostTurns = HostTurns()
+    var hostTurns: HostTurns
     /// Nothing is granted before this.
     let grantsFrom: Instant
     /// Until then a promise of a former coordinator may run that is longer than those of this node.
@@ -100,7 +100,7 @@ struct PoolCoordinator: Sendable {
         at now: Instant
     ) {
         self.terms = terms
-        term = record.term
+        (term, hostTurns) = (record.term, HostTurns(record))
         // The pool's register can be lost alone. So shards may be held although no former coordinator is
         // known.
         let hold = Instant.Span.milliseconds(Int(clamping: former?.hold ?? terms.holdMilliseconds))

@@ -53,8 +53,8 @@ package struct PoolRecord: Hashable, Sendable {
     /// The nodes, now or formerly the only voter, beside which a host may renew its leases itself.
     var keepers: [NodeID] = []
     static let keepersMax = 4
-    /// Flags and trailing fields of a later release, which a rewrite keeps.
-    private var unknownFlags: UInt8 = 0
+    var hostShares: [HostTurns.Share] = []
+    /// The trailing fields of a later release, which a rewrite keeps.
     package var tail: [UInt8] = []
 
     package init(coordinator: NodeID, boot: UInt64, hold: UInt64) {
@@ -87,9 +87,10 @@ package struct PoolRecord: Hashable, Sendable {
 /// `format 1 | coordinator 16 | boot 8 | term, renewal varint | state 1, with 128 added if grants may be lost |
 /// hold, turns, reach varint |
 /// size, discord: each a byte 1 and the value, or a byte 0`. Then, only if one of them is set:
-/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | extra 1 | guilds varint | keepers | tail`. The flags
-/// are 1 generation, 2 live resize, 4 if something follows without `idle`, and 8, 16, 32 and 64 if there are an assumed budget, extra
-/// seconds, guilds and keepers.
+/// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | extra 1 | guilds varint | keepers |
+/// shares | tail`. The flags
+/// are 1 generation, 2 live resize, 4 if something follows without `idle`, and 8 to 128 if there are an assumed budget, extra
+/// seconds, guilds, keepers and shares.
 extension PoolRecord {
     private static let format: UInt8 = 1
     private static let lostGrantsFlag: UInt8 = 0x80
@@ -109,8 +110,9 @@ extension PoolRecord {
         writer.optional(discord) { $1.write(to: &$0) }
         let skipsIdle =
             idle == nil
-            && (assumed != nil || extraSeconds > 0 || guilds != nil || !keepers.isEmpty || !tail.isEmpty)
-        var flags = generation | unknownFlags
+            && (assumed != nil || extraSeconds > 0 || guilds != nil || !keepers.isEmpty || !hostShares.isEmpty
+                || !tail.isEmpty)
+        var flags = generation | (hostShares.isEmpty ? 0 : 128)
         if phase.isLive { flags |= 2 }
         if skipsIdle { flags |= 4 }
         if assumed != nil { flags |= 8 }
@@ -125,6 +127,7 @@ extension PoolRecord {
             if extraSeconds > 0 { writer.byte(extraSeconds) }
             if let guilds { writer.varint(guilds) }
             if !keepers.isEmpty { writer.list(keepers) { $0.node($1) } }
+            if !hostShares.isEmpty { writer.list(hostShares) { $1.write(to: &$0) } }
         }
         return writer.bytes + tail
     }
@@ -149,7 +152,6 @@ extension PoolRecord {
         else { return nil }
         phase = ResizePhase(from: former == 0 ? nil : Int(former), isLive: generation & 2 != 0)
         self.generation = generation & 1
-        unknownFlags = generation & ~127
         if generation & 4 == 0, reader.remaining > 0 {
             guard let idle = reader.varint() else { return nil }
             self.idle = idle
@@ -169,6 +171,12 @@ extension PoolRecord {
         if generation & 64 != 0 {
             guard let keepers = reader.list(max: Self.keepersMax, { $0.node() }) else { return nil }
             self.keepers = keepers
+        }
+        if generation & 128 != 0 {
+            guard let shares = reader.list(max: HostTurns.hostsMax, { HostTurns.Share(from: &$0) }) else {
+                return nil
+            }
+            hostShares = shares
         }
         tail = reader.tail()
     }

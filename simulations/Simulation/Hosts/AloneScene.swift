@@ -19,6 +19,8 @@ enum AloneScene: CaseIterable {
     case crashLoop
     /// The network heals while a slow program starts alone.
     case slowStart
+    /// A host spends identifies alone, and gives way. The coordinator changes before the network heals.
+    case spentShare
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -87,6 +89,25 @@ enum AloneScene: CaseIterable {
             let left = world.mesh.picture(world.coordinator ?? 0)?.pools.first?.budget?.left ?? 40
             guard Int(left) + alone <= 40 else { return "the budget lacks the turns of the host" }
             return (10...20).contains(alone) ? nil : "\(alone) identifies are not the host's share"
+        case .spentShare:
+            (world.hosted.code.startSpan, world.hosted.code.answers) = (300_000, .messages)
+            world.hosted.discord.allow(doubled: .max)
+            world.partition(sides: cut)
+            for _ in 0..<20 {
+                world.run(seconds: 14)
+                let now = world.milliseconds
+                for shard in 0..<2 { world.hosted[first]?.invalidate(shard, at: now) }
+            }
+            world.run(seconds: 120)
+            let coordinator = world.coordinator ?? 0
+            world.killNode(coordinator)
+            world.powerOn(coordinator)
+            world.run(seconds: 30)
+            world.heal()
+            world.run(seconds: 30)
+            let left = world.mesh.picture(world.coordinator ?? 0)?.pools.first?.budget?.left ?? 1_000
+            return Int(left) + world.checker.identifies.count <= 1_000
+                ? nil : "the budget lacks the turns of the host"
         case .slowStart:
             world.hosted.code.startSpan = 120_000
             world.partition(sides: cut)
