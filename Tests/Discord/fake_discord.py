@@ -52,7 +52,7 @@ class FakeDiscord:
             self.traffic.set_rate(float(query["rate"]), query.get("kind", "message"))
             return answer({})
         if act == "send":
-            await self.traffic.send(query["kind"], int(query.get("guild", "0")))
+            await self.traffic.send(query["kind"], int(query.get("guild", "0")), query.get("custom_id"))
         elif act == "reset_token":
             await self.gateway.replace_token(query["token"])
         elif act == "join":

@@ -37,6 +37,9 @@ class Messages:
             del message["guild_id"]
         if components := body.get("components"):
             message = self._state.message_with_button = message | {"components": components}
+            for button in components[0].get("components", ()):
+                self._state.messages_by_button[button.get("custom_id")] = message
+        self._state.last_replies[channel >> 22] = message["id"]
         keep(self._by_id, message["id"], message)
         if nonce is not None:
             message = message | ({"nonce": nonce} if self._settings.echoes_nonce else {})

@@ -21,6 +21,7 @@ from .state import State
 
 FOLLOW_UP_SECONDS = 15 * 60
 NONCE_LENGTH_MAX = 25
+OPEN_FORM = 9
 
 
 def answer(body: Any, status: int = 200) -> web.Response:
@@ -173,6 +174,8 @@ class Rest:
         if interaction is None or time.monotonic() - interaction.sent_at > self.settings.acknowledge_ms / 1000:
             return error(404, 10062, "Unknown interaction")
         interaction.is_acknowledged = True
+        if request.body_exists and (body := await payload_of(request)).get("type") == OPEN_FORM:
+            self.state.form = body["data"]
         self.state.log("acknowledged", id=interaction.number, remote=request.remote)
         if request.query.get("with_response", "").lower() in ("1", "true"):
             return answer({"interaction": {"id": request.match_info["id"], "type": 2}})

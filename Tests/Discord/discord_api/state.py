@@ -228,6 +228,11 @@ class State:
         """By their tokens."""
         self.message_with_button: dict[str, Any] = {}
         """The last one that a bot sent."""
+        self.messages_by_button: dict[str, dict[str, Any]] = {}
+        self.last_replies: dict[int, str] = {}
+        """The id of the bot's last message in each guild."""
+        self.form: dict[str, Any] = {}
+        """The last one that a bot opened."""
         self.member_requests: dict[int, Window] = defaultdict(lambda: Window(settings.members_window_ms / 1000))
 
     def log(self, event: str, connection: Connection | None = None, **more: Any) -> None:

@@ -16,6 +16,16 @@ from .updates import UPDATES, update
 ALL_KINDS = ("message", "reaction", "interaction", *UPDATES)
 
 
+def filled_in(part: dict[str, Any], text: str) -> dict[str, Any]:
+    """A row, a label or a text field of a form, as a user submits it."""
+    common = {"type": part["type"], "id": part.get("id") or 1}
+    if "components" in part:
+        return common | {"components": [filled_in(each, text) for each in part["components"]]}
+    if "component" in part:
+        return common | {"component": filled_in(part["component"], text)}
+    return common | {"custom_id": part["custom_id"], "value": text}
+
+
 class Traffic:
     """Numbers each event, logs it under its kind, and sends it to every session with its guild and its intent."""
 
@@ -35,7 +45,7 @@ class Traffic:
             await asyncio.sleep(begin + sent / rate - time.monotonic())
             await self.send(kind)
 
-    async def send(self, kind: str, guild: int | None = None) -> None:
+    async def send(self, kind: str, guild: int | None = None, custom_id: str | None = None) -> None:
         """Without `guild`, the guilds take turns. Nothing comes from a guild that the bot has left."""
         number = next(self.numbers)
         if guild is None:
@@ -48,22 +58,28 @@ class Traffic:
             case "thread_message":
                 event, intent = "MESSAGE_CREATE", GUILD_MESSAGES
                 data = message_object(guild, number) | {"channel_id": thread_object(guild)["id"]}
-            case "reaction":
+            case "reaction" | "reaction_to_bot":
                 event, intent = "MESSAGE_REACTION_ADD", 1 << 10
                 data = {"guild_id": str(guild << 22), "channel_id": str((guild << 22) + 1), "message_id": str(number),
                         "user_id": "7", "emoji": {"id": None, "name": "+"}, "burst": False, "type": 0}
+                if kind == "reaction_to_bot":
+                    member = member_object(1)
+                    data |= {"message_id": self.state.last_replies[guild], "member": member, "user_id": member["user"]["id"]}
             case "direct_message":
                 event, intent, data, guild = "MESSAGE_CREATE", DIRECT_MESSAGES, direct_message_object(number), None
             case "member":
                 event, intent = "GUILD_MEMBER_ADD", GUILD_MEMBERS
                 data = member_object(self.state.settings.members + number) | {"guild_id": str(guild << 22)}
-            case "interaction" | "button":
+            case "interaction" | "button" | "form":
                 event, intent, data = "INTERACTION_CREATE", 0, interaction_object(guild, number)
                 self.state.interactions[data["token"]] = Interaction(number, guild)
                 if kind == "button":
-                    message = self.state.message_with_button
-                    data |= {"type": 3, "message": message, "data": {
-                        "component_type": 2, "custom_id": message["components"][0]["components"][0]["custom_id"]}}
+                    message = self.state.messages_by_button.get(custom_id or "", self.state.message_with_button)
+                    custom_id = custom_id or message["components"][0]["components"][0]["custom_id"]
+                    data |= {"type": 3, "message": message, "data": {"component_type": 2, "id": 2, "custom_id": custom_id}}
+                elif kind == "form":
+                    rows = [filled_in(row, str(number)) for row in self.state.form.get("components", ())]
+                    data |= {"type": 5, "data": {"custom_id": custom_id or self.state.form["custom_id"], "components": rows}}
             case _:
                 event, intent, data = update(kind, guild, number)
         if event == "MESSAGE_CREATE":
