@@ -36,6 +36,8 @@ package final class ChannelSocket {
     private static let turnMilliseconds: UInt64 = 500
 
     package let path: String
+    /// The process that has last said hello.
+    private(set) var owner: Int32?
     private let listener: Int32
     private var connections: [Connection] = []
     /// Whether a connection waits that cannot be accepted. The listener stays readable meanwhile.
@@ -171,7 +173,7 @@ package final class ChannelSocket {
                 )
                 return nil
             }
-            connections[index].isOwner = true
+            (connections[index].isOwner, owner) = (true, UnixSocket.peer(of: connections[index].descriptor))
             tell("welcome", to: index)
             return .hello(hasGate: hasGate, hasSteps: hasSteps, hasAges: hasAges, hasSigns: hasSigns)
         case .message(let message) where connections[index].isOwner: return message

@@ -24,6 +24,12 @@ package final class GuardedProgram {
     private var isOrphaned = false
     private let children: ChildProcesses
     let tail = OutputTail()
+    /// `Termination.bot`.
+    var bot: Int32? {
+        didSet {
+            if let bot, bot != oldValue { GuardSocket.send(ProgramGuard.botFlag | UInt64(bot), to: socket) }
+        }
+    }
 
     /// - Parameters:
     ///   - command: the program and its arguments.

@@ -27,11 +27,8 @@ package struct ProcessTable {
             let name = withUnsafeBytes(of: entry.pointee.d_name) {
                 String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
             }
-            // `number (name) state parent ...`, where the name can contain anything (proc_pid_stat(5)).
-            guard let process = pid_t(name), let stat = try? FileAccess.read("/proc/\(name)/stat"),
-                let end = stat.lastIndex(of: UInt8(ascii: ")"))
-            else { continue }
-            let fields = stat[(end + 1)...].split(separator: UInt8(ascii: " "), maxSplits: 22)
+            guard let process = pid_t(name) else { continue }
+            let fields = Self.fields(of: process)
             func number(_ index: Int) -> Int { Int(String(decoding: fields[index], as: UTF8.self)) ?? 0 }
             guard fields.count > 21 else { continue }
             children[pid_t(number(1)), default: []].append(process)
@@ -39,6 +36,19 @@ package struct ProcessTable {
                 residentBytes: number(21) * page,
                 processorSeconds: Double((11...14).map(number).reduce(0, +)) / ticks)
         }
+    }
+
+    /// `number (name) state parent ...` from the state on. The name can contain anything (proc_pid_stat(5)).
+    private static func fields(of process: pid_t) -> [ArraySlice<UInt8>] {
+        guard let stat = try? FileAccess.read("/proc/\(process)/stat"),
+            let end = stat.lastIndex(of: UInt8(ascii: ")"))
+        else { return [] }
+        return stat[(end + 1)...].split(separator: UInt8(ascii: " "), maxSplits: 22)
+    }
+
+    /// False for a zombie too.
+    static func isRunning(_ process: pid_t) -> Bool {
+        fields(of: process).first?.elementsEqual("Z".utf8) == false
     }
 
     /// - Parameter others: children of `root` that are left out, with their descendants.

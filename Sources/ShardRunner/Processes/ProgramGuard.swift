@@ -21,6 +21,8 @@ package struct ProgramGuard {
     package static let name = "rollcall-guard"
     /// Instead of a time: send SIGTERM now.
     static let terminate: UInt64 = 0
+    /// Instead of a time: the other bits are `Termination.bot`.
+    static let botFlag: UInt64 = 1 << 63
 
     /// Also the number of its process group.
     private let program: pid_t
@@ -29,7 +31,7 @@ package struct ProgramGuard {
     private var end: Instant
     /// Whether its time has run short, so that `end` is final.
     private var isOverdue = false
-    private var isToldToEnd = false
+    private var termination: Termination
     private var exitCode: Int32?
     private var firstKillAt: Instant?
     /// nil once `exec` has ended.
@@ -68,7 +70,7 @@ package struct ProgramGuard {
     }
 
     private init(program: pid_t, patience: Instant.Span, end: Instant) {
-        self.program = program
+        (self.program, termination) = (program, Termination(group: program))
         self.patience = patience
         self.end = end
     }
@@ -78,13 +80,7 @@ package struct ProgramGuard {
             var (status, process) = (Int32(0), pid_t())
             repeat {
                 process = waitpid(-1, &status, WNOHANG)
-                if process == program {
-                    exitCode = ProgramExit.code(status)
-                    // Processes in other groups do not get the SIGTERM below.
-                    for other in ProcessTree.descendants(of: getpid()) where getpgid(other) != program {
-                        kill(other, SIGTERM)
-                    }
-                }
+                if process == program { exitCode = ProgramExit.code(status) }
             } while process > 0
             let now = Clocks.monotonic()
             if let exitCode {
@@ -92,7 +88,7 @@ package struct ProgramGuard {
                 let hasLeftovers = process == 0 || kill(-program, 0) == 0
                 guard hasLeftovers else { return exitCode }
                 // At a planned stop, a wrapper such as `npm` may end long before the bot.
-                if !isToldToEnd { end = min(end, now + patience) }
+                if !termination.hasBegun { end = min(end, now + patience) }
             }
             if now >= end {
                 ProcessTree.end(group: program, below: getpid())
@@ -101,24 +97,22 @@ package struct ProgramGuard {
                 firstKillAt = firstKillAt ?? now
             } else if end - now <= patience {
                 isOverdue = true
-                tellToEnd()
+                termination.begin()
             }
+            termination.advance(hasProgramEnded: exitCode != nil)
             listen(at: now)
         }
     }
 
-    private mutating func tellToEnd() {
-        if !exchange(&isToldToEnd, with: true) { kill(-program, SIGTERM) }
-    }
-
     private mutating func listen(at now: Instant) {
         let next = end - now - (isOverdue ? .zero : patience)
-        let milliseconds = min(max(next.nanoseconds / 1_000_000 + 1, 10), 500)
+        let milliseconds = min(max(next.nanoseconds / 1_000_000 + 1, 10), termination.awaitsBot ? 20 : 500)
         guard GuardSocket.wait(for: socket ?? -1, milliseconds: Int32(milliseconds)), let socket else {
             return
         }
         if let message = GuardSocket.receive(from: socket) {
-            guard message != Self.terminate else { return tellToEnd() }
+            guard message != Self.terminate else { return termination.begin() }
+            guard message < Self.botFlag else { return termination.bot = pid_t(truncatingIfNeeded: message) }
             let new = Instant(nanoseconds: message)
             end = isOverdue ? min(end, new) : new
         } else {

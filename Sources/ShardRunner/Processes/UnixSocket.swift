@@ -39,6 +39,15 @@ package enum UnixSocket {
         return try stream(name) { bindSocket($0, $1, $2) == 0 && (!isPath || chmod(name, 0o666) == 0) }
     }
 
+    /// The process that has connected; nil if it is in a namespace that this one cannot see.
+    static func peer(of descriptor: Int32) -> pid_t? {
+        // `struct ucred` needs _GNU_SOURCE.
+        var peer: (process: pid_t, user: uid_t, group: gid_t) = (0, 0, 0)
+        var length = socklen_t(MemoryLayout.size(ofValue: peer))
+        return getsockopt(descriptor, SOL_SOCKET, SO_PEERCRED, &peer, &length) == 0 && peer.process > 0
+            ? peer.process : nil
+    }
+
     static func bind(_ descriptor: Int32, to name: String) throws(Errno) {
         try withAddress(name) { bindSocket(descriptor, $0, $1) == 0 }
     }

@@ -93,6 +93,7 @@ final class RunningProgram {
             if !messages.isEmpty { inputs.append(.messages(messages)) }
             if hasEnded { inputs.append(.channelEnded) }
         }
+        program.bot = channel?.owner
         descriptors =
             [isEnding ? nil : program.socket, hasNotified ? nil : socket?.descriptor].compactMap(\.self)
             + (channel?.descriptors ?? [])
