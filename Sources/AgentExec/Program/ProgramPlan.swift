@@ -121,7 +121,8 @@ package struct ProgramPlan: ExecPlan {
             $0.identifiesLeft > 0
                 ? #"{"max_concurrency":\#($0.buckets),"remaining":\#($0.identifiesLeft)}"# : nil
         }
-        environment[ProgramSessions.variable] = ProgramSessions(grants, sidecar).json
+        environment[ProgramSessions.variable] =
+            ProgramSessions(grants, clusterSize: launch.cluster == nil ? nil : runner.shardsMax, sidecar).json
         // So that the program finds `member-agent identify`.
         environment["PATH"] = [
             environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin", ProcessStart.ownDirectory,

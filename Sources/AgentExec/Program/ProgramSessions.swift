@@ -12,6 +12,10 @@ package struct ProgramSessions: Codable {
 
     /// By shard.
     package var sessions: [Int: String]
+    /// Adapters read these two, since a bot's `.env` may overwrite `SHARD_COUNT`. They are nil under an older `exec`, and the size
+    /// also without `--processes`.
+    var shardCount: Int?
+    var clusterSize: Int?
     package var sidecar: Sidecar
     /// When the program was started, in nanoseconds of `Clocks.monotonic`; nil under an older `exec`.
     package var startedAt: UInt64? = Clocks.monotonic().nanoseconds
@@ -21,10 +25,10 @@ package struct ProgramSessions: Codable {
         startedAt.map { Clocks.monotonic() - Instant(nanoseconds: $0) < .seconds(4) } ?? false
     }
 
-    init(_ grants: [ShardGrant], _ sidecar: Sidecar) {
+    init(_ grants: [ShardGrant], clusterSize: Int?, _ sidecar: Sidecar) {
         sessions = Dictionary(
             grants.map { ($0.shard, $0.session) }, uniquingKeysWith: { first, _ in first })
-        self.sidecar = sidecar
+        (shardCount, self.clusterSize, self.sidecar) = (grants.first?.shards, clusterSize, sidecar)
     }
 
     package var json: String? {
