@@ -1575,4 +1575,12 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story twin --seed 771560",
         "INV-21",
     ),
+    Mutant(
+        "switchesTheLastShardEarly",
+        SHARDS + "Transfers/PoolCoordinator+Steps.swift",
+        "shards.last == resize.counts.current - 1",
+        "shards.last == resize.counts.current",
+        "--shards --story deploys --seed 11",
+        "INV-18",
+    ),
 ]

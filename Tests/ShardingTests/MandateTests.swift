@@ -36,7 +36,9 @@ struct MandateTests {
         var held = [turns.heldBack(at: WallTime(milliseconds: 0))]
         turns.onBeat(of: sessions[0], at: nil, turns: 0)
         turns.onClaim(ClusterClaim(host: sessions[1].high + 1, size: 1, room: 1))
-        for seconds in [86_399, 86_400] { held.append(turns.heldBack(at: Instant.zero + .seconds(seconds))) }
+        for seconds in [86_399, 86_400] {
+            held.append(turns.heldBack(at: WallTime(milliseconds: UInt64(seconds) * 1_000)))
+        }
         #expect(held == [300, 100, 0])
     }
 }

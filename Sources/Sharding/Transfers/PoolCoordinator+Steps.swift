@@ -87,6 +87,16 @@ extension PoolCoordinator {
         return areReady ? .closing(attempt: 0) : .loading
     }
 
+    /// Bots take their last shard as the sign that all are ready, so in an action it switches last.
+    private func awaitsOthers(_ transfer: Transfer, at now: Instant) -> Bool {
+        guard let serial = transfer.cause.serial, transfer.grant.shards.last == resize.counts.current - 1
+        else { return false }
+        return standbys.transfers.all.contains {
+            $0.cause.serial == serial && $0.grant.process != transfer.grant.process && $0.isActive(at: now)
+                && standbys.table[$0.grant.shards[0]] != nil
+        }
+    }
+
     /// A single holder commits as soon as its own standbys have restored.
     private mutating func phase(of holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
         -> Transfer.Phase
@@ -132,6 +142,7 @@ extension PoolCoordinator {
         guard let transfer = standbys.transfers[of: holder], transfer.isActive(at: now),
             transfer.phase == .loading,
             successors.count(where: { $0.isReady(at: now) }) == places.count,
+            !awaitsOthers(transfer, at: now),
             // A program that hangs could not save, and has to yield.
             transfer.cause != .repair || leases[holder.shard]?.health.isHung == false
         else { return .loading }

@@ -24,6 +24,8 @@ enum DeployScene: CaseIterable {
     case hostWork
     /// A stepwise resize would stop the bots of a drained host for good.
     case resizeBesideDrain
+    /// The last cluster is ready long before the one before it.
+    case lastShard
 
     private static let clusters = 10
     private static let size = SimulatedDiscord.guilds / clusters
@@ -102,6 +104,16 @@ enum DeployScene: CaseIterable {
             let goal = Rollout.Goal.resize(
                 application: ProductWorld.applicationName, shards: world.shards / 2, .stepwise)
             return perform(goal, &world).state == nil ? nil : "the resize is not refused"
+        case .lastShard:
+            world.hosted.flaw = (
+                world.shards - 2 * Self.size, GatedProgram.Code(loadSpan: 40_000, version: "new"), 1
+            )
+            var isEarly = false
+            let seen = perform(Self.restart, &world) { world in
+                let old = Self.serving("", world).flatMap(\.numbers)
+                isEarly = isEarly || !old.isEmpty && !old.contains(world.shards - 1)
+            }
+            return seen.state == .done && !isEarly ? nil : "the last shard has not switched last: \(seen)"
         case .hostWork:
             world.startExec(2)
             world.run(seconds: 5)
