@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections import OrderedDict
+from collections.abc import Iterator
 from itertools import count
 from typing import Any
 
@@ -36,10 +37,10 @@ class Messages:
         if channel % (1 << 22) == DIRECT_CHANNEL:
             del message["guild_id"]
         if components := body.get("components"):
-            message = self._state.message_with_button = message | {"components": components}
+            message = self._state.message_with_button = message | {"components": numbered(components, count(1))}
             for button in components[0].get("components", ()):
                 self._state.messages_by_button[button.get("custom_id")] = message
-        self._state.last_replies[channel >> 22] = message["id"]
+        self._state.last_replies[guild_of(channel)] = message["id"]
         keep(self._by_id, message["id"], message)
         if nonce is not None:
             message = message | ({"nonce": nonce} if self._settings.echoes_nonce else {})
@@ -68,6 +69,12 @@ class Messages:
         guild = guild_of(data["guild_id"]) if "guild_id" in data else None
         if self._settings.echoes_messages and guild not in self._state.left_guilds:
             await self._state.publish(guild, event, DIRECT_MESSAGES if guild is None else GUILD_MESSAGES, data)
+
+
+def numbered(components: list[dict[str, Any]], ids: Iterator[int]) -> list[dict[str, Any]]:
+    """Discord gives each component an id, which hikari requires."""
+    return [{"id": next(ids)} | each | ({"components": numbered(each["components"], ids)} if "components" in each else {})
+            for each in components]
 
 
 def keep(table: OrderedDict[str, Any], key: str, value: Any) -> None:
