@@ -21,6 +21,8 @@ class Node {
   runs = [];
   /** A call waits for this, as in a switch. */
   hold = () => {};
+  /** The shards that a broadcast does not reach. */
+  missing = [];
   /** Changes the result of a process. */
   forge = (result) => result;
 
@@ -34,7 +36,7 @@ class Node {
     const line = { handlers: new Map(), ask, post: ask };
     const program = Object.assign(new EventEmitter(), { shardIds, shardCount });
     const client = { token, _eval: () => (this.runs.push(name), name) };
-    install(client, program, new Peers(program, line, { work: { track: (value) => value } }, () => true), line, { eval: true });
+    install(client, program, new Peers(program, line, { work: { track: (value) => value } }, () => true), line, { isOver: true }, { eval: true });
     const process = {
       shardIds,
       broadcast: (options) => client.cluster.broadcastEval("script", options),
@@ -70,7 +72,7 @@ class Node {
       const result = await target.receive(call.args, call.name).then((value) => ({ value }), ({ message }) => ({ error: "failed", message }));
       return this.forge({ shards: target.shardIds, ...result }, call);
     }));
-    const missing = targets.length > 0 ? [] : [call.shard];
+    const missing = targets.length > 0 ? this.missing : [call.shard];
     return { complete: missing.length === 0 && results.every(({ error }) => !error), results, missing };
   }
 }
@@ -131,6 +133,18 @@ const tests = {
     node.calls = [];
     assert.deepEqual([await sender.broadcast(), await sender.broadcast({ shard: 1 })], [["sender", "next"], ["next"]]);
     assert.equal(node.calls.length, 2);
+  },
+
+  async "a broadcast that is refused has run nowhere"(node, sender, old) {
+    node.serving.delete(old);
+    node.missing = [1];
+    await assert.rejects(sender.broadcast(), { code: "ShardingNoChildExists" });
+    assert.deepEqual(node.runs.splice(0), ["sender"]);
+    await assert.rejects(sender.broadcast(), { code: "ShardingInProcess" });
+    assert.deepEqual(node.runs, []);
+    node.missing = [];
+    await node.load("next", [1]).serve();
+    assert.deepEqual(await sender.broadcast(), ["sender", "next"]);
   },
 
   async "the clocks need not agree"(node, sender) {

@@ -29,6 +29,10 @@ def test_the_steps_of_a_switch():
     run_node(ROOT / "Tests/Libraries/switch_test.js")
 
 
+def test_the_parts_that_keep_habits():
+    run_node(ROOT / "Tests/Libraries/habits_test.js")
+
+
 def test_a_subject_is_the_checksum_of_its_fields():
     full = {"id": "4194304", "guild_id": "8388608", "channel_id": "3", "message_id": "4", "user_id": "5",
             "user": {"id": "6"}, "role": {"id": "7"}, "role_id": "8", "emoji": {"id": "9", "name": "👍"},

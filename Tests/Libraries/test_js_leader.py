@@ -11,7 +11,8 @@ from planes import ROOT
 SETUP = """
 const program = Object.assign(new (require("node:events"))(), { gate: { hasLease: true } });
 const { Peers } = require("./peers.js");
-const others = new Peers(program, {}, { jobs: new Set(), work: { track: (run) => run } }, () => true);
+const activity = new (require("./activity.js").Activity)(() => true);
+const others = new Peers(program, {}, { activity, jobs: new Set(), work: { track: (run) => run } }, () => true);
 const lead = () => program.emit("leader", { is_leader: true });
 const listen = () => others.on("leaderLost", () => console.log("lost"));
 const terminate = () => process.kill(process.pid, "SIGTERM");
@@ -23,6 +24,9 @@ KILLED = -signal.SIGTERM
 CASES = {
     "a listener is told": ("listen(); lead(); terminate()", ["lost"], KILLED),
     "a job is aborted": ("lead(); others.every(1, job)", ["aborted"], KILLED),
+    "whileActive is awaited": ("others.whileActive((signal) => job(signal).then(() => new Promise((end) => "
+                               "setTimeout(end, 50))).then(() => console.log('ended')))", ["aborted", "ended"], KILLED),
+    "whileActive ends beside a handler": ("process.on('SIGTERM', own); others.whileActive(job)", ["own", "aborted"], 7),
     "exec says it too": ("listen(); lead(); terminate(); program.emit('leader', { is_leader: false })", ["lost"], KILLED),
     "an earlier handler decides": ("process.once('SIGTERM', own); listen(); lead(); terminate()", ["own"], 7),
     "a later handler decides": ("listen(); lead(); process.on('SIGTERM', own); terminate()", ["own"], 7),

@@ -1,6 +1,7 @@
 // Leads the gateway events of a client through the gate, and tells `exec` how many guilds it has yet to load.
 
 const { performance } = require("node:perf_hooks");
+const { isClick } = require("./clicks.js");
 const { REPLIES } = require("./marks.js");
 const { Voice } = require("./voice.js");
 
@@ -21,6 +22,7 @@ class Events {
   #program;
   #handover;
   #signs;
+  #clicks;
   #voice;
   /** Sends a command to the gateway, unwatched. */
   #send;
@@ -53,12 +55,14 @@ class Events {
    * @param {import("./program.js").Program} program
    * @param {import("./handover.js").Handover} handover
    * @param {import("./signs.js").Signs} signs
+   * @param {import("./clicks.js").Clicks} clicks
    */
-  constructor(client, program, handover, signs) {
+  constructor(client, program, handover, signs, clicks) {
     this.#client = client;
     this.#program = program;
     this.#handover = handover;
     this.#signs = signs;
+    this.#clicks = clicks;
     this.#voice = new Voice(client, program);
     const { ws } = client;
     const [attachEvents, handlePacket] = [ws.attachEvents.bind(ws), ws.handlePacket.bind(ws)];
@@ -66,12 +70,23 @@ class Events {
       attachEvents();
       this.#watch(ws._ws);
     };
-    ws.handlePacket = (packet, shard) => this.#handlePacket(handlePacket, packet, shard);
+    const handleQueued = (packet, shard) => handover.collectors.asCommand(() => handlePacket(packet, shard));
+    ws.handlePacket = (packet, shard) => this.#handlePacket(this.#queuedPackets.has(packet) ? handleQueued : handlePacket, packet, shard);
     for (const emitter of [client, ws]) {
       const emit = emitter.emit.bind(emitter);
-      emitter.emit = (name, ...args) => (!this.#isMuted || NEVER_MUTED.includes(name)) && emit(name, ...args);
+      emitter.emit = (name, ...args) => {
+        if (!this.#isMuted || NEVER_MUTED.includes(name)) return emit(name, ...args);
+        if (emitter === client && handover.collectors.isFinishing) this.#offer(name, args);
+        return false;
+      };
     }
     setInterval(() => this.#report(), LOADING_MS).unref();
+  }
+
+  /** Gives the collectors an event that belongs to the successor. */
+  async #offer(name, args) {
+    const isCollected = await this.#muting(false, () => this.#handover.collectors.offer(name, args));
+    if (name === "interactionCreate") this.#clicks.onOffered(args[0].id, isCollected);
   }
 
   /** A library that gets ready while the process stands aside empties its queue, so those events pass the gate again. */
@@ -122,10 +137,12 @@ class Events {
       if (packet.t === "RATE_LIMITED" && this.#askAgain(packet.d)) return true;
       if (this.#load(packet, shardId)) return emit(name, ...args);
       const deliver = (isOwn) => {
-        if (!isOwn && (packet.t === "INTERACTION_CREATE" || (packet.t === "MESSAGE_CREATE" && !this.#client.isReady()))) return;
+        const { collectors } = this.#handover;
+        if (isClick(packet) && (isOwn || collectors.isFinishing)) this.#clicks.onClick(packet.d, isOwn);
+        else if (!isOwn && (packet.t === "INTERACTION_CREATE" || (packet.t === "MESSAGE_CREATE" && !this.#client.isReady()))) return;
         if (!isOwn) this.#mutedPackets.add(packet);
         if (!isOwn && packet.t === "GUILD_CREATE" && this.#program.gate.phaseOf(shardId) !== "finished") this.#joined.add(packet.d.id);
-        this.#muting(!isOwn, () => emit(name, ...args));
+        collectors.asCommand(() => this.#muting(!isOwn, () => emit(name, ...args)));
       };
       if (!this.#voice.interceptEvent(shardId, packet, deliver)) this.#program.gate.receive(shardId, packet, deliver);
       return true;

@@ -2,6 +2,8 @@
 
 const { performance } = require("node:perf_hooks");
 const { setImmediate: nextTurn, setTimeout: sleep } = require("node:timers/promises");
+const { Activity } = require("./activity.js");
+const { Collectors } = require("./collectors.js");
 const { Heartbeats } = require("./heartbeats.js");
 const { Work } = require("./work.js");
 
@@ -45,6 +47,9 @@ class Handover {
     this.#program = program;
     this.#line = line;
     this.work = new Work(client, program.isStandby);
+    this.collectors = new Collectors(client, program, this.work);
+    const handlesEvents = (shard) => program.gate.isOpen(shard) && !program.gate.hasGivenWay(shard);
+    this.activity = new Activity(() => client.isReady() && !client.ws.destroyed && program.shardIds.every(handlesEvents));
     this.heartbeats = new Heartbeats(client.ws, program.shardIds, program.gate);
     // Any other lease that is over may have its renewal queued behind it.
     program.on("lease", ({ milliseconds }) => milliseconds <= 0 && this.#standAside());
@@ -66,6 +71,7 @@ class Handover {
   }
 
   #standAside() {
+    this.activity.update();
     this.#line.refresh();
     this.#program.emit("aside");
   }
@@ -79,7 +85,7 @@ class Handover {
 
   async #close(order) {
     // A job must not overlap with the next leader's. Events need not be held for that.
-    await Promise.all([...this.#openings, within(HOOKS_MS, this.jobs)]);
+    await Promise.all([...this.#openings, within(HOOKS_MS, this.jobs), this.activity.pause("switch")]);
     await this.heartbeats.catchUp();
     if (this.#isReplaced) return;
     this.#program.gate.close();
@@ -94,19 +100,28 @@ class Handover {
 
   #reopen() {
     this.#program.gate.reopen();
+    this.activity.resume("switch");
     this.#line.refresh();
   }
 
   async #finish() {
+    if (!this.#isReplaced) this.#keepCollecting();
     this.#program.gate.finish();
     await this.#finishWork();
+  }
+
+  /** Call it before the gate releases the events that it has held. */
+  #keepCollecting() {
+    this.collectors.isFinishing = true;
+    this.#program.emit("finishing");
   }
 
   /** `exec` has the deadline. */
   async #finishWork() {
     await sleep(Math.max(FINISH_MS_MIN, this.#program.gate.lateWait));
     await Promise.all(this.#program.shardIds.map((shard) => this.#readLastEvents(shard)));
-    while (this.#program.gate.hasBacklog || !this.work.isDone) await sleep(FINISH_POLL_MS);
+    while (this.#program.gate.hasBacklog || !this.work.isDone || this.collectors.isWaiting) await sleep(FINISH_POLL_MS);
+    this.collectors.isFinishing = false;
     this.#program.send({ type: "finished" });
   }
 
@@ -117,8 +132,9 @@ class Handover {
   }
 
   async #switchWithoutSteps() {
-    await Promise.all(this.#openings);
+    await Promise.all([...this.#openings, this.activity.pause("switch")]);
     await Promise.all([this.#runHooks("beforeSwitch"), within(HOOKS_MS, this.jobs)]);
+    this.#keepCollecting();
     this.#program.send({ type: "switched", from: this.#program.gate.finishWithoutSteps() });
     this.#line.refresh();
     await this.#finishWork();

@@ -50,6 +50,11 @@ export interface Peers {
   beforeSwitch(hook: () => unknown): void;
   /** The hook runs in a standby before it handles its first event. It has 5 s. */
   afterSwitch(hook: () => unknown): void;
+  /**
+   * Runs the function when this process is ready and active, and again if it resumes. The signal is aborted before another
+   * process takes over, and the function then has 5 s to end. Returns a function that stops it.
+   */
+  whileActive(task: (signal: AbortSignal) => unknown): () => void;
   on(event: "leaderGained" | "leaderLost", listener: () => void): this;
   off(event: "leaderGained" | "leaderLost", listener: () => void): this;
   /** Its argument and its value are JSON. */

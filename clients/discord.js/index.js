@@ -1,5 +1,9 @@
 // Runs a discord.js bot under `member-agent exec`: call `attach(client)` before `client.login()`.
 
+const { Answers } = require("./answers.js");
+const { guardIdentifies } = require("./assignment.js");
+const { attachments } = require("./attachments.js");
+const { Clicks } = require("./clicks.js");
 const { Events } = require("./events.js");
 const { answerLibrary } = require("./gateway-info.js");
 const { Handover } = require("./handover.js");
@@ -11,14 +15,12 @@ const { RestShare } = require("./rest.js");
 const { watchResumes } = require("./resuming.js");
 const { install } = require("./shard.js");
 const { Signs } = require("./signs.js");
+const { Startup } = require("./startup.js");
 
 const AUTHENTICATION_FAILED = 4004;
 /** The bot's own handler of a failed login has this long before the process ends. */
 const LAST_WORDS_MS = 1000;
 const KEY_LENGTH_MIN = 16;
-
-/** @type {{ client: unknown, peers: Peers } | undefined} */
-let attached;
 
 /**
  * Makes the client run the shards that `exec` gave this process, identify in its turn, and report its state and figures.
@@ -33,7 +35,7 @@ function attach(client, options = {}) {
   if (client?.ws?._ws === undefined || !`${Object.getPrototypeOf(client.ws).constructor}`.includes("buildIdentifyThrottler")) {
     throw new TypeError("attach() takes an instance of Client of discord.js 14.12 or a later 14.");
   }
-  if (attached) throw new Error("Call attach() once in a process. A second bot would run the same shards.");
+  if (attachments.size > 0) throw new Error("Call attach() once in a process. A second bot would run the same shards.");
   if (client.ws._ws) throw new Error("Call attach() before client.login().");
   if (client.shard) throw new Error("`member-agent exec` replaces ShardingManager. Let it start the bot's own file.");
   const unknown = Object.keys(options).find((name) => name !== "eval" && name !== "key");
@@ -46,12 +48,14 @@ function attach(client, options = {}) {
   const isReady = () => (wasReady ||= client.isReady());
   const line = new Line(program, isReady);
   const handover = new Handover(client, program, line);
-  attached = { client, peers: new Peers(program, line, handover, isReady) };
-  install(client, program, attached.peers, line, options);
+  const startup = new Startup(program, line, handover.work, isReady);
+  const others = new Peers(program, line, handover, isReady, startup);
+  attachments.set(client, { program, peers: others, startup, sharding: install(client, program, others, line, startup, options) });
 
   client.options.shards = [...program.shardIds];
   client.options.shardCount = program.shardCount;
   client.options.ws.buildIdentifyThrottler = () => {
+    guardIdentifies(client, program);
     reporter.watchShards();
     watchResumes(client);
     return program;
@@ -73,7 +77,9 @@ function attach(client, options = {}) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);
       handover.work.onLogin(client);
-      new Events(client, program, handover, new Signs(client, program, handover.work, (shard) => reporter.stateOf(shard) === "connected"));
+      const answers = new Answers(handover.work);
+      const signs = new Signs(client, program, answers, (shard) => reporter.stateOf(shard) === "connected");
+      new Events(client, program, handover, signs, new Clicks(client, program, line, handover, answers));
       answerLibrary(client, program);
     }
     try {
@@ -95,8 +101,8 @@ function attach(client, options = {}) {
  * @returns {Peers}
  */
 function peers(client) {
-  if (!attached || attached.client !== client) throw new Error("Call attach(client) before peers(client).");
-  return attached.peers;
+  if (!attachments.has(client)) throw new Error("Call attach(client) before peers(client).");
+  return attachments.get(client).peers;
 }
 
 module.exports = { attach, peers, CallError };

@@ -26,9 +26,9 @@ function toJSON(value, what) {
 
 /** The `onread` of a socket that passes on each whole line. */
 function lineReader(take) {
-  const buffer = Buffer.alloc(65_536);
   let parts = [];
-  const callback = (count) => {
+  // Bun passes a buffer of its own, and leaves ours empty.
+  const callback = (count, buffer) => {
     for (let start = 0; start < count; ) {
       const end = buffer.indexOf(10, start);
       if (end < 0 || end >= count) return void parts.push(Buffer.from(buffer.subarray(start, count)));
@@ -37,7 +37,7 @@ function lineReader(take) {
       take(line);
     }
   };
-  return { buffer, callback };
+  return { buffer: Buffer.alloc(65_536), callback };
 }
 
 class Line {
@@ -74,11 +74,12 @@ class Line {
   /** Connects, and tells the node of the shards on which the process handles events. */
   refresh() {
     if (!this.#isStarted) this.#connect();
-    if (!this.#socket || !this.#isReady()) return;
+    if (!this.#isReady()) return;
     const { name, shardIds, shardCount, gate } = this.#program;
     // A call runs once in a process, so that must answer for all of its shards.
     const shards = shardIds.every((id) => gate.isOpen(id)) ? shardIds.map((id) => [id, shardCount]) : [];
-    if (this.#served === JSON.stringify(shards)) return;
+    if (shards.length > 0) this.#program.emit("open");
+    if (!this.#socket || this.#served === JSON.stringify(shards)) return;
     this.#served = JSON.stringify(shards);
     this.#socket.write(`${JSON.stringify({ type: "serve", process: name, shards })}\n`);
     this.onServe(shards.length > 0);

@@ -147,7 +147,7 @@ class Orders {
     const call = { order, deadline: performance.now() + Math.min(timeout, TIMEOUT_MS), named: [] };
     // Greetings reach only the processes that serve shards.
     if (!this.#isServing) this.#forgetAddresses();
-    if (shard === undefined && !this.#hasGreetedAll) await this.#greet(Math.min(timeout / 2, GREETING_MS));
+    if (shard === undefined && !this.#hasGreetedAll) await this.#requireAll(Math.min(timeout / 2, GREETING_MS), call.deadline);
     const answer = await this.#deliver(call, shard, this.#addresses.filter(({ shards }) => shard === undefined || shards.includes(shard)));
     // One at a time, since the node limits the open calls of a process.
     for (const [index, { value }] of answer.results.entries()) {
@@ -155,6 +155,18 @@ class Orders {
     }
     requireComplete({ ...answer, complete: answer.complete && !answer.results.some(({ error }) => error) });
     return answer.results.map(({ value }) => value);
+  }
+
+  /** Refuses a broadcast before it runs anywhere, if a shard has no process. */
+  async #requireAll(greetingMs, deadline) {
+    for (;;) {
+      const start = performance.now();
+      const missing = await this.#greet(greetingMs);
+      if (missing.length === 0) return;
+      // The node answers at once, unless it waits for a switch.
+      const mayBeSwitching = performance.now() - start > greetingMs / 2;
+      if (!mayBeSwitching || performance.now() + greetingMs > deadline) requireComplete({ results: [], missing });
+    }
   }
 
   async #deliver(call, shard, addresses) {
@@ -184,8 +196,8 @@ class Orders {
       if (!receipt || receipt.highest[this.#senderId] >= former.number) return lostResult(address);
     }
     if (performance.now() >= call.deadline) return { shards: address.shards, error: "timeout", message: "No process accepted the order in time." };
-    const { results: [result], missing } = await this.#deliver(call, shard ?? address.shards[0], [address]);
-    if (!result) requireComplete({ results: [], missing });
+    const { results: [result] } = await this.#deliver(call, shard ?? address.shards[0], [address]);
+    if (!result) return { shards: address.shards, error: "missing", message: "No process takes calls there." };
     if (!result.value?.refusedBy) return result;
     // After a resize, the successor has only a part of the guilds that a broadcast must reach.
     if (shard === undefined && this.#learn(result.value.refusedBy).count !== address.count) return lostResult(address);
@@ -207,6 +219,7 @@ class Orders {
     const { results, missing } = await this.#ask(INBOX_HANDLER, { address: this.#ownAddress }, undefined, performance.now() + timeout);
     for (const { value } of results) if (value?.address) this.#learn(value.address);
     this.#hasGreetedAll = missing.length === 0;
+    return missing;
   }
 
   /** @returns {Address} */
@@ -226,6 +239,7 @@ class Orders {
     if (answer.error) requireComplete(answer);
     // The next order may reach the shard's new process before that one's greeting arrives.
     if (answer.missing.length > 0) this.#addresses = this.#addresses.filter(({ shards }) => !answer.missing.includes(shards[0]));
+    this.#hasGreetedAll &&= answer.missing.length === 0;
     return answer;
   }
 }

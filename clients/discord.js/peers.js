@@ -23,9 +23,11 @@ class Peers extends EventEmitter {
   #line;
   #handover;
   #isReady;
+  #startup;
   #hasShardZero = false;
   #isLeader = false;
   #hasJobs = false;
+  #hasTasks = false;
   #watchesSigterm = false;
   #term = new AbortController();
 
@@ -34,13 +36,15 @@ class Peers extends EventEmitter {
    * @param {import("./line.js").Line} line
    * @param {import("./handover.js").Handover} handover
    * @param {() => boolean} isReady whether the library is ready, or once was
+   * @param {import("./startup.js").Startup} startup
    */
-  constructor(program, line, handover, isReady) {
+  constructor(program, line, handover, isReady, startup) {
     super();
     this.#program = program;
     this.#line = line;
     this.#handover = handover;
     this.#isReady = isReady;
+    this.#startup = startup;
     program.on("leader", (message) => {
       this.#hasShardZero = message.is_leader;
       this.#notice();
@@ -72,6 +76,20 @@ class Peers extends EventEmitter {
     this.#handover.hooks.afterSwitch.push(hook);
   }
 
+  /**
+   * Runs the function whenever this process becomes active. It has 5 s to end after its signal is aborted.
+   * @param {(signal: AbortSignal) => unknown} task
+   * @returns {() => void} stops it
+   */
+  whileActive(task) {
+    if (typeof task !== "function") throw new TypeError("whileActive() takes a function.");
+    return this.#handover.activity.add((signal) => {
+      this.#hasTasks = true;
+      this.#watchSigterm();
+      return task(signal);
+    });
+  }
+
   get isLeader() {
     return this.#hasShardZero && this.#isReady() && this.#program.gate.hasLease;
   }
@@ -85,17 +103,19 @@ class Peers extends EventEmitter {
     this.emit(this.#isLeader ? "leaderGained" : "leaderLost");
   }
 
-  /** With a listener, SIGTERM cannot end a blocked event loop. So only a leader that needs the notification gets one. */
+  /** With a listener, SIGTERM cannot end a blocked event loop. So only a process that needs the notification gets one. */
   #watchSigterm() {
-    if (this.#watchesSigterm || !this.isLeader || !(this.#hasJobs || this.listenerCount("leaderLost") > 0)) return;
+    const isNeeded = this.#hasTasks || (this.isLeader && (this.#hasJobs || this.listenerCount("leaderLost") > 0));
+    if (this.#watchesSigterm || !isNeeded) return;
     this.#watchesSigterm = true;
     process.prependOnceListener("SIGTERM", () => this.#onSigterm());
   }
 
   /** A bot with its own listener decides whether it ends. `exec` ends its term before it sends the signal. */
   #onSigterm() {
+    const stopped = this.#handover.activity.pause("stop");
     if (process.listenerCount("SIGTERM") > 0) return;
-    setImmediate(() => process.kill(process.pid, "SIGTERM"));
+    stopped.then(() => setImmediate(() => process.kill(process.pid, "SIGTERM")));
     this.#hasShardZero = false;
     this.#notice();
   }
@@ -122,6 +142,7 @@ class Peers extends EventEmitter {
     if (typeof options !== "object" || Object.keys(unknown).length > 0 || ["shard", "guild"].some((key) => key in options && options[key] == null)) {
       throw new CallError("invalid", "The options of a call are shard, guild and timeout. Leave the first two out to call all processes.");
     }
+    if ((shard ?? guild) === undefined && !this.#startup.isOver) await this.#startup.wait(options.timeout);
     const answer = await this.#line.ask({ type: "call", name, shard, guild: guild?.toString(), timeout: timeout / 1000 }, args);
     requireComplete(answer);
     const values = answer.results.map(({ value }) => value);

@@ -3,12 +3,16 @@
 const { EventEmitter } = require("node:events");
 const { connect } = require("node:net");
 const { createInterface } = require("node:readline");
+const { readAssignment, warnOfOverrides } = require("./assignment.js");
 const { Gate } = require("./gate.js");
 
 const EMITTED = ["leader", "rest", "lease", "skip", "close", "restore", "forget", "reopen", "finish", "begin", "switch"];
 const PULSE_MS = 250;
 
-/** Emits the messages in `EMITTED`. The reporter has it emit `state` after each change, and the handover `aside`. */
+/**
+ * Emits the messages in `EMITTED`. The reporter has it emit `state` after each change, the handover `aside` and `finishing`,
+ * and the line `open`, repeatedly, while the client is ready and handles the events of all its shards.
+ */
 class Program extends EventEmitter {
   #env = { ...process.env };
   #socket;
@@ -18,14 +22,11 @@ class Program extends EventEmitter {
 
   constructor() {
     super();
-    const { ROLLCALL_EXEC, ROLLCALL_CHANNEL, SHARDS, SHARD_COUNT } = this.#env;
-    if (!ROLLCALL_EXEC) throw new Error("Start this bot with `member-agent exec -- node bot.js`, which gives it its shards.");
-    /** @type {number[]} */
-    this.shardIds = /^\[\d+(,\d+)*\]$/.test(SHARDS) ? JSON.parse(SHARDS) : [];
-    this.shardCount = Number(SHARD_COUNT);
-    if (this.shardIds.length === 0 || !this.shardIds.every((shard) => shard < this.shardCount)) {
-      throw new Error("SHARDS and SHARD_COUNT are not as `member-agent exec` sets them. Does a .env file set them?");
-    }
+    const { ROLLCALL_CHANNEL } = this.#env;
+    const { shardIds, shardCount, clusterSize } = readAssignment(this.#env);
+    this.shardIds = shardIds;
+    this.shardCount = shardCount;
+    this.clusterSize = clusterSize;
     if (!ROLLCALL_CHANNEL) throw new Error("ROLLCALL_CHANNEL is not set. This adapter needs member-agent 0.5.0 or later.");
     this.channel = ROLLCALL_CHANNEL;
     this.name = this.#env.ROLLCALL_PROCESS_NAME;
@@ -37,6 +38,7 @@ class Program extends EventEmitter {
   /** Claims the shards, and sends signs of life for as long as the event loop runs. The process ends if it cannot have them. */
   open() {
     if (this.#socket) return;
+    warnOfOverrides(process.env, this);
     const fail = (reason) => {
       console.error(`rollcall-discord.js: ${reason}`);
       process.exit(1);

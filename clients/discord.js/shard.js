@@ -14,10 +14,14 @@ function libraryError(code, shard, type = "DiscordjsError") {
   return Type ? new Type(code, shard) : Object.assign(new Error(code), { name: `Error [${code}]`, code });
 }
 
-function translated(error, shard) {
+function translated(error, order, shard) {
   if (!(error instanceof CallError)) return error;
   if (error.code === "no_such_shard") return libraryError("ShardingShardNotFound", shard);
-  if (error.code === "missing") return libraryError(shard === undefined ? "ShardingInProcess" : "ShardingNoChildExists", shard);
+  if (error.code === "missing") {
+    // Bots repeat a broadcast after ShardingInProcess, so that error must mean that no script has run.
+    if (shard === undefined && (order.kind !== "eval" || error.results.length === 0)) return libraryError("ShardingInProcess");
+    return libraryError("ShardingNoChildExists", shard ?? error.missing[0] ?? error.results.find((result) => result.error)?.shards[0]);
+  }
   const thrown = error.results.find((result) => result.error === "failed");
   return thrown ? Object.assign(new Error(thrown.message), { name: thrown.name ?? "Error" }) : error;
 }
@@ -27,10 +31,11 @@ function translated(error, shard) {
  * @param {import("./program.js").Program} program
  * @param {import("./peers.js").Peers} peers
  * @param {import("./line.js").Line} line
+ * @param {import("./startup.js").Startup} startup
  * @param {{ eval?: boolean, key?: string }} options
  */
-function install(client, program, peers, line, options) {
-  const { shardIds, shardCount } = program;
+function install(client, program, peers, line, startup, options) {
+  const { shardIds, shardCount, clusterSize } = program;
   const { ROLLCALL_EXEC } = process.env;
   const life = randomUUID();
 
@@ -55,10 +60,11 @@ function install(client, program, peers, line, options) {
     const shard = typeof target === "number" ? target : undefined;
     try {
       if (shard !== undefined && !(Number.isInteger(shard) && shard >= 0)) throw new CallError("no_such_shard");
+      if (shard === undefined && !startup.isOver && !(await startup.wait(timeout))) throw new CallError("missing");
       const answers = await orders.send(order, shard, timeout);
       return shard === undefined ? answers.map(({ value }) => value ?? null) : answers[0].value;
     } catch (error) {
-      throw translated(error, shard);
+      throw translated(error, order, shard);
     }
   }
 
@@ -112,7 +118,7 @@ function install(client, program, peers, line, options) {
   // Bots test it with `instanceof`.
   Object.setPrototypeOf(client.shard, library()?.ShardClientUtil.prototype ?? Object.prototype);
 
-  const [id, count] = [shardIds[0], Math.ceil(shardCount / shardIds.length)];
+  const [id, count] = [shardIds[0], Math.ceil(shardCount / clusterSize)];
   client.cluster ??= {
     id, count, shardList: [...shardIds], respawnAll, send,
     info: { SHARD_LIST: [...shardIds], TOTAL_SHARDS: shardCount, CLUSTER: id, CLUSTER_COUNT: count, FIRST_SHARD_ID: id, LAST_SHARD_ID: shardIds.at(-1) },
@@ -129,6 +135,7 @@ function install(client, program, peers, line, options) {
       return Promise.all([targets].flat().map((target) => evaluate(script, context, target, timeout)));
     },
   };
+  return { evaluate, fetchClientValues, respawnAll };
 }
 
 module.exports = { install };

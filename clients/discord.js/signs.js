@@ -2,7 +2,6 @@
 
 const { performance } = require("node:perf_hooks");
 const { setTimeout: sleep } = require("node:timers/promises");
-const { Answers } = require("./answers.js");
 const { millisecondsOf, timeOf } = require("./marks.js");
 const { Nonces, rankOf, withoutMark } = require("./nonces.js");
 const { Recent } = require("./recent.js");
@@ -46,17 +45,17 @@ class Signs {
   /**
    * @param {import("discord.js").Client} client
    * @param {import("./program.js").Program} program
-   * @param {import("./work.js").Work} work
+   * @param {import("./answers.js").Answers} answers
    * @param {(shard: number) => boolean} isConnected
    */
-  constructor(client, program, work, isConnected) {
+  constructor(client, program, answers, isConnected) {
     this.#client = client;
     this.#program = program;
     this.#isConnected = isConnected;
     this.#shards = new Map(program.shardIds.map((id) => [id, { id, rivalry: new Rivalry(), rivalSightings: 0 }]));
     // It goes first, because a lease releases the held events.
     program.prependListener("lease", (lease) => this.#onLease(lease));
-    this.#answers = new Answers(work);
+    this.#answers = answers;
     const { rest } = client;
     const [request, { makeRequest }] = [rest.request.bind(rest), rest.options];
     // The library encodes and retries between these two. So a retry keeps its nonce, and counts as a further answer.

@@ -53,7 +53,7 @@ class Work {
   onLogin({ rest, ws }) {
     interceptListeners(ws, (name, listener) => this.#run(name, listener)?.catch((error) => Promise.reject(error)));
     // Many bots neither await nor return the promise of a command, so only their requests show that it runs.
-    ws.prependListener("INTERACTION_CREATE", ({ token }) => this.#unanswered.set(token, performance.now() + FIRST_ANSWER_MS));
+    ws.prependListener("INTERACTION_CREATE", ({ token }) => this.expectAnswer(token));
     const request = rest.request.bind(rest);
     rest.request = async (options) => {
       const [, route, token] = (options.method !== "GET" && ANSWER.exec(options.fullRoute)) || [];
@@ -64,6 +64,11 @@ class Work {
       }
       return result;
     };
+  }
+
+  /** @param {string} token of an interaction that this process handles */
+  expectAnswer(token) {
+    this.#unanswered.set(token, performance.now() + FIRST_ANSWER_MS);
   }
 
   get isDone() {
@@ -113,6 +118,11 @@ class Work {
   onWait() {
     const handler = this.#context?.getStore();
     if (handler) handler.hasWaited = true;
+  }
+
+  /** The calling code waits until the switch is over, so no step of the switch may wait for it. */
+  releaseReadyHandler() {
+    this.#readyHandlers.delete(this.#context?.getStore());
   }
 
   /** @returns {Promise<unknown>[]} the ends of the ready handlers that have waited for this */
