@@ -60,10 +60,9 @@ def test_collectors_get_their_events_and_listeners_run_once(start: Start) -> Non
             for custom_id in ("persistent", "yes"):
                 bots.fake.control("send", kind="button", guild=1, custom_id=custom_id)
             deploying.result()
-        guild = next(event["guild"] for event in bots.fake.events() if event["event"] == "reply")
         for kind in ("form", "reaction_to_bot", "message"):
             wait_note(bots, old, f"awaits {kind}")
-            bots.fake.control("send", kind=kind, guild=guild if kind == "reaction_to_bot" else 1)
+            bots.fake.control("send", kind=kind, guild=1)
         wait_note(bots, old, "awaits nothing")
         time.sleep(4)  # Only the paginator keeps the old process now.
         bots.fake.control("send", kind="button", guild=1, custom_id=f"next-{old}")
