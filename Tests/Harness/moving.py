@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections import Counter
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -32,7 +33,7 @@ class Tally:
 
 class Moving(Crew):
     def __init__(self, directory: Path, library: str, hosts: int, count: int, shards_each: int, *,
-                 processes: str = "auto", command: str = "", **settings: object) -> None:
+                 processes: str = "auto", command: str = "", flags: Sequence[str] = (), **settings: object) -> None:
         super().__init__(directory, library, hosts, count, guilds=8 * count, **settings)
         self.fake.control("set", json={"members": MEMBERS, "global_limit": 10_000, "skew_ms": 100})
         self.count, self.version, self._since = count, directory / "version.sh", 0.0
@@ -41,7 +42,7 @@ class Moving(Crew):
         else:
             self.deploy()
         for host, node in enumerate(self.mesh.nodes):
-            prefix = under_exec(f"--processes={processes}", f"--shards={shards_each}", "--instance", f"host-{host}")
+            prefix = under_exec(f"--processes={processes}", f"--shards={shards_each}", "--instance", f"host-{host}", *flags)
             self.add_bot(node, name=f"host-{host}", prefix=prefix, command=["sh", str(self.version)],
                          MOVING=str(self.notes), **ADAPTER_VARIABLES)
 

@@ -10,7 +10,7 @@ import contextlib
 import functools
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from .rivalry import Outcome
@@ -22,7 +22,7 @@ ALREADY_ACKNOWLEDGED = 40060
 """A second answer can also get 10062, but so does a late one."""
 
 
-def watch_answers(signs: Signs) -> None:
+def watch_answers(signs: Signs, on_answer: Callable[[str], None] = lambda interaction: None) -> None:
     from aiohttp import ClientSession
 
     send: Any = ClientSession._request
@@ -33,6 +33,8 @@ def watch_answers(signs: Signs) -> None:
         if delayed and (webhook := WEBHOOK.search(str(str_or_url))) and webhook[1] in delayed:
             await delayed[webhook[1]].wait()
         match = CALLBACK.search(str(str_or_url)) if method.upper() == "POST" else None
+        if match:
+            on_answer(match[1])
         if not match or not (interaction := signs.interactions.get(int(match[1]))):
             return await send(session, method, str_or_url, **options)
         with holding_follow_ups(match[2]) if signs.is_alone and match[2] not in delayed else contextlib.nullcontext():

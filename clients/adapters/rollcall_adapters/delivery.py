@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextvars
+import functools
 import logging
 import math
 import time
@@ -11,8 +12,10 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from . import handlers
+from .clicks import Predecessor, Successor
 from .gate import Event, Gate, Phase
 from .marks import Guesses, guild_of, keys_of, time_of
+from .waiters import Offer, click_in, current_offer
 
 BATCH_EVENTS = 100
 
@@ -28,6 +31,9 @@ class Delivery:
         self.given_way: set[int] = set()
         """The shards whose events only update the cache, because another process answers there."""
         self.on_own_event: Callable[[int, str, dict[str, Any]], None] | None = None
+        self.predecessor: Predecessor | None = None
+        self.successor: Successor | None = None
+        self._pauses: dict[int, asyncio.Task[None]] = {}
         self._lease = (math.inf, math.inf)
         self._is_revoked = False
 
@@ -89,23 +95,52 @@ class Delivery:
         return shard_id not in self.given_way and self.has_lease()
 
     def _drain(self, shard_id: int) -> None:
+        if shard_id in self._pauses:
+            return
         has_given_way = shard_id in self.given_way
         events = self.gates[shard_id].drain(has_given_way or self.is_open(shard_id))
         for count, ((context, name, data, deliver), is_own) in enumerate(events, 1):
-            is_own &= not has_given_way
-            if is_own and self.on_own_event is not None:
-                self.on_own_event(shard_id, name, data)
-            context.run(_deliver, name, deliver, is_own)
+            if is_own and not has_given_way:
+                context.run(self._handle, shard_id, name, data, deliver)
+            elif self.gates[shard_id].phase is Phase.FINISHED and not has_given_way:
+                context.run(self._offer, name, data, deliver)
+                if handlers.of_events:
+                    self._pauses[shard_id] = asyncio.create_task(self._drain_after_waiters(shard_id))
+                    return
+            elif name != "INTERACTION_CREATE":  # Libraries answer these without dispatching them.
+                context.run(_deliver, name, deliver, False)
             if count == BATCH_EVENTS:
                 asyncio.get_running_loop().call_soon(self._drain, shard_id)
                 return
 
+    async def _drain_after_waiters(self, shard_id: int) -> None:
+        try:
+            await handlers.let_waiters_run()
+        finally:
+            del self._pauses[shard_id]
+        self._drain(shard_id)
+
+    def _handle(self, shard_id: int, name: str, data: dict[str, Any], deliver: Callable[[], object]) -> None:
+        if self.successor is not None and (click := click_in(name, data)):
+            age = (self.guesses.clock() - (time_of(name, data) or 0)) / 1000
+            if self.successor.hold(click, guild_of(name, data), age, functools.partial(_deliver, name, deliver, True)):
+                return  # To lose this click to a predecessor is no sign of a rival.
+        if self.on_own_event is not None:
+            self.on_own_event(shard_id, name, data)
+        _deliver(name, deliver, True)
+
+    def _offer(self, name: str, data: dict[str, Any], deliver: Callable[[], object]) -> None:
+        if name != "INTERACTION_CREATE":
+            current_offer.set(Offer())
+            _deliver(name, deliver, False)
+        elif self.predecessor is not None and (click := click_in(name, data)):
+            self.predecessor.offer(click, guild_of(name, data), functools.partial(_deliver, name, deliver, False))
+
 
 def _deliver(name: str, deliver: Callable[[], object], is_own: bool) -> None:
-    if is_own or name != "INTERACTION_CREATE":  # Libraries answer these without dispatching them.
-        handlers.is_own.set(is_own)
-        try:
-            with handlers.collecting():
-                deliver()
-        except Exception:
-            log.exception("Cannot handle the event %s", name)
+    handlers.is_own.set(is_own)
+    try:
+        with handlers.collecting():
+            deliver()
+    except Exception:
+        log.exception("Cannot handle the event %s", name)

@@ -13,6 +13,7 @@ from collections.abc import Callable
 from typing import Any
 
 from . import handlers
+from .discord_py_waiters import DiscordWaiters
 from .figures import Cache, Figures
 from .gateway import HEARTBEAT, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
@@ -45,7 +46,8 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     _load_joined_guilds(bot._connection)
     _confirm_held_farewells(bot._connection, shards)
     _mark_messages(bot, library.abc.Messageable, program.signs)
-    _watch_events(bot, shards, program.figures)
+    program.switching.views = waiters = DiscordWaiters(bot, base, library.ui)
+    _watch_events(bot, shards, program.figures, waiters)
     program.figures.watch(
         lambda: Cache(bot._connection._guilds, len(bot._connection._users),
                       dict(bot.latencies) if is_auto_sharded else {bot.shard_id: bot.latency}),
@@ -182,7 +184,7 @@ def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:
     stopping.close_with(close)
 
 
-def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
+def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures, waiters: DiscordWaiters) -> None:
     def on_command(context: Any, has_failed: bool) -> None:
         if getattr(context, "command", True) is not None:  # An unknown command is no failure of the bot.
             cause = getattr(context, "interaction", None) or (context if hasattr(context, "id") else context.message)
@@ -191,6 +193,7 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures) -> None:
     def watching(dispatch: Callable[..., None]) -> Callable[..., None]:
         def watching_dispatch(event: str, /, *arguments: Any, **options: Any) -> None:
             if handlers.is_muted():
+                waiters.on_muted(event, arguments)
                 return
             with handlers.collecting():
                 dispatch(event, *arguments, **options)

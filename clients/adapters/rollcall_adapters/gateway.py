@@ -14,6 +14,7 @@ from collections.abc import Awaitable, Callable
 from contextvars import ContextVar
 from typing import Any
 
+from .assignment import exit_for_wrong_shard
 from .loading import GUILD_SECONDS
 from .ping_backoff import PingBackoff
 from .probe import Probe
@@ -178,6 +179,8 @@ class Shard:
             await self._request_members(socket, guild_id, payload)
             return
         if (op := command["op"]) == IDENTIFY:
+            if (pair := command["d"].get("shard") or [0, 1]) != [self._id, self._program.shard_count]:
+                exit_for_wrong_shard(" of ".join(map(str, pair)), self._program.shard_ids, self._program.shard_count)
             self._identify = payload
             self._program.on_token(command["d"].get("token"))  # The bot may have been attached after its login.
         elif op == HEARTBEAT:
@@ -214,8 +217,12 @@ class Shard:
 
 
 def shards_of(program: Program, is_stopping: Callable[[], bool]) -> dict[int, Shard]:
+    class Shards(dict[int, Shard]):
+        def __missing__(self, shard_id: object) -> Shard:
+            exit_for_wrong_shard(shard_id, program.shard_ids, program.shard_count)
+
     backoff = PingBackoff()
-    program.switching.shards = {shard_id: Shard(shard_id, program, is_stopping, backoff) for shard_id in program.shard_ids}
+    program.switching.shards = Shards({each: Shard(each, program, is_stopping, backoff) for each in program.shard_ids})
     return program.switching.shards
 
 

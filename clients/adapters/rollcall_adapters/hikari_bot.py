@@ -14,6 +14,7 @@ from . import handlers
 from .figures import Cache
 from .gateway import HEARTBEAT, HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
+from .hikari_waiters import HikariWaiters
 from .program import Program, require_unstarted
 from .signs import Signs, creates_message
 from .stopping import Stopping
@@ -28,7 +29,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
     _answer_gateway_bot(bot, program)
     _mark_messages(bot, program.signs)
-    _gate_events(bot.event_manager, shards)
+    _gate_events(bot.event_manager, shards, HikariWaiters(bot.event_manager, hikari.impl.event_manager_base.EventStream))
     _watch_acks(hikari.impl.shard._GatewayTransport)
     has_started = False
 
@@ -159,7 +160,7 @@ def _watch_acks(transport: Any) -> None:
     transport.receive_json = receive_unclaimed
 
 
-def _gate_events(manager: Any, shards: dict[int, Shard]) -> None:
+def _gate_events(manager: Any, shards: dict[int, Shard], waiters: HikariWaiters) -> None:
     manager_class = type(manager)
     consume, dispatch = manager_class.consume_raw_event, manager_class.dispatch
 
@@ -173,9 +174,11 @@ def _gate_events(manager: Any, shards: dict[int, Shard]) -> None:
         else:
             consume(self, name, shard, payload)
 
-    def gated_dispatch(self: Any, *arguments: Any, **options: Any) -> Any:
+    def gated_dispatch(self: Any, event: Any, **options: Any) -> Any:
+        if handlers.is_muted():
+            waiters.on_muted(event)
+            return asyncio.gather()  # Older versions await the result.
         with handlers.collecting():
-            # Older versions await the result.
-            return asyncio.gather() if handlers.is_muted() else dispatch(self, *arguments, **options)
+            return dispatch(self, event, **options)
 
     manager_class.consume_raw_event, manager_class.dispatch = gated_consume, gated_dispatch

@@ -11,6 +11,7 @@ from . import handlers
 from .figures import Cache, Figures
 from .gateway import HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
+from .interactions_py_waiters import InteractionsWaiters
 from .program import Program, require_unstarted
 from .signs import Signs, creates_message
 from .stopping import Stopping
@@ -35,7 +36,8 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     failures: asyncio.Queue[Exception | None] = asyncio.Queue()
     _fail_when_a_shard_ends(bot, shards, failures)
     _close_on_signal(bot, program.stopping, end_astart=lambda: failures.put_nowait(None))
-    _watch_events(bot, interactions.events, shards, program.figures)
+    program.switching.views = waiters = InteractionsWaiters(bot, base)
+    _watch_events(bot, interactions.events, shards, program.figures, waiters)
     program.figures.watch(
         lambda: Cache(bot.cache.guild_cache, len(bot.cache.user_cache),
                       getattr(bot, "latencies", None) or {program.shard_ids[0]: bot.latency}),
@@ -96,11 +98,12 @@ def _close_on_signal(bot: Any, stopping: Stopping, end_astart: Callable[[], None
     stopping.close_with(stop_once)
 
 
-def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figures) -> None:
+def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figures, waiters: InteractionsWaiters) -> None:
     dispatch = bot.dispatch
 
     def watching_dispatch(event: Any, *arguments: Any, **options: Any) -> None:
         if handlers.is_muted():
+            waiters.on_muted(event)
             return
         with handlers.collecting():
             dispatch(event, *arguments, **options)

@@ -19,6 +19,8 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from .answers import watch_answers
+from .assignment import read_shards
+from .broadcasts import Broadcasts
 from .delivery import Delivery
 from .figures import Figures
 from .gate import Phase
@@ -61,14 +63,9 @@ class Program:
         self._environment = dict(os.environ)
         if "ROLLCALL_EXEC" not in self._environment:
             raise UsageError("Start this bot with `member-agent exec -- python bot.py`, which gives it its shards.")
-        try:
-            self.shard_ids: list[int] = json.loads(self._environment["SHARDS"])
-            self.shard_count = int(self._environment["SHARD_COUNT"])
-            is_valid = bool(self.shard_ids) and all(shard in range(self.shard_count) for shard in self.shard_ids)
-        except (KeyError, TypeError, ValueError):
-            is_valid = False
-        if not is_valid:
+        if (shards := read_shards(self._environment)) is None:
             raise UsageError("SHARDS and SHARD_COUNT are not as `member-agent exec` sets them. Does a .env file set them?")
+        self.shard_ids, self.shard_count = shards
         if "ROLLCALL_CHANNEL" not in self._environment:
             raise UsageError("ROLLCALL_CHANNEL is not set. This adapter needs member-agent 0.5.0 or later.")
         self.figures = Figures(self.shard_ids, self.shard_count)
@@ -82,6 +79,7 @@ class Program:
         self._peers, self._is_leader, self._unready = peers, False, set(self.shard_ids)
         self.delivery = Delivery(self.shard_ids, peers.is_standby)
         self.switching = Switching(self.delivery, peers, self.shard_count, self.send)
+        peers._before_call_to_all = Broadcasts(self.delivery, peers, self.shard_count).wait
         self.signs = Signs(self.delivery, self.shard_count, lambda shard_id: self.switching.shards[shard_id].is_connected,
                            self._on_given_way)
         self.loading = {shard_id: Loading() for shard_id in self.shard_ids}
@@ -90,7 +88,7 @@ class Program:
         self._told_rest: tuple[int, bool] | None = None
         self._bot_id: str | None = None
         # If the signal is not from `exec`, it would take the exit with 0 for the bot's wish to end.
-        self.stopping = Stopping(on_begin=lambda: self.send("terminated"))
+        self.stopping = Stopping(on_begin=lambda: self.send("terminated"), before_close=peers._stop)
 
     def only_shard(self, bot: object) -> int:
         if len(self.shard_ids) > 1:
@@ -112,7 +110,8 @@ class Program:
             # A thread, because a bot may close its event loop and start another one.
             threading.Thread(target=self._listen, args=(lines,), name="rollcall-channel", daemon=True).start()
             self._rest.watch()
-            watch_answers(self.signs)  # Around the other hook, which must see only Discord's own responses.
+            # Around the other hook, which must see only Discord's own responses.
+            watch_answers(self.signs, self.switching.successor.on_answer)
         if self._watched is not (loop := asyncio.get_running_loop()):
             self._loop = self._watched = loop
             self.stopping.on_new_loop()

@@ -18,8 +18,8 @@ log = logging.getLogger("rollcall_adapters")
 
 
 class Stopping:
-    def __init__(self, on_begin: Callable[[], None]) -> None:
-        self._on_begin = on_begin
+    def __init__(self, on_begin: Callable[[], None], before_close: Callable[[], Awaitable[None]]) -> None:
+        self._on_begin, self._before_close = on_begin, before_close
         self._close: Callable[[], Awaitable[object]] | None = None
         self._loop: asyncio.AbstractEventLoop | None = None
         self._closing: asyncio.Task[None] | None = None
@@ -77,6 +77,7 @@ class Stopping:
 
     async def _close_and_exit(self) -> None:
         try:
+            await self._before_close()
             if self._close is not None:
                 await self._close()
         except Exception:

@@ -12,9 +12,11 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from . import handlers
+from .clicks import Predecessor, Successor
 from .delivery import Delivery
 from .gate import Phase
 from .together import Peers
+from .waiters import Views
 
 if TYPE_CHECKING:
     from .gateway import Shard
@@ -31,6 +33,7 @@ FINISH_SECONDS_MIN = 1
 """For calls that are on their way."""
 RESUME_SECONDS, RESUME_POLL_SECONDS = 20, 0.25
 """A process that wakes may have to resume before it gets its last messages."""
+FINISH_POLL_SECONDS = 0.05
 TICK_SECONDS, TICK_SECONDS_MAX = 0.01, 0.2
 
 log = logging.getLogger("rollcall_adapters")
@@ -50,6 +53,11 @@ class Switching:
         self._delivery, self._gates, self._peers = delivery, delivery.gates, peers
         self._shard_count, self._send = shard_count, send
         self.shards: dict[int, Shard] = {}
+        self.views = Views()
+        self.successor = delivery.successor = Successor(peers, lambda: self.views)
+        self._predecessor = delivery.predecessor = Predecessor(peers, list(self._gates), shard_count, lambda: self.views)
+        self._next_count = shard_count
+        """The standbys' number of shards."""
         self._arming: asyncio.Task[None] | None = None
         self._restoring: asyncio.Task[None] | None = None
         self._is_replaced = False
@@ -90,6 +98,7 @@ class Switching:
             case "finish":
                 await self._finish(None)
             case "switch":
+                self._peers._retire()
                 await self._peers._save()
                 self._send("switched", **{"from": (end := self._delivery.guesses.after_all())})
                 await self._finish(end)
@@ -111,6 +120,7 @@ class Switching:
         await self._catch_up(*self._gates)
         if self._is_replaced:
             return
+        self._next_count = count
         for gate in self._gates.values():
             gate.close()
         self._peers._notice()
@@ -124,6 +134,7 @@ class Switching:
         self._send("saved")
 
     async def _reopen(self) -> None:
+        self._next_count = self._shard_count
         for gate in self._gates.values():
             gate.reopen()
         self._on_gates_changed()
@@ -132,12 +143,19 @@ class Switching:
     async def _finish(self, before: int | None) -> None:
         for gate in self._gates.values():
             gate.finish(before)
-        self._on_gates_changed()
-        await asyncio.sleep(max(FINISH_SECONDS_MIN, *(gate.late_wait / 1000 for gate in self._gates.values())))
-        await asyncio.gather(*map(self._read_last_events, self._gates))
-        # `exec` has the deadline.
-        await until(lambda: self._is_idle() and all(gate.is_empty for gate in self._gates.values()), math.inf)
+        groups = math.gcd(self._shard_count, self._next_count)
+        successors = {shard for own in self._gates for shard in range(own % groups, self._next_count, groups)}
+        async with self._predecessor.finishing(successors):
+            self._on_gates_changed()
+            await asyncio.sleep(max(FINISH_SECONDS_MIN, *(gate.late_wait / 1000 for gate in self._gates.values())))
+            await asyncio.gather(*map(self._read_last_events, self._gates))
+            while not self._has_finished():  # `exec` has the deadline.
+                await asyncio.sleep(FINISH_POLL_SECONDS)
         self._send("finished")
+
+    def _has_finished(self) -> bool:
+        is_drained = all(gate.is_empty for gate in self._gates.values())
+        return is_drained and self._is_idle() and not self.views.any_will_time_out()
 
     async def _read_last_events(self, shard_id: int) -> None:
         may_resume = self._is_replaced and self._gates[shard_id].has_had_session
@@ -169,6 +187,8 @@ class Switching:
             self._gates[shard_id].begin(at, self._delivery.guesses.after_all())
             await self._restore()
             self._delivery.restoring.discard(shard_id)
+            if at != 0:
+                self.successor.on_begin()
             self._on_gates_changed()
 
     async def _catch_up(self, *shard_ids: int) -> bool:

@@ -9,12 +9,14 @@ import logging
 import math
 import os
 import time
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
+from .activities import Activities
 from .jobs import Jobs
 from .line import CallError, Host, Line, Result
+from .registry import Entry, Registry
 
 Function = TypeVar("Function", bound=Callable[..., Any])
 
@@ -55,8 +57,12 @@ class Peers:
         self._timer: asyncio.TimerHandle | None = None
         self._was_leader = False
         self._tasks: set[asyncio.Task[None]] = set()
-        self._save_hooks: list[Callable[[], Any]] = []
-        self._restore_hooks: list[Callable[[], Any]] = []
+        self._save_hooks = Registry(Entry)
+        self._restore_hooks = Registry(Entry)
+        self._activities = Activities(self._spawn)
+        self._first_active_at = math.inf
+        self._is_retired = False
+        self._before_call_to_all: Callable[[], Awaitable[None]] | None = None
         self._waiters: set[asyncio.Future[Any]] = set()
         """The running tasks that wait to become active, or have done so."""
         self._served_calls: set[asyncio.Future[Any]] = set()
@@ -79,14 +85,25 @@ class Peers:
             _add_current_task(self._waiters)
         await self._is_active.wait()
 
+    def while_active(self, function: Function) -> Function:
+        """A decorator for a function that starts whenever this process is ready and begins to handle events.
+
+        It is cancelled when that ends, and has 5 s to clean up before a standby takes over. It is replaced as a job is.
+        """
+        if not callable(function):
+            raise TypeError("Pass the function without calling it: peers(bot).while_active(function).")
+        self._activities.register(function)
+        self._begin()
+        return function
+
     def before_switch(self, function: Function) -> Function:
         """A decorator for a function that runs before this process leaves its shards to a standby. It has 5 s."""
-        self._save_hooks.append(function)
+        self._save_hooks.register(function)
         return function
 
     def after_switch(self, function: Function) -> Function:
         """A decorator for a function that runs when this standby takes over, before its first event. It has 5 s."""
-        self._restore_hooks.append(function)
+        self._restore_hooks.register(function)
         return function
 
     @property
@@ -139,11 +156,14 @@ class Peers:
                    timeout: float = 10) -> Any:
         """Returns the value of the process with that shard or guild. Without either, a list with the value of each process.
 
-        Raises `CallError` unless every target gave a value within `timeout` seconds.
+        Raises `CallError` unless every target gave a value within `timeout` seconds. Before that time begins, a call to
+        all waits until a standby is active, and at the start of the last shard until all shards take calls.
         """
         target = {key: value for key, value in (("shard", shard), ("guild", guild)) if value is not ANY}
         if None in (*target.values(), timeout):  # As the guild of a direct message is.
             raise CallError("invalid", "The shard, guild or timeout is None. Leave the first two out to call all processes.")
+        if not target and self._before_call_to_all is not None:
+            await self._before_call_to_all()
         answer = await self._ask({"type": "call", "name": name, "timeout": timeout} | target, arguments, timeout)
         results = [Result(each["shards"], each["process"], each["node"], each.get("value"), each.get("error"),
                           ": ".join(each[key] for key in ("name", "message") if each.get(key)))
@@ -173,7 +193,8 @@ class Peers:
     def _attach(self, host: Host) -> None:
         """Call it in the bot's event loop. A bot that uses none of this makes no connection, and has no timer."""
         self._host, self._line, self._timer = host, None, None
-        if self._handlers or self._listeners or self._jobs:
+        self._activities.on_new_loop()
+        if self._handlers or self._listeners or self._jobs or self._activities:
             self._begin()
 
     def _detach(self) -> None:
@@ -185,12 +206,21 @@ class Peers:
     async def _settle(self) -> None:
         """Gives cancelled jobs a moment to end, before the shard is given back."""
         self._notice()
-        if not self._was_leader and self._tasks:
-            await asyncio.wait(self._tasks, timeout=JOB_END_SECONDS)
+        if not self._was_leader and (tasks := self._tasks - self._activities.running):
+            await asyncio.wait(tasks, timeout=JOB_END_SECONDS)
+
+    def _retire(self) -> None:
+        """Cancels the functions of `while_active` for good, although the process still handles events."""
+        self._is_retired = True
+        self._notice()
+
+    async def _stop(self) -> None:
+        self._retire()
+        await self._run_hooks([], self._activities.ending)
 
     async def _activate(self) -> None:
         self._is_active.set()
-        await self._run_hooks([functools.partial(self._restore, hook) for hook in self._restore_hooks], set())
+        await self._run_hooks([functools.partial(self._restore, hook.function) for hook in self._restore_hooks], set())
 
     async def _restore(self, hook: Callable[[], Any]) -> None:
         try:
@@ -201,9 +231,10 @@ class Peers:
             raise
 
     async def _save(self) -> None:
-        """Runs the bot's hooks, and gives cancelled jobs the same time to end."""
+        """Runs the bot's hooks, and gives cancelled jobs and activities the same time to end."""
         self._notice()
-        await self._run_hooks(self._save_hooks, {job.task for job in self._jobs if job.task is not None})
+        ending = self._activities.ending | {job.task for job in self._jobs if job.task is not None}
+        await self._run_hooks([hook.function for hook in self._save_hooks], ending)
 
     async def _run_hooks(self, hooks: list[Callable[[], Any]], others: set[asyncio.Task[None]]) -> None:
         if tasks := others | {self._spawn(hook) for hook in hooks}:
@@ -226,6 +257,9 @@ class Peers:
     def _notice(self) -> None:
         if self._line is not None:
             self._line.refresh()
+        if is_active := self._host is not None and bool(self._host.shards()):
+            self._first_active_at = min(self._first_active_at, time.monotonic())
+        self._activities.update(is_active and not self._is_retired)
         is_leader = self.is_leader
         for job in self._jobs:
             if self._was_leader and not is_leader and job.task is not None:
