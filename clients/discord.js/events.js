@@ -23,6 +23,7 @@ class Events {
   #handover;
   #signs;
   #clicks;
+  #onDispatch;
   #voice;
   /** Sends a command to the gateway, unwatched. */
   #send;
@@ -56,13 +57,15 @@ class Events {
    * @param {import("./handover.js").Handover} handover
    * @param {import("./signs.js").Signs} signs
    * @param {import("./clicks.js").Clicks} clicks
+   * @param {() => void} [onDispatch] runs for each event, before the gate
    */
-  constructor(client, program, handover, signs, clicks) {
+  constructor(client, program, handover, signs, clicks, onDispatch) {
     this.#client = client;
     this.#program = program;
     this.#handover = handover;
     this.#signs = signs;
     this.#clicks = clicks;
+    this.#onDispatch = onDispatch;
     this.#voice = new Voice(client, program);
     const { ws } = client;
     const [attachEvents, handlePacket] = [ws.attachEvents.bind(ws), ws.handlePacket.bind(ws)];
@@ -131,6 +134,7 @@ class Events {
       if (name === "heartbeat" && this.#handover.heartbeats.onAnswer(args[0])) return true;
       if (name !== "dispatch") return emit(name, ...args);
       const { data: packet, shardId } = args[0];
+      this.#onDispatch?.();
       this.#signs.read(shardId, packet);
       if (packet.t === "READY") this.#program.onBotId(packet.d.user.id);
       if (packet.t === "READY" || packet.t === "RESUMED") this.#program.gate.onSession(shardId);

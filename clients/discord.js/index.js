@@ -79,7 +79,7 @@ function attach(client, options = {}) {
       handover.work.onLogin(client);
       const answers = new Answers(handover.work);
       const signs = new Signs(client, program, answers, (shard) => reporter.stateOf(shard) === "connected");
-      new Events(client, program, handover, signs, new Clicks(client, program, line, handover, answers));
+      new Events(client, program, handover, signs, new Clicks(client, program, line, handover, answers), () => reporter.onDispatch());
       answerLibrary(client, program);
     }
     try {

@@ -1,5 +1,6 @@
 // Tells `member-agent exec` whether a client can answer on each of its shards, and its figures.
 
+const { LoopDelay } = require("./loop-delay.js");
 const { PingBackoff } = require("./ping-backoff.js");
 const { Probe } = require("./probe.js");
 const { SendLimit } = require("./send-limit.js");
@@ -17,7 +18,8 @@ class Reporter {
   #client;
   #program;
   #line;
-  #counts = { interactions: 0, ratelimits: 0 };
+  #counts = { events: 0, interactions: 0, ratelimits: 0 };
+  #loopDelay = new LoopDelay(STATE_MS);
   /** The close code of each shard that has lost its connection. */
   #closed = new Map();
   #sent = new Map();
@@ -41,9 +43,16 @@ class Reporter {
       if (!this.#watched.has(client.ws.shards.get(shard))) this.onClosed(shard, 0);
     });
     for (const event of ["shardReady", "shardResume"]) client.on(event, () => setImmediate(() => this.#sendStates()));
-    setInterval(() => this.#sendStates(), STATE_MS).unref();
+    setInterval(() => {
+      this.#loopDelay.tick();
+      this.#sendStates();
+    }, STATE_MS).unref();
     setInterval(() => this.#sendFigures(), FIGURES_MS).unref();
     this.#sendFigures();
+  }
+
+  onDispatch() {
+    this.#counts.events++;
   }
 
   /** Call it once the shards exist. Only their own event has the code of a close that discord.js recovers from. */
@@ -128,7 +137,9 @@ class Reporter {
       return [id, { id, guilds: 0, latency: ping >= 0 ? ping / 1000 : undefined }];
     }));
     for (const { shardId } of guilds.cache.values()) if (shards.has(shardId)) shards.get(shardId).guilds++;
-    this.#program.send({ type: "figures", shards: [...shards.values()], cached_users: users.cache.size, ...this.#counts });
+    this.#program.send({
+      type: "figures", shards: [...shards.values()], cached_users: users.cache.size, loop_delay: this.#loopDelay.seconds, ...this.#counts,
+    });
   }
 }
 

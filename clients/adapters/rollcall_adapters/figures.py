@@ -30,6 +30,7 @@ class Figures:
         self._read: Callable[[], Cache] = lambda: Cache((), 0, {})
         self._durations: list[float] = []
         self.counts: Counter[str] = Counter(interactions=0, ratelimits=0)
+        self.events = 0
 
     def watch(self, read: Callable[[], Cache], http_log: logging.Logger) -> None:
         def count(record: logging.LogRecord) -> bool:
@@ -56,4 +57,4 @@ class Figures:
             shards.append({"id": shard_id, "guilds": guilds[shard_id], "latency": latency if is_known else None})
         durations, self._durations = self._durations, []
         return {"shards": shards, "cached_users": cache.users, "durations": durations, "has_argus": "argus" in sys.modules,
-                **self.counts}
+                "events": self.events, **self.counts}

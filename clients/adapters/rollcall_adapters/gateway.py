@@ -76,6 +76,7 @@ class Shard:
 
     def receive(self, name: str, data: Any, deliver: Callable[[], object]) -> None:
         """Takes a gateway event before the library does. `deliver` hands it on."""
+        self._program.figures.events += 1
         if name == "READY":
             note_resume_address(data, self._socket)
             self._user_id = str(data["user"]["id"])

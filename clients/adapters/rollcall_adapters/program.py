@@ -25,6 +25,7 @@ from .delivery import Delivery
 from .figures import Figures
 from .gate import Phase
 from .loading import Loading
+from .loop_delay import LoopDelay
 from .signs import Signs
 from .stopping import Stopping
 from .switching import STEPS, Switching
@@ -69,6 +70,7 @@ class Program:
         if "ROLLCALL_CHANNEL" not in self._environment:
             raise UsageError("ROLLCALL_CHANNEL is not set. This adapter needs member-agent 0.5.0 or later.")
         self.figures = Figures(self.shard_ids, self.shard_count)
+        self._loop_delay = LoopDelay(PULSE_SECONDS)
         self._socket: socket.socket | None = None
         self._turns: dict[int, asyncio.Queue[float]] = {}
         self._orders: deque[Callable[[], object]] = deque()
@@ -115,10 +117,11 @@ class Program:
         if self._watched is not (loop := asyncio.get_running_loop()):
             self._loop = self._watched = loop
             self.stopping.on_new_loop()
+            self._loop_delay = LoopDelay(PULSE_SECONDS)  # The time between two loops is no delay.
             self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
             self._repeat(FIGURES_SECONDS, self.send_figures)
             self._repeat(LOADING_SECONDS, self._send_loading)
-            self._repeat(PULSE_SECONDS, self.delivery.guesses.tick)
+            self._repeat(PULSE_SECONDS, self._tick)
             self._send_pulse()
             self._repeat(1, self._rest.end_second)
             self._peers._attach(self)
@@ -156,7 +159,7 @@ class Program:
 
     def send_figures(self) -> None:
         try:
-            self.send("figures", **self.figures.take())
+            self.send("figures", loop_delay=self._loop_delay.seconds(), **self.figures.take())
         except Exception:  # The library's cache may be half set up, and the bot works without figures.
             log.debug("Cannot read the figures", exc_info=True)
 
@@ -190,6 +193,10 @@ class Program:
         log.warning("Another process answers on shard %d, so this one no longer handles its events", shard_id)
         self.send("doubled", shard=shard_id)
         self._peers._notice()
+
+    def _tick(self) -> None:
+        self.delivery.guesses.tick()
+        self._loop_delay.tick()
 
     def _send_pulse(self) -> None:
         """The old process pauses only for a standby whose event loop runs."""
