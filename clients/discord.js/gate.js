@@ -200,7 +200,7 @@ class Gate {
   #drain(gate) {
     if (this.#paused.has(gate) || this.#restoring.has(gate)) return;
     for (let count = 0; count < BATCH_EVENTS; count++) {
-      const next = gate.release(this.hasLease, performance.now());
+      const next = !gate.isEmpty && gate.release(this.hasLease, performance.now());
       if (!next) return;
       next.event.deliver(next.isOwn);
     }

@@ -30,9 +30,17 @@ const CRC_TABLE = Int32Array.from({ length: 256 }, (_, value) => {
   return value;
 });
 
+const NUMBER = new DataView(new ArrayBuffer(8));
+
+/** @type {(sum: number, byte: number) => number} */
+const addByte = (sum, byte) => (sum >>> 8) ^ CRC_TABLE[(sum ^ byte) & 0xff];
+
+/** Most texts are ASCII, for which a buffer would cost more than the checksum. */
 function crc32(text, start = 0) {
   let sum = ~start;
-  for (const byte of Buffer.from(text)) sum = (sum >>> 8) ^ CRC_TABLE[(sum ^ byte) & 0xff];
+  let index = 0;
+  for (; index < text.length && text.charCodeAt(index) < 0x80; index++) sum = addByte(sum, text.charCodeAt(index));
+  if (index < text.length) for (const byte of Buffer.from(text.slice(index))) sum = addByte(sum, byte);
   return ~sum >>> 0;
 }
 
@@ -54,13 +62,15 @@ function digest(value, start) {
   let number = 0;
   if (Array.isArray(value)) for (const inner of value) number += mix(digest(inner, 0));
   else if (value && typeof value === "object") {
-    for (const [field, inner] of Object.entries(value)) {
+    for (const field of Object.keys(value)) {
+      const inner = value[field];
       if (inner !== null && !CONTEXT.includes(field)) number += mix(digest(inner, crc32(field)));
     }
   } else number = Number(value || 0);
-  const bytes = Buffer.allocUnsafe(8);
-  bytes.writeDoubleBE(number);
-  return crc32(bytes, start);
+  NUMBER.setFloat64(0, number);
+  let sum = ~start;
+  for (let index = 0; index < 8; index++) sum = addByte(sum, NUMBER.getUint8(index));
+  return ~sum >>> 0;
 }
 
 /**
@@ -80,7 +90,9 @@ function subjectOf(name, data) {
     data.emoji?.id, data.emoji?.name, data.answer_id, data.code, data.edited_timestamp, data.ids?.[0], data.nick,
     data.roles?.length, data.self_mute, data.self_deaf,
   ];
-  return crc32([name, ...values.map((value) => (typeof value === "boolean" ? Number(value) : value))].join("|"));
+  let sum = crc32(name);
+  for (const value of values) sum = crc32(`${typeof value === "boolean" ? Number(value) : value ?? ""}`, crc32("|", sum));
+  return sum;
 }
 
 const millisecondsOf = (snowflake) => (/^\d+$/.test(snowflake) ? Number(BigInt(snowflake) >> 22n) : 0);

@@ -71,6 +71,10 @@ class ShardGate {
     return this.#phase;
   }
 
+  get isEmpty() {
+    return this.#held.length === 0;
+  }
+
   /** While it has, events only update the cache, the held ones too. */
   get hasGivenWay() {
     return this.#hasGivenWay;

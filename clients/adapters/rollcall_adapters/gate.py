@@ -214,7 +214,7 @@ class Gate:
         return has_lease if self.phase is Phase.OPEN else self.phase is Phase.FINISHED
 
     def _owns(self, event: Event) -> bool:
-        if event.time is not None and any(event.time in period for period in self._skipped):
+        if self._skipped and event.time is not None and any(event.time in period for period in self._skipped):
             return False
         time = event.guessed_time if event.time is None and self._is_guessing else event.time
         if self.phase is not Phase.OPEN:

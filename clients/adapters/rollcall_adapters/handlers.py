@@ -6,9 +6,8 @@ A task that a handler starts is not one of them, because it may never end.
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextvars import ContextVar
 from typing import Any
 
@@ -26,7 +25,9 @@ class Handler:
         """Handlers of the start do not count, because each process runs its own."""
         return self.task in of_events
 
-    def on_done(self, _: object) -> None:
+    def on_done(self, task: asyncio.Future[Any]) -> None:
+        of_events.discard(task)
+        of_start.discard(task)
         self.task = None  # The task's context refers to this, and a cycle would wait for the garbage collector.
 
 
@@ -48,17 +49,19 @@ def is_muted() -> bool:
     return is_own.get() is False
 
 
-@contextlib.contextmanager
-def collecting() -> Iterator[None]:
-    """Tasks that are started in this block are handlers."""
-    # Libraries also dispatch before there is a loop, and a bot may set its own factory at any time.
-    if (loop := asyncio._get_running_loop()) and not isinstance(factory := loop.get_task_factory(), TaskFactory):
-        loop.set_task_factory(TaskFactory(factory))
-    token = _is_collecting.set(not is_muted())
-    try:
-        yield
-    finally:
-        _is_collecting.reset(token)
+class collecting:
+    """Tasks that are started in this block are handlers. Each event enters three, and a generator would cost far more."""
+
+    __slots__ = ("_token",)
+
+    def __enter__(self) -> None:
+        # Libraries also dispatch before there is a loop, and a bot may set its own factory at any time.
+        if (loop := asyncio._get_running_loop()) and not isinstance(factory := loop.get_task_factory(), TaskFactory):
+            loop.set_task_factory(TaskFactory(factory))
+        self._token = _is_collecting.set(is_own.get() is not False)
+
+    def __exit__(self, *_: object) -> None:
+        _is_collecting.reset(self._token)
 
 
 def run_as_own(work: Callable[[], object]) -> None:
@@ -107,6 +110,5 @@ class TaskFactory:
             _is_collecting.reset(token)
             _handler.reset(outer)
         handler.task = task
-        task.add_done_callback(tasks.discard)
         task.add_done_callback(handler.on_done)
         return task

@@ -19,7 +19,7 @@ class LoopDelay:
         self._ticks.append(self._clock())
 
     def seconds(self) -> float:
-        """Each delay is weighted by its length. An overdue tick counts too, because the caller may run first after a block."""
+        """Each delay is weighted by its length. An overdue tick counts too: the caller may run first after a block."""
         now = later = self._clock()
         squares = 0.0
         for tick in reversed(self._ticks):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import struct
 import math
 import time
@@ -60,11 +61,31 @@ def _digest(value: Any, start: int) -> int:
     if isinstance(value, str):
         return zlib.crc32(value.encode(errors="replace"), start)
     if isinstance(value, dict):
-        value = sum([_mix(_digest(inner, _digest(field, 0))) for field, inner in value.items()
-                     if inner is not None and field not in CONTEXT])
+        total = 0
+        for field, inner in value.items():
+            if inner is None or field in CONTEXT:
+                continue
+            if isinstance(inner, str):
+                total += _mix(zlib.crc32(inner.encode("utf-8", "replace"), _field_digest(field)))
+            elif not inner or inner is True:
+                total += _flag_term(field, inner is True)
+            else:
+                total += _mix(_digest(inner, _field_digest(field)))
+        value = total
     elif isinstance(value, list):
         value = sum([_mix(_digest(inner, 0)) for inner in value])
     return zlib.crc32(struct.pack(">d", value or 0), start)
+
+
+@functools.lru_cache(maxsize=1024)
+def _field_digest(field: str) -> int:
+    return _digest(field, 0)
+
+
+@functools.lru_cache(maxsize=1024)
+def _flag_term(field: str, is_set: bool) -> int:
+    """Many fields are flags. Zero and empty collections have the checksum of False."""
+    return _mix(_digest(is_set, _field_digest(field)))
 
 
 def _mix(checksum: int) -> int:
@@ -74,18 +95,18 @@ def _mix(checksum: int) -> int:
 
 
 def _subject_of(name: str, data: dict[str, Any]) -> int:
-    def inner(field: str, part: str) -> Any:
-        return value.get(part) if isinstance(value := data.get(field), dict) else None
-
-    values = [name, data.get("id")]
+    get = data.get
+    values = [name, get("id")]
     if name not in ("GUILD_CREATE", "GUILD_DELETE"):
-        ids, roles = data.get("ids"), data.get("roles")
-        values += [*map(data.get, ("guild_id", "channel_id", "message_id", "user_id")), inner("user", "id"),
-                   inner("role", "id"), data.get("role_id"), inner("emoji", "id"), inner("emoji", "name"),
-                   *map(data.get, ("answer_id", "code", "edited_timestamp")),
-                   ids[0] if ids and isinstance(ids, list) else None, data.get("nick"),
-                   len(roles) if isinstance(roles, list) else None, data.get("self_mute"), data.get("self_deaf")]
-    text = "|".join(["" if value is None else str(int(value) if isinstance(value, bool) else value) for value in values])
+        ids, roles, user, role, emoji = get("ids"), get("roles"), get("user"), get("role"), get("emoji")
+        emoji = emoji if isinstance(emoji, dict) else {}
+        values += [get("guild_id"), get("channel_id"), get("message_id"), get("user_id"),
+                   user.get("id") if isinstance(user, dict) else None, role.get("id") if isinstance(role, dict) else None,
+                   get("role_id"), emoji.get("id"), emoji.get("name"), get("answer_id"), get("code"),
+                   get("edited_timestamp"), ids[0] if ids and isinstance(ids, list) else None, get("nick"),
+                   len(roles) if isinstance(roles, list) else None, get("self_mute"), get("self_deaf")]
+    text = "|".join(["" if value is None else "1" if value is True else "0" if value is False else str(value)
+                     for value in values])
     return zlib.crc32(text.encode(errors="replace"))
 
 
@@ -116,6 +137,7 @@ class Guesses:
             # The event that came fastest in a minute shows Discord's clock best.
             if self._offset is None or at - now > self._offset[0] or is_prompt and now - self._offset[1] > 60_000:
                 self._offset = (at - now, now)
+            return at
         return max(self._guild_times.get(guild, 0), self.clock() - LATE_SECONDS * 1000)
 
     def after_all(self) -> int:
