@@ -136,6 +136,7 @@ struct ProgramRun: Sendable {
             guard state != shard.health else { return }
             switch (exchange(&shard.health, with: state), state) {
             case (_, nil), (_, .starting), (.hung, .hung): break
+            case (_, .disconnected) where isEnding: break
             case (_, .connected): outbox.log(.info, "Shard \(number) is connected")
             case (_, .disconnected(CloseCode.banned)):
                 outbox.log(.warning, "Shard \(number) cannot answer: Discord's REST API has banned this host")

@@ -18,6 +18,8 @@ package struct Runner: Sendable {
         package var stopTimeout = Instant.Span.seconds(30)
         /// How long its running handlers have after a standby has taken over.
         package var finishTimeout = Instant.Span.seconds(60)
+        /// `--max-memory` in MiB; zero for none.
+        package var memoryLimit = 0
 
         package init(shardsMax: Int, wantsShortLease: Bool, watchdog: Instant.Span, hasHealthCheck: Bool) {
             self.shardsMax = shardsMax
@@ -135,6 +137,17 @@ package struct Runner: Sendable {
         return shards[run.grants].shards.filter {
             $0.health == .connected && !$0.grant.isStandby && !state.hasSwitched
         }.map(\.grant.shard)
+    }
+
+    /// Whether the program has all its guilds. One that does not report is given a minute.
+    func hasLoaded(at now: Instant) -> Bool {
+        guard let run else { return false }
+        return shards[run.grants].allSatisfy {
+            $0.program?.loadingGuilds == 0
+                && $0.shards.allSatisfy {
+                    $0.health == .connected || $0.health == nil && now - run.startedAt > Self.minute
+                }
+        }
     }
 
     /// The shards that the program has loaded, and whose events another one handles.

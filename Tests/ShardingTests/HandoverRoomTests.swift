@@ -16,9 +16,11 @@ struct HandoverRoomTests {
             claim: claim)
         let now = Instant.zero + .seconds(100)
         spares.onSpare(host, at: now)
-        #expect(spares.hasRoom(besides: 7, at: now) && !spares.hasRoom(besides: claim.host, at: now))
+        #expect(
+            spares.hasRoom(besides: 7, fit: { _ in .easy }, at: now)
+                && !spares.hasRoom(besides: claim.host, fit: { _ in .easy }, at: now))
         spares.onClaimServed(host, at: now)
-        #expect(spares.hasRoom(besides: 7, at: now) == isElastic)
-        #expect(!spares.hasRoom(besides: 7, at: now + .seconds(2)))
+        #expect(spares.hasRoom(besides: 7, fit: { _ in .easy }, at: now) == isElastic)
+        #expect(!spares.hasRoom(besides: 7, fit: { _ in .easy }, at: now + .seconds(2)))
     }
 }

@@ -31,7 +31,7 @@ struct PoolRulesTests {
         var block = SlotBlock(term: 1)
         for _ in 0..<5_000 {
             let isSet = random.below(2) == 0
-            switch random.below(8) {
+            switch random.below(9) {
             case 0: record.resize(to: 1 + random.below(3), isLive: isSet)
             case 1: record.phase = .steady
             case 2: record.idle = isSet ? UInt64(random.below(300)) : nil
@@ -41,6 +41,7 @@ struct PoolRulesTests {
             case 6:
                 record.hostShares =
                     isSet ? [.init(host: 7, count: 200, until: WallTime(milliseconds: 9))] : []
+            case 7: record.growthTrial = isSet ? GrowthTrial(from: 2, to: 4, delay: .max, guilds: 9) : nil
             default: record.mayHaveLostGrants = isSet
             }
             block.slots[random.below(SlotBlock.shards)] = ShardSlot(
@@ -93,8 +94,11 @@ struct PoolRulesTests {
         ]
         for (limit, room, next) in cases {
             var growth = PoolGrowth()
-            _ = growth.next(record, limit: limit, leases, room, at: .zero)
-            #expect(growth.next(record, limit: limit, leases, room, at: .zero + PoolGrowth.patience) == next)
+            _ = growth.next(record, limit: limit, leases, room, PoolLoad([], []), at: .zero)
+            #expect(
+                growth.next(
+                    record, limit: limit, leases, room, PoolLoad([], []), at: .zero + PoolGrowth.patience)
+                    == next)
         }
     }
 

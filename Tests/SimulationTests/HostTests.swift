@@ -191,8 +191,12 @@ struct HostTests {
         arguments: RolloutScene.allCases.indices)
     func rollouts(seed: Int) { #expect(ProductStory.rollouts.perform(seed: UInt64(seed)).violation == nil) }
 
-    @Test("A host without a majority runs on, and gives way on proof", arguments: [0, 2, 3, 4, 5, 6, 7, 9, 17])
+    @Test(
+        "A host without a majority runs on, and gives way on proof", arguments: [0, 2, 3, 4, 5, 6, 7, 9, 17])
     func alone(seed: UInt64) { #expect(ProductStory.alone.perform(seed: seed).violation == nil) }
+
+    @Test("Placement and scaling follow the load", arguments: LoadScene.allCases.indices)
+    func load(seed: Int) { #expect(ProductStory.load.perform(seed: UInt64(seed)).violation == nil) }
 
     @Test("A repair costs no more than its fault", arguments: TwinPlan.repairs.indices)
     func repairs(seed: Int) { #expect(ProductStory.repairs.perform(seed: UInt64(seed)).violation == nil) }

@@ -86,6 +86,18 @@ package enum TypedText {
         Double(value(text)) ?? TypedTime.seconds(value(text))
     }
 
+    /// A size from 1 MiB to 100 TiB, such as `500M`, `1.5GB` or `2Gi`. All units are powers of 1,024, as in pm2 and systemd.
+    package static func mebibytes(_ text: String) -> Int? {
+        let text = value(text).lowercased()
+        let digits = text.prefix { "0123456789.".contains($0) }
+        let unit = text.dropFirst(digits.count).drop(while: isBlank)
+        guard let number = Double(digits), let power = Array("kmgt").firstIndex(where: { $0 == unit.first }),
+            ["", "b", "i", "ib"].contains(unit.dropFirst())
+        else { return nil }
+        let size = number * Double(1 << (10 * power)) / 1_024
+        return (1...Double(100 << 20)).contains(size) ? Int(size) : nil
+    }
+
     /// The words of a command, with quotes and backslashes as in a shell.
     /// - Returns: nil if a closing quote is missing.
     package static func words(_ text: String) -> [String]? {

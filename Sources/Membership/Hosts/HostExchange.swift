@@ -42,7 +42,10 @@ package struct HostMessage: Hashable, Sendable {
                 if !offersShortLeases { report.standby?.wantsShortLease = false }
                 report.extra = JSONText.compacted(report.extra, bytesMax: SessionReport.extraBytesMax) ?? []
                 // Both together would not fit a message.
-                if report.progress?.hasEvents == true, report.extra.count > 128 { report.extra = [] }
+                if report.progress?.hasEvents == true || report.load != nil, report.extra.count > 128 {
+                    report.extra = []
+                }
+                if report.progress?.hasEvents == true, report.load != nil { report.extra = [] }
                 return .beat(application, session, report)
             case .identify(let session, let turn):
                 return facts.grantsClusters ? .identify(application, session, turn) : nil

@@ -7,6 +7,7 @@ struct PoolTable: Sendable {
     private var holdings: [Int: ShardHolding] = [:]
     /// By page.
     private var places: [Int: [PoolHealth.SparePlace]] = [:]
+    private var loads: [Int: [NodeLoad]] = [:]
     private var coordinator: NodeID?
     /// The shards that the coordinator has named so far, while it sends its whole table; nil at other times.
     private var told: Set<Int>?
@@ -14,7 +15,7 @@ struct PoolTable: Sendable {
     private var freedAt: WallTime?
 
     /// The coordinator begins to send its whole table.
-    mutating func begin() { (told, places) = ([], [:]) }
+    mutating func begin() { (told, places, loads) = ([], [:], [:]) }
 
     /// The whole table has been sent. Shards that it did not name are free.
     mutating func complete() {
@@ -88,6 +89,9 @@ struct PoolTable: Sendable {
         case .places(let page, let more):
             places[page] = more
             return nil
+        case .loads(let page, let nodes):
+            loads[page] = nodes
+            return nil
         case .free(let shard):
             guard holdings.removeValue(forKey: shard) != nil else { return nil }
             freedAt = wall
@@ -119,6 +123,10 @@ struct PoolTable: Sendable {
         // A place that has changed its page is on both until their next rows have come.
         var named = Set(pool.health.sparePlaces.map(\.node))
         pool.health.sparePlaces += places.sorted { $0.key < $1.key }.flatMap(\.value).filter {
+            named.insert($0.node).inserted
+        }
+        named = []
+        pool.nodeLoads = loads.sorted { $0.key < $1.key }.flatMap(\.value).filter {
             named.insert($0.node).inserted
         }
         pool.resize = summary?.resize

@@ -20,6 +20,7 @@ package struct ShardPool: Sendable {
     /// `--grow-to` of this node.
     package var growsTo: Int?
     package var health = PoolHealth.unknown
+    package var nodeLoads: [NodeLoad] = []
     package var source = Source.followed
     package var restart: Restart?
     /// Only the coordinator knows it.
@@ -136,13 +137,28 @@ package struct ShardPool: Sendable {
     package var wishedShards: Int? {
         size.map { size in
             size.multiple(
-                for: size.wished(recommended: discord?.recommendedShards, holders.lazy.map(\.report)))
+                for: size.wished(
+                    recommended: discord?.recommendedShards, holders.lazy.map(\.report),
+                    lags: resize == nil && !health.hasGrownInVain
+                        && holders.contains(where: \.report.hasSlowLoop) && load.lacksShards))
         }
     }
 
     /// How many bots should run, if each runs one shard. Until a resize is over, the former shards need their bots. nil until
     /// the size is known.
     package var wishedReplicas: Int? { size.map { max($0.shards, resize?.formerShards ?? 0) } }
+
+    package var load: PoolLoad {
+        PoolLoad(nodeLoads, holders.filter { $0.state != .grace }.map { ($0.shard, $0.home, $0.report) })
+    }
+
+    /// nil while figures are missing.
+    package var wishedHosts: Int? {
+        guard let size, !nodeLoads.isEmpty else { return nil }
+        // Room for more shards is of use only if they come.
+        return load.wishedHosts(
+            shards: size.shards, wishedShards: max(min(wishedShards ?? 0, growsTo ?? .max), size.shards))
+    }
 
     package var shouldGrow: Bool {
         guard let size, let wishedShards else { return false }

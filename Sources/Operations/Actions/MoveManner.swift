@@ -4,7 +4,7 @@ import Sharding
 
 /// Why each bot has to stop before the next one starts.
 enum NoStandbys: Equatable, CustomStringConvertible {
-    case turnedOff, noAdapter, lowLevel, fewIdentifies, noRoom
+    case turnedOff, noAdapter, lowLevel, fewIdentifies, noRoom, noMemory
 
     var description: String {
         switch self {
@@ -13,6 +13,7 @@ enum NoStandbys: Equatable, CustomStringConvertible {
         case .lowLevel: "standbys need feature level \(Feature.standbys.level.number)"
         case .fewIdentifies: "too few identifies are left today"
         case .noRoom: "the hosts have no room for standbys"
+        case .noMemory: "the hosts have too little free memory for standbys"
         }
     }
 }
@@ -37,7 +38,7 @@ struct MoveManner: Sendable {
     ) -> Bool {
         if standbys[pool.application] != nil { return true }
         let reason = Rollout.whyNoStandbys(for: targets, in: pool, input.goal, input.options, input.check)
-        if reason == .noRoom, log.awaitsRoom(in: pool, input) { return false }
+        if reason == .noRoom || reason == .noMemory, log.awaitsRoom(in: pool, input) { return false }
         // The figures of a new process can overtake the beat that tells of its adapter.
         if reason == .noAdapter, isPatient(input, log),
             input.check.picture.clusters(of: pool).contains(where: {
@@ -59,8 +60,14 @@ struct MoveManner: Sendable {
         guard usesStandbys(in: pool), holder.report.hasGate else { return .stop }
         let process = pool.shards(ofProcessOf: holder)
         if process.contains(where: \.isRunning) {
-            if let node = input.check.plan(pool, emptied: input.emptied).node(for: process) {
-                return .standby(at: node)
+            let plan = input.check.plan(pool, emptied: input.emptied)
+            if let node = plan.node(for: process) { return .standby(at: node) }
+            if plan.shortage(for: process, isReturned: true) == .noMemory {
+                if log.awaitsRoom(in: pool, input) { return nil }
+                log.steps.append(
+                    "No host has the memory for a standby of \(pool.name(of: process)), so its process stops first"
+                )
+                return .stop
             }
             if pool.health.standbys.isRoomComing { log.onProgress(at: input.now) }
             log.wait = .room(isRequired: true)

@@ -149,7 +149,7 @@ extension Rollout {
         "a resize is under way. If it is stuck, turn it back with `member-agent resize \(pool.name) \(pool.resize?.formerShards ?? 0)`"
     }
 
-    static let balanced = "No move to a host with room would spread the shards more evenly"
+    static let balanced = "No move to a host with room would spread the load more evenly"
 
     static func whyNoStandbys(
         for holders: [ShardPool.Holder], in pool: ShardPool, _ goal: Goal, _ options: Options,

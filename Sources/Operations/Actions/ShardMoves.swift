@@ -30,6 +30,7 @@ struct ShardMoves: Sendable {
     init(at wall: WallTime) { serial = max(UInt32(truncatingIfNeeded: wall.milliseconds), 1) }
 
     var isEmpty: Bool { underWay.isEmpty }
+    var moved: Set<Int> { Set(successors.values.flatMap(\.keys)) }
     var hasMoved: Bool { !spans.isEmpty }
     var shards: Set<Int> { Set(underWay.flatMap(\.shards)) }
 

@@ -152,7 +152,7 @@ struct ShardRound: Sendable {
 
     private mutating func balance(_ input: ActionInput, _ log: inout ActionLog) -> Result? {
         guard let pool = input.pools.first else { return nil }
-        let planned = input.check.plan(pool, emptied: nil).balancing()
+        let planned = input.check.plan(pool, emptied: nil).balancing(except: moves.moved)
         log.total = log.done + planned.reduce(0) { $0 + $1.process.count }
         guard let (process, node) = planned.first else {
             // The places of a host that has just started are not all offered at once.
@@ -210,7 +210,9 @@ struct ShardRound: Sendable {
         var plan = input.check.plan(pool, emptied: input.emptied)
         plan.include(moves.underWay)
         if case .rebalance = job {
-            return plan.balancing(movesMax: 1).first.map { ($0.process, .standby(at: $0.to)) }
+            return plan.balancing(except: moves.moved, movesMax: 1).first.map {
+                ($0.process, .standby(at: $0.to))
+            }
         }
         let busy = moves.shards
         let load = Dictionary(moves.underWay.map { ($0.holder.home, 1) }, uniquingKeysWith: +)

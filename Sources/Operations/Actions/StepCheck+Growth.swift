@@ -3,6 +3,10 @@ import Membership
 import Sharding
 
 extension StepCheck {
+    static func words(for shortage: (processes: Int, memory: Int)) -> String {
+        "the hosts lack memory for \(Phrase.count(shortage.processes, "new process", "new processes").plain) of about \(shortage.memory) MiB"
+    }
+
     /// Why the hosts under `exec --processes` cannot take a pool to more shards in this mode.
     func growth(of pool: ShardPool, to shards: Int, _ mode: ResizeMode) -> String? {
         guard let former = pool.size?.shards, shards > former else { return nil }
@@ -13,6 +17,10 @@ extension StepCheck {
                 return "all shards switch together, and \(pool.name(of: [shard])) is not connected"
             }
             return ResizeReply(.onlyGrows, from: former, to: shards).reason
+        }
+        // A multiple that cannot be live goes stepwise.
+        if let shortage = pool.load.shortage(growingFrom: former, to: shards, isLive: isJoint) {
+            return "\(Self.words(for: shortage)). Add memory or a host"
         }
         guard let most = room?.shardsMax(isJoint: isJoint), most < shards else { return nil }
         let need =

@@ -178,6 +178,9 @@ extension Problem.Kind {
         // The coordinator misses a spare after 5 s.
         case .spares: .seconds(8)
         case .notKnown: .seconds(15)
+        case .balance, .memoryLimit: .seconds(15)
+        // Clusters that begin to lag together report that some seconds apart.
+        case .load: .seconds(10)
         // A new mesh gets its level within seconds.
         case .upgrade: .seconds(5)
         default: .zero

@@ -39,6 +39,10 @@ package struct Margin: Hashable, Sendable {
         /// The first 16, by name.
         package var places: [Place]
         package var identifiesLeft: UInt64?
+        /// Whether the other hosts have room for the clusters of the largest; nil with one host, or without figures.
+        package var mayLoseHost: Bool?
+        /// The node of the host that they could not replace.
+        var irreplaceable: String?
     }
 
     package var voters: [Voter] = []
@@ -80,9 +84,12 @@ package struct Margin: Hashable, Sendable {
             let places = pool.health.sparePlaces.map {
                 Pool.Place(node: evidence.name(of: $0.node).plain, spares: $0.count)
             }
+            let load = pool.nodeLoads.count > 1 ? pool.load : nil
+            let host = load?.isComplete == true ? load?.irreplaceable : nil
             return Pool(
                 application: pool.name, spares: pool.spares, places: places.sorted { $0.node < $1.node },
-                identifiesLeft: pool.budget?.left)
+                identifiesLeft: pool.budget?.left, mayLoseHost: load?.isComplete == true ? host == nil : nil,
+                irreplaceable: host.map { evidence.name(of: $0.figures.node).plain })
         }
         let works = evidence.picture.nodeNotices.values(of: evidence.living) {
             $0.notifies && ($0.host.webhookFailures.isEmpty || $0.host.hasOtherWebhook)
@@ -112,7 +119,8 @@ extension Margin {
     package var summary: [Phrase] {
         let alerts: Phrase =
             alertingNodes.isEmpty ? "No node sends alerts" : "\(Self.nodes(alertingNodes)) can send alerts"
-        return (voters.isEmpty ? [] : [hosts]) + regionsText + pools.map(Self.text) + [alerts]
+        return (voters.isEmpty ? [] : [hosts]) + regionsText + pools.compactMap(Self.room)
+            + pools.map(Self.text) + [alerts]
     }
 
     /// `n2 is off and n3 has a failed disk`
@@ -139,7 +147,10 @@ extension Margin {
             votingCount * 2 <= voters.count
             ? "The majority is lost"
             : hostsThatMayFail == 0
-                ? "No host with a voter may fail" : "\(.count(hostsThatMayFail, "host", "hosts")) may fail"
+                ? "No host with a voter may fail"
+                : pools.contains { $0.mayLoseHost == false }
+                    ? "The majority outlasts the loss of \(.count(hostsThatMayFail, "host", "hosts"))"
+                    : "\(.count(hostsThatMayFail, "host", "hosts")) may fail"
         guard votingCount == voters.count else {
             return
                 "\(tolerance): \(votingCount) of \(.count(voters.count, "voter", "voters")) can vote, since \(Self.reasons(voters))"
@@ -158,6 +169,14 @@ extension Margin {
                 ? "Any one region may fail"
                 : "The loss of the region \(.list(critical, "or")) would stop all bots"
         ]
+    }
+
+    private static func room(_ pool: Pool) -> Phrase? {
+        guard pool.mayLoseHost != nil else { return nil }
+        let name = pool.application == ShardApplication.defaultName ? "" : " of \(pool.application)"
+        return pool.irreplaceable.map {
+            "If \(node: $0) fails, the other hosts lack room for its clusters\(name)"
+        } ?? "If the largest host fails, the others have room for its clusters\(name)"
     }
 
     private static func text(_ pool: Pool) -> Phrase {

@@ -17,7 +17,7 @@ enum PoolProblems {
             }
             return problem
         }
-        return outages + limits(pool, size) + droppedExtras(pool)
+        return outages + limits(pool, size) + droppedExtras(pool) + LoadProblems.find(pool, evidence)
     }
 
     private static func droppedExtras(_ pool: ShardPool) -> [Problem] {
@@ -212,6 +212,18 @@ enum PoolProblems {
         }
         guard let next = pool.wishedShards, next > size.shards else { return setting(pool, size) }
         let growsItself = pool.growsTo.map { next <= $0 } ?? false
+        if !pool.nodeLoads.isEmpty {
+            let room: Phrase =
+                pool.load.shortage(growingFrom: size.shards, to: next, isLive: true).map {
+                    "First add a host: \(StepCheck.words(for: $0)). "
+                } ?? ""
+            return problem(
+                .warning, "\(shards: "The pool", of: pool) should grow from \(size.shards) to \(next) shards",
+                reasonToGrow(pool, size),
+                growsItself
+                    ? "\(room)It grows by itself after ten minutes, or at the next --grow-hours."
+                    : "\(room)Run \(command: "member-agent resize \(pool.name) \(next) --live")")
+        }
         return problem(
             .warning, "\(shards: "The pool", of: pool) should grow from \(size.shards) to \(next) shards",
             reasonToGrow(pool, size),
@@ -230,7 +242,8 @@ enum PoolProblems {
                 "The fullest one has over 80 % of the \(Int(PoolSize.guildsPerShardMax)) guilds that Discord allows."
         }
         let slow = pool.holders.filter(\.report.hasSlowLoop).map(\.shard)
-        return "\(Evidence.shards(slow, of: pool)) \(slow.count == 1 ? "answers" : "answer") users too late."
+        return
+            "\(Evidence.shards(slow, of: pool)) \(slow.count == 1 ? "answers" : "answer") users too late. \(LoadProblems.delay(of: pool.load.lagging))"
     }
 
     /// After a `resize` the setting may stay, since it counts only for a new pool.

@@ -78,6 +78,10 @@ package struct Problem: Hashable, Sendable {
         case calls
         case unreported
         case witness
+        case load
+        case memory
+        case memoryLimit = "memory limit"
+        case balance
     }
 
     /// Names a problem while it lasts, whatever becomes of it.
@@ -179,7 +183,8 @@ extension Problem.Kind {
     var isOfPool: Bool {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
-            .crashLoop, .botToken, .extra, .spares, .unreported, .witness:
+            .crashLoop, .botToken, .extra, .spares, .unreported, .witness, .load, .memory, .memoryLimit,
+            .balance:
             true
         default: false
         }

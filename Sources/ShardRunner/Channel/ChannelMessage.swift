@@ -188,8 +188,18 @@ package struct ProgramFigures: Decodable, Hashable, Sendable {
     package var durations: [Double]?
     /// Whether Argus runs in the program, and may register it under a name that `exec` does not know.
     package var hasArgus: Bool?
+    /// From the gateway.
+    package var events: UInt64?
+    /// In seconds, since the last figures.
+    package var loopDelay: Double?
 
     fileprivate var isPlausible: Bool {
-        ((shards ?? []).compactMap(\.latency) + (durations ?? [])).allSatisfy { (0...1e9).contains($0) }
+        ((shards ?? []).compactMap(\.latency) + (durations ?? []) + [loopDelay ?? 0]).allSatisfy {
+            (0...1e9).contains($0)
+        }
     }
+}
+
+extension ProgramFigures {
+    package static let empty = ProgramFigures()
 }

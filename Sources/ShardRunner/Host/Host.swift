@@ -25,6 +25,9 @@ package struct Host: Sendable {
 
     package var readiness: HostReadiness { clusters?.readiness ?? .unheard }
 
+    /// How often `Event.usage` and `machine` are due.
+    package var measurePeriod: Instant.Span { .seconds(clusters?.isLoading == true ? 3 : 15) }
+
     package var nextTick: Instant {
         tickedAt.nextMultiple(of: clusters?.isCalm == true ? Self.calmPeriod : Runner.tickPeriod)
     }

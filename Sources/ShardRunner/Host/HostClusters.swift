@@ -27,6 +27,7 @@ struct HostClusters: Sendable {
     var ending: Set<Host.ProcessID> = []
     var lastID = own
     var share: HostShare
+    private(set) var gauge = HostGauge()
     private var intake = ClusterIntake()
     var line = TurnLine()
     var restarts: ClusterRestarts
@@ -59,6 +60,9 @@ struct HostClusters: Sendable {
         restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
     }
 
+    var isLoading: Bool {
+        processes.indices.contains { processes[$0].program.metrics?.gauge.load.freshMemory == 0 }
+    }
     var isCalm: Bool { restless.isEmpty }
 
     var readiness: HostReadiness {
@@ -94,8 +98,12 @@ struct HostClusters: Sendable {
             if let place = place(of: id) { processes[place].lastLines = text }
             return
         case .usage(let id, let usage):
-            if let place = place(of: id) { processes[place].program.metrics?.measure(usage, at: now) }
+            if let place = place(of: id) { processes[place].program.measure(usage, at: now) }
             return
+        case .machine(let reading):
+            return gauge.take(
+                reading, processes.compactMap(\.program.metrics?.gauge),
+                processesMax: share.capacityMax - finished.count, at: now)
         case .replies(let replies, let news):
             let peer = outbox.peer
             fallbacks.memory.take(replies, news, isEnding: phase != .running, at: now)
@@ -276,6 +284,7 @@ struct HostClusters: Sendable {
         claim.wantsTrial = needsTrial && processes.isEmpty && proof.wantsTrial(at: now)
         (claim.hasFailedTrial, claim.ownTurns) = (needsTrial && proof.hasFailed, intake.ownTurns)
         (claim.hasAdapter, claim.hasSigns) = (hasAdapter, hasSigns ?? hasAdapter)
+        claim.hostLoad = gauge.load
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],

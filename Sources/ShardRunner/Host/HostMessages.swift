@@ -50,6 +50,8 @@ extension Host {
         case signal(Int32)
         case program(ProcessID, Runner.Input)
         case usage(ProcessID, ProcessTable.Usage)
+        /// Follows the usage of all programs, and the exit of one.
+        case machine(MachineReading)
         /// Precedes `Runner.Input.started`, with the values of its `ProgramSpec`.
         case launched(ProcessID, version: String, bot: UInt64)
         /// Precedes `Runner.Input.exited`.

@@ -20,6 +20,7 @@ struct HostedProgram: Sendable {
     /// nil without `--processes`.
     private let cluster: String?
     private let restLimit: Int?
+    private let memoryLimit: Int
     /// `ClusterClaim.host`.
     private let host: UInt64
     private var sender = NodeCall.Sender()
@@ -32,7 +33,9 @@ struct HostedProgram: Sendable {
         _ settings: Host.Settings, host: UInt64
     ) {
         (self.id, self.runner, self.cluster, self.index, self.crashes) = (id, runner, cluster, index, crashes)
-        (self.host, restLimit, fleet) = (host, settings.restLimit, settings.fleet)
+        (self.host, restLimit, memoryLimit, fleet) = (
+            host, settings.restLimit, settings.runner.memoryLimit, settings.fleet
+        )
         (sender.cluster, sender.instance) = (
             cluster ?? settings.name, cluster == nil ? settings.instance : nil
         )
@@ -63,11 +66,16 @@ struct HostedProgram: Sendable {
                     )
                 }
                 if case .bot(let id) = message, loginID == 0 { loginID = id }
-                if case .figures(let figures) = message { metrics?.take(figures) }
+                if case .figures(let figures) = message { metrics?.take(figures, at: now) }
             }
         }
         carryOut(runner.handle(input, at: now), at: now, &outbox)
         if case .exited = input, runner.failure?.wasStandby == false { crashes += 1 }
+    }
+
+    mutating func measure(_ usage: ProcessTable.Usage, at now: Instant) {
+        let stage = (hasSaidHello, runner.hasLoaded(at: now))
+        metrics?.measure(usage, stage, at: now)
     }
 
     mutating func carryOut(_ actions: [Runner.Action], at now: Instant, _ outbox: inout HostOutbox) {
@@ -121,6 +129,10 @@ struct HostedProgram: Sendable {
                 report.rest = RestDemand(limit: UInt64(restLimit), demand: UInt64(demand))
             }
             metrics?.fill(&report, of: session)
+            if report.hostLoad != nil {
+                report.load = metrics?.gauge.load ?? ClusterLoad()
+                report.load?.memoryLimit = memoryLimit
+            }
         }
         return NodeCall(
             id: .init(process: id, request: number), request: request, sender: sender, report: report,

@@ -14,6 +14,7 @@ struct ProgramMetrics: Sendable {
 
     let startedAt: Instant
     private(set) var figures: ProgramFigures?
+    private(set) var gauge = ClusterGauge()
     private let grants: [ShardGrant]
     private let restarts: Int
     /// How many commands took at most each of `bounds`.
@@ -25,19 +26,21 @@ struct ProgramMetrics: Sendable {
         (self.grants, self.restarts, startedAt, measured) = (grants, restarts, now, (now, 0))
     }
 
-    mutating func take(_ figures: ProgramFigures) {
+    mutating func take(_ figures: ProgramFigures, at now: Instant) {
+        gauge.take(figures, at: now)
         for seconds in figures.durations ?? [] {
             for index in Self.bounds.indices where seconds <= Self.bounds[index] { durations[index] += 1 }
         }
         self.figures = figures
     }
 
-    mutating func measure(_ usage: ProcessTable.Usage, at now: Instant) {
-        // A program that is still loading would look small.
-        guard now - startedAt > .seconds(3) else { return }
+    mutating func measure(_ usage: ProcessTable.Usage, _ stage: ClusterGauge.Stage, at now: Instant) {
         let share =
             max(usage.processorSeconds - measured.processorSeconds, 0) / max((now - measured.at).seconds, 1)
         measured = (now, usage.processorSeconds)
+        gauge.measure(bytes: usage.residentBytes, share: share, stage, at: now)
+        // A program that is still loading would look small.
+        guard now - startedAt > .seconds(3) else { return }
         extra = JSONWriter.document { [restarts] json in
             json.field("memory_mib", usage.residentBytes >> 20)
             json.field("cpu_percent", Int(share * 100))
@@ -54,7 +57,7 @@ struct ProgramMetrics: Sendable {
         (report.guilds, report.latency) = (
             shard?.guilds.map { UInt64($0) }, shard?.latency.map { UInt64(($0 * 1e6).rounded()) }
         )
-        report.extra = extra
+        (report.extra, report.loopDelay) = (extra, gauge.delay.value.map { UInt64($0 * 1e6) })
     }
 
     /// The body of an Argus heartbeat.

@@ -23,12 +23,12 @@ struct SingleProgram: Sendable {
         case .tick:
             program.handle(.tick, at: now, &outbox)
             if !program.runner.hasEnded { report(at: now, &outbox) }
-        case .launched, .lastLines: break
+        case .launched, .lastLines, .machine: break
         case .end, .leave: program.handle(.end, at: now, &outbox)
         case .signal(let number): program.handle(.signal(number), at: now, &outbox)
         case .program(_, let input): program.handle(input, at: now, &outbox)
         case .usage(_, let usage):
-            if sent != nil || program.metrics?.figures != nil { program.metrics?.measure(usage, at: now) }
+            if sent != nil || program.metrics?.figures != nil { program.measure(usage, at: now) }
         case .replies(let replies, let news) where replies.isEmpty:
             let facts = news?.facts
             (isAsking, period) = (false, facts?.figurePeriod ?? HeldGrant.beatPeriod)

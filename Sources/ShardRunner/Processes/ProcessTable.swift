@@ -11,9 +11,13 @@ import GossipRuntime
 /// The processes of this host at one moment. Empty where the system has no `/proc`.
 package struct ProcessTable {
     package struct Usage: Sendable {
-        package var residentBytes = 0
+        package var residentBytes: Int
         /// With that of children that have ended.
-        package var processorSeconds = 0.0
+        package var processorSeconds: Double
+
+        package init(residentBytes: Int = 0, processorSeconds: Double = 0) {
+            (self.residentBytes, self.processorSeconds) = (residentBytes, processorSeconds)
+        }
     }
 
     private var children: [pid_t: [pid_t]] = [:]

@@ -33,7 +33,6 @@ package final class Supervisor {
     private var releasedAt = Clocks.monotonic()
 
     private static let filesPeriod = Instant.Span.seconds(2)
-    private static let measurePeriod = Instant.Span.seconds(15)
     private static let releasePeriod = Instant.Span.seconds(60)
 
     /// - Parameter node: makes the node of `member-agent start`. The programs wait for it.
@@ -79,6 +78,7 @@ package final class Supervisor {
                 "Another `exec` on this host has the same name. Give one of them an --instance of its own.")
             exitCode = 1
         }
+        readMachine()
         while exitCode == nil { step(beside: node) }
         while node?.stop() == false { attend(node) }
         holdings.flush()
@@ -117,15 +117,24 @@ package final class Supervisor {
         service.feedWatchdog(at: now)
         plan.onReadiness?(host.readiness)
         if now - filesCheckedAt >= Self.filesPeriod { checkFiles(at: now) }
-        if now - measuredAt >= Self.measurePeriod, !programs.isEmpty {
-            let table = ProcessTable()
-            for (id, running) in programs { handle(.usage(id, running.program.usage(in: table))) }
-            measuredAt = now
-        }
+        if now - measuredAt >= host.measurePeriod { measure(at: now) }
         if now - releasedAt >= Self.releasePeriod {
             plan.releaseMemory()
             releasedAt = now
         }
+    }
+
+    private func measure(at now: Instant) {
+        measuredAt = now
+        if !programs.isEmpty {
+            let table = ProcessTable()
+            for (id, running) in programs { handle(.usage(id, running.program.usage(in: table))) }
+        }
+        readMachine()
+    }
+
+    private func readMachine() {
+        if settings.limit != nil, let reading = MachineReading() { handle(.machine(reading)) }
     }
 
     private func checkFiles(at now: Instant) {
@@ -142,6 +151,7 @@ package final class Supervisor {
         }
         if event.isStop { service.onStop(within: settings.runner.stopTimeout * 2 + .seconds(10)) }
         for next in host.handle(event, at: Clocks.monotonic()).compactMap(carryOut) { handle(next) }
+        if case .program(_, .exited) = event { readMachine() }
     }
 
     /// - Returns: an event that follows at once.

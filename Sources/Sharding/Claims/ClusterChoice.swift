@@ -5,6 +5,12 @@ struct ClusterChoice {
     struct Cluster {
         var shards: [Int]
         var generation: UInt8
+
+        func key(_ counts: ShardCounts) -> LoadLedger.Cluster {
+            .init(
+                shards, of: generation == counts.generation ? counts.current : counts.former ?? counts.current
+            )
+        }
     }
 
     let claim: ClusterClaim

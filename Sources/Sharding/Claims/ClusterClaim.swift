@@ -28,6 +28,7 @@ package struct ClusterClaim: Hashable, Sendable {
     package var hasSigns = false
     /// `SessionReport.ownTurns` of the clusters that it has lost since its last claim was answered.
     package var ownTurns = 0
+    package var hostLoad: HostLoad?
     /// nil unless it wants only the cluster of a process that stands aside.
     package var offer: ClusterOffer?
 
@@ -82,7 +83,7 @@ package struct ClusterGrant: Hashable, Sendable {
 }
 
 /// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | flags 1 | own turns varint |
-/// offer`
+/// host's load | offer`
 /// The flags are 1 wants a trial, 2 has failed one, 4 has an adapter, and 8 has signs.
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
@@ -93,6 +94,7 @@ extension ClusterClaim {
         let flags = [wantsTrial, hasFailedTrial, hasAdapter, hasSigns]
         writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
         writer.varint(UInt64(ownTurns))
+        HostLoad.write(hostLoad, to: &writer)
         offer?.write(to: &writer)
     }
 
@@ -108,6 +110,7 @@ extension ClusterClaim {
         let flags = reader.byte() ?? 0
         (laterRoom, wantsTrial, hasFailedTrial) = (Int(later), flags & 1 != 0, flags & 2 != 0)
         ownTurns = Int(reader.varint(max: UInt64(UInt32.max)) ?? 0)
+        hostLoad = HostLoad(from: &reader)
         (hasAdapter, hasSigns, offer) = (flags & 4 != 0, flags & 8 != 0, ClusterOffer(from: &reader))
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }

@@ -30,6 +30,7 @@ extension PoolCoordinator {
                 ?? offerTrial(to: request, claim, connect, at: now) ?? (isNeededSoon ? nil : .noShards)
         }
         grant(cluster, to: request, connect, at: now)
+        ledger.onStart(of: cluster.key(resize.counts), as: request.grant, at: claim.host)
         resize.onGrant(ofShards: claim.size)
         if !isReturning { spares.onClaimServed(connect.spare, at: now) }
         return nil
@@ -62,11 +63,12 @@ extension PoolCoordinator {
         }
         // A program that ends in the instant of its SIGTERM frees its shards before its host can tell its new load.
         let leased = clusters.contains { released.contains($0.shards[0]) } ? leasedByHost : nil
-        let wanted = clusters.lazy.filter { [leases, spares] cluster in
+        let wanted = clusters.lazy.filter { [leases, spares, ledger, resize] cluster in
             claim.accepts(cluster.shards)
                 && !(cluster.shards.allSatisfy(leases.isFree)
                     && spares.prefersAnother(
-                        to: connect.spare, for: .cluster(cluster.shards, leased: leased), at: now))
+                        to: connect.spare, for: .cluster(cluster.shards, leased: leased),
+                        fit: ledger.fit(of: cluster.key(resize.counts)), at: now))
         }
         // A cluster whose identifies are slowed down must not keep the others from starting.
         func rank(_ cluster: ClusterChoice.Cluster) -> Int {
@@ -122,14 +124,18 @@ extension PoolCoordinator {
         let isStraddling = !shards.isEmpty
         guard conditions.allowsStandbys, isStraddling || !standbys.open.isEmpty else { return nil }
         if !isStraddling {
-            shards = standbys.take(for: claim, connect.spare, among: spares, leases, resize, now)
+            shards = standbys.take(for: claim, connect.spare, among: spares, leases, resize, ledger, now)
         }
         guard !shards.isEmpty else { return nil }
         let transfer = standbys.transfers[shards[0]]
         let repaired = transfer?.cause == .repair ? transfer?.grant.id : nil
-        let need = Placement.Need.cluster(shards, suspects: repaired.flatMap { repairs[$0]?.suspects } ?? [])
-        if isStraddling || repaired != nil || transfer?.cause == .leaving,
-            spares.prefersAnother(to: connect.spare, for: need, at: now)
+        let need = Placement.Need.cluster(
+            shards, suspects: repaired.flatMap { repairs[$0]?.suspects } ?? [],
+            home: transfer?.cause == .recycling ? transfer?.grant.holder.instance : nil)
+        if isStraddling || repaired != nil || transfer?.cause == .leaving || transfer?.cause == .recycling,
+            spares.prefersAnother(
+                to: connect.spare, for: need, fit: fit(ofStandbyOn: shards), isStandby: !isStraddling, at: now
+            )
         {
             return nil
         }
@@ -141,7 +147,9 @@ extension PoolCoordinator {
     private mutating func offerTrial(
         to request: SessionID, _ claim: ClusterClaim, _ connect: Connect, at now: Instant
     ) -> CoordinatorAnswer? {
-        guard claim.wantsTrial, let shard = standbys.trialShard(leases, resize, at: now) else { return nil }
+        guard claim.wantsTrial, let shard = standbys.trialShard(leases, resize, at: now),
+            fit(ofStandbyOn: [shard])(claim.host).isEnough
+        else { return nil }
         addStandbys(on: [shard], isTrial: true, for: request, claim, connect, at: now)
         return standbyGrant(of: request)
     }
@@ -150,6 +158,7 @@ extension PoolCoordinator {
         on shards: [Int], isTrial: Bool = false, for request: SessionID, _ claim: ClusterClaim,
         _ connect: Connect, at now: Instant
     ) {
+        ledger.onStart(of: .init(shards, of: resize.counts.current), as: request.grant, at: claim.host)
         var terms = StandbyReport(shards: resize.counts.current)
         (terms.instance, terms.wantsShortLease) = (claim.host, claim.abilities.contains(.shortLease))
         for (index, shard) in shards.enumerated() {

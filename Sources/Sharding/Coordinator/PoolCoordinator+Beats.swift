@@ -8,6 +8,7 @@ extension PoolCoordinator {
         _ session: SessionID, _ report: SessionReport, at node: NodeID, _ now: Instant
     ) -> CoordinatorAnswer? {
         hostTurns.onBeat(of: session, at: leases.grant(of: session)?.holder.instance, turns: report.ownTurns)
+        noteLoad(report, of: session, at: node, now)
         if case .pledged(let attempt, _) = report.progress, lease(of: session)?.phase != .held {
             return missing(session) == nil ? nil : dismissal(of: session, pledgedTo: attempt)
         }
@@ -108,6 +109,7 @@ extension PoolCoordinator {
     mutating func end(
         _ session: SessionID, leaving handover: [UInt8] = [], at now: Instant
     ) -> CoordinatorAnswer? {
+        ledger.onEnd(of: session.grant)
         if standbys[session] != nil {
             pacer.end(session, at: now)
             standbys.drop(session.shard, hasFailed: true, &leases, at: now)

@@ -10,6 +10,7 @@ extension PoolCoordinator {
         guard connects.count < PoolSize.shardsMax || connects[request] != nil else { return .later(5_000) }
         if let claim {
             hostTurns.onClaim(claim)
+            ledger.onClaim(claim, at: asker.node, now)
             connects.removeAll { $1.isGivenUp && $1.claim?.host == claim.host }
         } else if resize.isUnderWay, connects[request] == nil {
             forgetGivenUp(of: asker.node)

@@ -5,7 +5,11 @@ extension PoolCoordinator {
     /// The keys of the rows that changed since the last call, ascending.
     /// - Parameter all: whether to include every row, for a reader that begins anew within a term.
     mutating func takeChanges(all: Bool) -> [Int] {
-        if all { changed.formUnion([ShardRow.poolKey] + (0..<leases.reach).filter { leases[$0] != nil }) }
+        if all {
+            changed.formUnion(
+                [ShardRow.poolKey] + ShardRow.loadKeys(for: nodeLoads.count)
+                    + (0..<leases.reach).filter { leases[$0] != nil })
+        }
         if changed.contains(ShardRow.poolKey) {
             placePages = max(
                 placePages, (supervisor.health.sparePlaces.count - 1) / PoolHealth.sparePlacesMax)
@@ -17,6 +21,10 @@ extension PoolCoordinator {
 
     /// The present row of a shard, or of the pool.
     func row(_ key: Int, _ record: PoolRecord?, at moment: Moment) -> ShardRow {
+        if case let page = ShardRow.loadKey - key, page >= 0 {
+            return .loads(
+                page: page, Array(nodeLoads.dropFirst(page * NodeLoad.pageSize).prefix(NodeLoad.pageSize)))
+        }
         if key < ShardRow.poolKey {
             return .places(page: ShardRow.poolKey - key, places(on: ShardRow.poolKey - key))
         }
@@ -29,6 +37,7 @@ extension PoolCoordinator {
                 WallTime(milliseconds: moment.wall.milliseconds - min(moment.wall.milliseconds, $0))
             }
             var health = supervisor.health
+            health.hasGrownInVain = record?.growthTrial?.hasFailed == true
             (health.guilds, health.sparePlaces) = (guildTotal, places(on: 0))
             return .pool(
                 PoolSummary(
@@ -41,6 +50,7 @@ extension PoolCoordinator {
             return .free(shard: key)
         }
         var holding = ShardHolding(lease, at: moment)
+        (holding.report.need, holding.report.hostLoad) = (need(of: lease), nil)
         holding.count = resize.counts.count(of: lease.session)
         holding.isFormer = holding.count != resize.counts.current
         // A bot that crashes right after READY would look connected until it is silent, again and again.

@@ -61,6 +61,10 @@ struct PoolCoordinator: Sendable {
     var clocks = ShardClocks()
     var kept = KeptLeases()
     var hostTurns: HostTurns
+    var ledger = LoadLedger()
+    /// As of the last review.
+    var nodeLoads: [NodeLoad] = []
+    var recycling = Recycling()
     /// Nothing is granted before this.
     let grantsFrom: Instant
     /// Until then a promise of a former coordinator may run that is longer than those of this node.
@@ -210,7 +214,9 @@ struct PoolCoordinator: Sendable {
                 &leases, &spares, resize, pacer, budget, discord, standbySummary(at: now), terms: terms,
                 moveAfter: conditions.moveAfter, at: now)
             if supervisor.health != former { changed.insert(ShardRow.poolKey) }
+            reviewLoad(at: now)
             repair(failing, at: now)
+            recycle(at: now)
             countGuilds(at: now)
             holdSharesBack(at: now)
         }
@@ -250,14 +256,19 @@ struct PoolCoordinator: Sendable {
         record.size = wish.size(after: record.size, record.discord)
         budget.refill(&record, limit: identifyLimit(wish), pacer, at: conditions.time, now: now)
         let room = conditions.allowsJointSwitch ? supervisor.health.standbys.hosts : nil
-        if let next = growth.next(record, limit: wish.growsTo, leases, room, at: now), standbys.table.isEmpty
+        let load = growth.isDue(at: now) && leases.isRead ? poolLoad : nil
+        if let load, conditions.allowsAges { growth.judge(&record, load) }
+        if let load, let next = growth.next(record, limit: wish.growsTo, leases, room, load, at: now),
+            standbys.table.isEmpty
         {
             let sizes = Dictionary(grouping: leases.held) { leases[$0]?.grant.process }.values.map(\.count)
             let hasRoom = supervisor.health.standbys.hasRoom(
                 toGrowBy: next - resize.counts.current, largestProcess: sizes.max() ?? 0)
             let isLive =
                 next % resize.counts.current != 0
-                || leases.canAllSwitch(hasRoom: hasRoom && conditions.allowsStandbys)
+                || leases.canAllSwitch(
+                    hasRoom: hasRoom && conditions.allowsStandbys
+                        && load.shortage(growingFrom: resize.counts.current, to: next, isLive: true) == nil)
             _ = resize.request(next, isLive ? .live : .stepwise)
         }
         record.reach = max(record.reach, UInt64(record.size?.shards ?? 0))
@@ -281,7 +292,7 @@ struct PoolCoordinator: Sendable {
         needsRenewal = false
         kept.keepers = record.keepers
         discord.adopt(record.discord)
-        if size != record.size || record.discord != nil || resize.isUnderWay {
+        if size != record.size || record.discord != nil || resize.isUnderWay || growth.adopt(record) {
             changed.insert(ShardRow.poolKey)
         }
         if size?.buckets != record.size?.buckets { pacer.emptyQueues() }

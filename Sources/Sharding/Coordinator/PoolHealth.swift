@@ -50,6 +50,8 @@ package struct PoolHealth: Hashable, Sendable {
     /// A coordinator below feature level 3 has none.
     package var guilds: GuildTotal?
     package var standbys = StandbySummary()
+    /// `GrowthTrial.hasFailed`.
+    package var hasGrownInVain = false
 
     static let loopsMax = 8
     /// With 8 loops, the longest row stays below 800 bytes.
@@ -81,7 +83,7 @@ extension PoolHealth {
             writer.node(loop.node)
         }
         writer.varint(UInt64(spares))
-        let hasStandbys = standbys != StandbySummary()
+        let hasStandbys = standbys != StandbySummary() || hasGrownInVain
         guard !sparePlaces.isEmpty || guilds != nil || hasStandbys else { return }
         writer.byte(UInt8(sparePlaces.count))
         for place in sparePlaces {
@@ -96,7 +98,7 @@ extension PoolHealth {
         for place in sparePlaces { writer.varint(UInt64(place.room)) }
         // With flag 2, no hosts precede the node.
         let lacksHosts = standbys.hosts == nil && standbys.unsignedAt != nil
-        let flags: UInt8 = (standbys.isRoomComing ? 1 : 0) | (lacksHosts ? 2 : 0)
+        let flags: UInt8 = (standbys.isRoomComing ? 1 : 0) | (lacksHosts ? 2 : 0) | (hasGrownInVain ? 4 : 0)
         if flags != 0 || standbys.hosts != nil { writer.byte(flags) }
         standbys.hosts?.write(to: &writer)
         if let node = standbys.unsignedAt { writer.node(node) }
@@ -132,6 +134,6 @@ extension PoolHealth {
         (standbys.isRoomComing, standbys.hosts) = (
             flags & 1 != 0, flags & 2 == 0 ? HostRoom(from: &reader) : nil
         )
-        standbys.unsignedAt = reader.node()
+        (standbys.unsignedAt, hasGrownInVain) = (reader.node(), flags & 4 != 0)
     }
 }

@@ -7,9 +7,17 @@ package enum ShardRow: Hashable, Sendable {
     case free(shard: Int)
     /// The places of spares that do not fit the pool's row. Pages count from 1.
     case places(page: Int, [PoolHealth.SparePlace])
+    /// Pages count from 0.
+    case loads(page: Int, [NodeLoad])
 
     /// The key of the row about the pool itself.
     static let poolKey = -1
+    /// That of the first page of loads, below those of all places.
+    static let loadKey = -2 - PoolSize.shardsMax
+
+    static func loadKeys(for nodes: Int) -> [Int] {
+        stride(from: 0, to: nodes, by: NodeLoad.pageSize).map { loadKey - $0 / NodeLoad.pageSize }
+    }
 
     package var key: Int {
         switch self {
@@ -17,6 +25,7 @@ package enum ShardRow: Hashable, Sendable {
         case .held(let holding): holding.session.shard
         case .free(let shard): shard
         case .places(let page, _): Self.poolKey - page
+        case .loads(let page, _): Self.loadKey - page
         }
     }
 }
@@ -98,9 +107,10 @@ package struct ShardHolding: Hashable, Sendable {
 /// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry, 8 former, 16 of a host's cluster, 32 orphan)
 ///          node 16 | cluster 8 | heard, end, free: varint ms | report
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
-///          if known: process 4 | readiness
+///          if known: process 4 | readiness | if known: load, need
 /// 3 free   shard varint
 /// 4 places page, count varint | each: node 16, spares and room varint
+/// 5 loads  page, count varint | each
 /// ```
 /// The sender's clock lets the receiver translate the other times to its own clock.
 extension ShardRow {
@@ -143,6 +153,13 @@ extension ShardRow {
             writer.varint(holding.darkSince.milliseconds)
             if hasProcess { writer.word32(holding.report.process) }
             if holding.report.hasReadiness { holding.report.writeReadiness(to: &writer) }
+            guard holding.report.load != nil else { break }
+            ClusterLoad.write(holding.report.load, to: &writer)
+            ClusterNeed.write(holding.report.need, to: &writer)
+        case .loads(let page, let nodes):
+            writer.byte(5)
+            writer.varint(UInt64(page))
+            writer.list(nodes) { $1.write(to: &$0) }
         case .free(let shard):
             writer.byte(3)
             writer.varint(UInt64(shard))
@@ -189,6 +206,9 @@ extension ShardRow {
             holding.darkSince = WallTime(milliseconds: reader.varint() ?? 0)
             holding.report.process = reader.word32() ?? 0
             holding.report.readReadiness(from: &reader)
+            if holding.report.cluster != 0, let load = ClusterLoad(from: &reader) {
+                (holding.report.load, holding.report.need) = (load, ClusterNeed(from: &reader))
+            }
             for time in [\ShardHolding.heardAt, \.darkSince, \.endsAt, \.freeAt, \.turnAt] {
                 holding[keyPath: time] = translated(holding[keyPath: time], sentAt: sentAt)
             }
@@ -201,6 +221,11 @@ extension ShardRow {
                 let places = reader.list(max: PoolHealth.sparePlacesMax, { PoolHealth.SparePlace(from: &$0) })
             else { return nil }
             self = .places(page: Int(page), places)
+        case 5:
+            guard let page = reader.varint(max: UInt64(PoolSize.shardsMax)),
+                let nodes = reader.list(max: NodeLoad.pageSize, { NodeLoad(from: &$0) })
+            else { return nil }
+            self = .loads(page: Int(page), nodes)
         default: return nil
         }
     }

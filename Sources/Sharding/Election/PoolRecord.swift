@@ -54,6 +54,7 @@ package struct PoolRecord: Hashable, Sendable {
     var keepers: [NodeID] = []
     static let keepersMax = 4
     var hostShares: [HostTurns.Share] = []
+    var growthTrial: GrowthTrial?
     /// The trailing fields of a later release, which a rewrite keeps.
     package var tail: [UInt8] = []
 
@@ -88,9 +89,9 @@ package struct PoolRecord: Hashable, Sendable {
 /// hold, turns, reach varint |
 /// size, discord: each a byte 1 and the value, or a byte 0`. Then, only if one of them is set:
 /// `formerShards varint (0 for nil) | flags 1 | idle varint, unless it is nil | budget | extra 1 | guilds varint | keepers |
-/// shares | tail`. The flags
+/// shares, growth trial | tail`. The flags
 /// are 1 generation, 2 live resize, 4 if something follows without `idle`, and 8 to 128 if there are an assumed budget, extra
-/// seconds, guilds, keepers and shares.
+/// seconds, guilds, keepers, and shares or a trial.
 extension PoolRecord {
     private static let format: UInt8 = 1
     private static let lostGrantsFlag: UInt8 = 0x80
@@ -108,11 +109,12 @@ extension PoolRecord {
         for number in [hold, turns, reach] { writer.varint(number) }
         writer.optional(size) { $1.write(to: &$0) }
         writer.optional(discord) { $1.write(to: &$0) }
+        let hasLoad = !hostShares.isEmpty || growthTrial != nil
         let skipsIdle =
             idle == nil
-            && (assumed != nil || extraSeconds > 0 || guilds != nil || !keepers.isEmpty || !hostShares.isEmpty
+            && (assumed != nil || extraSeconds > 0 || guilds != nil || !keepers.isEmpty || hasLoad
                 || !tail.isEmpty)
-        var flags = generation | (hostShares.isEmpty ? 0 : 128)
+        var flags = generation | (hasLoad ? 128 : 0)
         if phase.isLive { flags |= 2 }
         if skipsIdle { flags |= 4 }
         if assumed != nil { flags |= 8 }
@@ -127,7 +129,10 @@ extension PoolRecord {
             if extraSeconds > 0 { writer.byte(extraSeconds) }
             if let guilds { writer.varint(guilds) }
             if !keepers.isEmpty { writer.list(keepers) { $0.node($1) } }
-            if !hostShares.isEmpty { writer.list(hostShares) { $1.write(to: &$0) } }
+            if hasLoad {
+                writer.list(hostShares) { $1.write(to: &$0) }
+                writer.optional(growthTrial) { $1.write(to: &$0) }
+            }
         }
         return writer.bytes + tail
     }
@@ -173,10 +178,12 @@ extension PoolRecord {
             self.keepers = keepers
         }
         if generation & 128 != 0 {
-            guard let shares = reader.list(max: HostTurns.hostsMax, { HostTurns.Share(from: &$0) }) else {
+            guard let shares = reader.list(max: HostTurns.hostsMax, { HostTurns.Share(from: &$0) }),
+                let trial = reader.optional({ GrowthTrial(from: &$0) })
+            else {
                 return nil
             }
-            hostShares = shares
+            (hostShares, growthTrial) = (shares, trial.value)
         }
         tail = reader.tail()
     }

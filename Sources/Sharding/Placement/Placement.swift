@@ -2,13 +2,24 @@ package import GossipCore
 
 /// Decides which of the bots that ask for shards gets them (docs/clusters.md, Claims). It has no state.
 package enum Placement {
+    /// How the memory of a host suits a cluster, the best first.
+    enum Fit: Comparable {
+        case easy
+        /// Under 30 % would stay free; higher is fuller.
+        case tight(Int)
+        case short(by: Int)
+
+        var isEnough: Bool { self < .short(by: 0) }
+    }
+
     enum Need {
         /// For a client of single shards with these abilities.
         case shard(BotAbilities, isFree: (Int) -> Bool)
         /// - Parameters:
         ///   - leased: the shards of each host, if one may have given some back since its last claim.
         ///   - suspects: the hosts on which it has just failed, the latest last.
-        case cluster([Int], leased: [UInt64: Int]? = nil, suspects: [UInt64] = [])
+        ///   - home: the host on which it stays if that has plenty of memory.
+        case cluster([Int], leased: [UInt64: Int]? = nil, suspects: [UInt64] = [], home: UInt64? = nil)
         /// A standby in a resize. A host with more processes offers more room, so only the shards of the new count are weighed.
         case growth(loads: [NodeID: Int], failed: NodeID?)
         /// A standby that an action orders. It stays at `home` if it can.
@@ -20,6 +31,7 @@ package enum Placement {
         /// Since its last request.
         var silence = Instant.Span.zero
         var isBanned = false
+        var fit = Fit.easy
         /// When a shard was last taken from it, and from any bot at its node.
         var failedAt = (own: Instant.zero, atNode: Instant.zero)
 
@@ -59,7 +71,7 @@ package enum Placement {
         switch need {
         case .shard(let abilities, let isFree):
             return spare.abilities.contains(abilities) && spare.claim?.avoided.contains(where: isFree) != true
-        case .cluster(let shards, _, let suspects):
+        case .cluster(let shards, _, let suspects, _):
             guard let claim = spare.claim else { return shards.count == 1 && suspects.isEmpty }
             return candidate.silence < Spares.claimLife && claim.accepts(shards)
                 && (suspects.isEmpty || claim.size >= shards.count)
@@ -69,18 +81,23 @@ package enum Placement {
     }
 
     /// Lower is better.
-    private static func rank(_ candidate: Candidate, _ need: Need) -> (Int, Int, Instant, Instant, Int) {
+    private static func rank(_ candidate: Candidate, _ need: Need) -> (Int, Fit, Int, Instant, Instant, Int) {
         let (spare, failedAt) = (candidate.spare, candidate.failedAt)
         switch need {
-        case .shard: return (0, candidate.demerit, failedAt.own, failedAt.atNode, 0)
-        case .cluster(_, let leased, let suspects):
+        case .shard: return (0, .easy, candidate.demerit, failedAt.own, failedAt.atNode, 0)
+        case .cluster(_, let leased, let suspects, let home):
             let load = spare.claim.map { claim in min(claim.load, leased.map { $0[claim.host] ?? 0 } ?? .max)
             }
             let suspicion = suspects.lastIndex(of: spare.place.instance) ?? -1
-            return (suspicion, candidate.demerit, failedAt.own, failedAt.atNode, load ?? .max)
-        case .growth(let loads, _): return (0, 0, .zero, .zero, loads[spare.place.node] ?? 0)
+            // A host on which the program cannot answer is worse than a full one, and that is worse than one above its even share.
+            return (
+                suspicion * 4 + candidate.demerit / 2, candidate.fit,
+                spare.place.instance == home ? -1 : candidate.demerit, failedAt.own, failedAt.atNode,
+                load ?? .max
+            )
+        case .growth(let loads, _): return (0, candidate.fit, 0, .zero, .zero, loads[spare.place.node] ?? 0)
         case .order(_, let home, _, let loads):
-            return (spare.place.node == home ? 0 : 1, 0, .zero, .zero, loads[spare.place.node] ?? 0)
+            return (spare.place.node == home ? 0 : 1, .easy, 0, .zero, .zero, loads[spare.place.node] ?? 0)
         }
     }
 }

@@ -67,14 +67,22 @@ struct Spares: Sendable {
     }
 
     /// Whether another `exec` than this one is asking for clusters, or is about to.
-    func hasRoom(besides host: UInt64, at now: Instant) -> Bool {
-        askedAt.contains { $0.claim.map { $0.host != host } == true && now - $1 < Self.claimLife }
+    func hasRoom(besides host: UInt64, fit: (UInt64) -> Placement.Fit, at now: Instant) -> Bool {
+        askedAt.contains {
+            $0.claim.map { $0.host != host && fit($0.host).isEnough } == true && now - $1 < Self.claimLife
+        }
             || lastElastic.map { $0.host != host && now - $0.at < Self.claimLife } == true
     }
 
-    func prefersAnother(to bot: Spare, for need: Placement.Need, at now: Instant) -> Bool {
-        Placement.prefersAnother(
-            to: candidate(bot), among: askedAt.lazy.map { candidate($0, silence: now - $1) }, for: need)
+    /// - Parameter isStandby: whether hosts without enough memory are out of the question.
+    func prefersAnother(
+        to bot: Spare, for need: Placement.Need, fit: (UInt64) -> Placement.Fit = { _ in .easy },
+        isStandby: Bool = false, at now: Instant
+    ) -> Bool {
+        let others = askedAt.map { candidate($0, fit($0.place.instance), silence: now - $1) }
+        return Placement.prefersAnother(
+            to: candidate(bot, fit(bot.place.instance)),
+            among: others.lazy.filter { !isStandby || $0.fit.isEnough }, for: need)
     }
 
     /// Whether a better bot is about to ask that is not listed, because it has just stopped or has no name.
@@ -86,11 +94,13 @@ struct Spares: Sendable {
         return candidate(other).demerit < candidate(bot).demerit && other.abilities.contains(needed)
     }
 
-    private func candidate(_ bot: Spare, silence: Instant.Span = .zero) -> Placement.Candidate {
+    private func candidate(_ bot: Spare, _ fit: Placement.Fit = .easy, silence: Instant.Span = .zero)
+        -> Placement.Candidate
+    {
         let own = bot.place.instance == 0 ? nil : failures[bot.place]
         let atNode = failures.lazy.filter { $0.key.node == bot.place.node }.map(\.value).max()
         return Placement.Candidate(
-            spare: bot, silence: silence, isBanned: bans[bot.place.node] != nil,
+            spare: bot, silence: silence, isBanned: bans[bot.place.node] != nil, fit: fit,
             failedAt: (own ?? .zero, atNode ?? .zero))
     }
 

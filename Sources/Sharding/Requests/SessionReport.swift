@@ -44,8 +44,12 @@ package struct SessionReport: Hashable, Sendable {
     package var hasSigns = false
     /// nil unless its adapter switches in steps. It follows the flags.
     package var progress: SwitchProgress?
-    /// The turns that its host has given to its cluster since the last renewal. It ends a beat.
+    /// The turns that its host has given to its cluster since the last renewal. They follow the progress.
     package var ownTurns = 0
+    /// These two end a beat of `exec --processes`. In a row, the coordinator's estimate takes the place of the host.
+    package var load: ClusterLoad?
+    package var hostLoad: HostLoad?
+    package var need: ClusterNeed?
 
     package init() {}
 }

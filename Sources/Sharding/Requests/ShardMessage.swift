@@ -242,9 +242,13 @@ extension ShardQuestion {
                 ]
                 writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
                 report.progress?.write(to: &writer)
-                if report.ownTurns > 0 {
+                if report.ownTurns > 0 || report.load != nil {
                     if report.progress == nil { writer.fixed(SwitchProgress.absent) }
                     writer.varint(UInt64(report.ownTurns))
+                }
+                if report.load != nil {
+                    ClusterLoad.write(report.load, to: &writer)
+                    HostLoad.write(report.hostLoad, to: &writer)
                 }
             }
         case .claim(let request, let claim):
@@ -338,6 +342,9 @@ extension ShardQuestion {
             if report.cluster != 0 { report.progress = SwitchProgress(from: &reader) }
             report.hasSigns = flags & 128 != 0
             if report.cluster != 0 { report.ownTurns = Int(reader.varint(max: UInt64(UInt16.max)) ?? 0) }
+            if report.cluster != 0, let load = ClusterLoad(from: &reader) {
+                (report.load, report.hostLoad) = (load, HostLoad(from: &reader))
+            }
             self = .beat(session, report)
         case 3:
             guard let handover = reader.bytes(max: SessionID.handoverBytesMax) else { return nil }

@@ -90,6 +90,8 @@ struct Standbys: Sendable {
         (shards[session.grant] ?? []).compactMap { table[$0] }
     }
 
+    func shards(of session: SessionID) -> [Int] { shards[session.grant] ?? [] }
+
     mutating func want(_ grant: Grant, for cause: Transfer.Cause, at now: Instant) {
         if let serial = cause.serial, failure?.serial != serial { failure = nil }
         transfers.want(grant, for: cause, at: now)
@@ -120,12 +122,18 @@ struct Standbys: Sendable {
     /// - Returns: the shards for which one process of this host is to stand by: those of their holder, or a block of the new count.
     mutating func take(
         for claim: ClusterClaim, _ host: Spare, among spares: Spares, _ leases: LeaseTable, _ resize: Resize,
-        _ now: Instant
+        _ ledger: LoadLedger, _ now: Instant
     ) -> [Int] {
-        guard now >= opensAt, !isAhead(host, spares, at: now) else { return [] }
+        func fit(_ shards: [Int]) -> (UInt64) -> Placement.Fit {
+            ledger.fit(of: .init(shards, of: resize.counts.current))
+        }
+        guard now >= opensAt else { return [] }
         let node = host.place.node
         guard resize.isLive else {
-            let wanted = open.filter { transfers[$0]?.admits(node, claim) == true }
+            let wanted = open.filter {
+                transfers[$0].map { $0.admits(node, claim) && fit($0.grant.shards)(claim.host).isEnough }
+                    == true
+            }
             return Array(
                 wanted.filter { leases[$0]?.grant.process == leases[wanted[0]]?.grant.process }.prefix(
                     claim.size))
@@ -140,12 +148,19 @@ struct Standbys: Sendable {
             $0.allSatisfy(isSettled)
         }
         let shards = block?.filter(needed.contains) ?? []
+        guard fit(shards)(claim.host).isEnough, !isAhead(host, spares, fit: fit(shards), at: now) else {
+            return []
+        }
         loads?[node, default: 0] += shards.count
         return shards
     }
 
-    private func isAhead(_ bot: Spare, _ spares: Spares, at now: Instant) -> Bool {
-        loads.map { spares.prefersAnother(to: bot, for: .growth(loads: $0, failed: failure?.node), at: now) }
+    private func isAhead(
+        _ bot: Spare, _ spares: Spares, fit: (UInt64) -> Placement.Fit = { _ in .easy }, at now: Instant
+    ) -> Bool {
+        loads.map {
+            spares.prefersAnother(to: bot, for: .growth(loads: $0, failed: failure?.node), fit: fit, at: now)
+        }
             ?? false
     }
 
@@ -230,7 +245,7 @@ struct Standbys: Sendable {
         guard hasFailed, standby.report != nil, !standby.isTrial else { return }
         open = []
         let cause = transfers[shard]?.cause
-        guard cause != .leaving, cause != .repair else {
+        guard cause != .leaving, cause != .repair, cause != .recycling else {
             for other in leases.shards(ofProcessOn: shard) { transfers.advance(to: .calledOff, on: other) }
             return
         }

@@ -33,7 +33,8 @@ extension PoolCoordinator {
 
     /// An operator's action brings its own standbys, with the code that is on the disks now.
     mutating func callOffRepair(on shard: Int, at now: Instant) {
-        guard let transfer = standbys.transfers[shard], transfer.cause == .repair,
+        guard let transfer = standbys.transfers[shard],
+            transfer.cause == .repair || transfer.cause == .recycling,
             standbys.table[shard]?.mayBeSwitching(at: now) != true
         else { return }
         for grant in grants(withProcessOf: transfer.grant) {
@@ -92,7 +93,10 @@ extension PoolCoordinator {
                 && spares.counts(ableTo: .succeed, at: now).values.reduce(0, +)
                     >= shards(withProcessOf: grant).count
             || spares.all.contains {
-                $0.claim.map { $0.size >= grant.shards.count && ($0.hasAdapter || lease.report.hasGate) }
+                $0.claim.map {
+                    $0.size >= grant.shards.count && ($0.hasAdapter || lease.report.hasGate)
+                        && fit(ofStandbyOn: grant.shards)($0.host).isEnough
+                }
                     == true
             }
     }

@@ -10,7 +10,9 @@ extension PoolCoordinator {
     private mutating func relieve(_ lease: Lease, at now: Instant) -> Bool {
         let shard = lease.session.shard
         guard conditions.allowsStandbys, !resize.isUnderWay,
-            standbys.table[shard] != nil || spares.hasRoom(besides: lease.holder.instance, at: now)
+            standbys.table[shard] != nil
+                || spares.hasRoom(
+                    besides: lease.holder.instance, fit: fit(ofStandbyOn: lease.grant.shards), at: now)
         else { return false }
         let isNew = standbys.transfers[of: lease.session]?.cause != .leaving
         for holder in isNew ? leases[leases.shards(ofProcessOn: shard)] : [lease] {

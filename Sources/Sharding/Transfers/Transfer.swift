@@ -10,6 +10,8 @@ struct Transfer: Sendable {
         case leaving
         case resize
         case repair
+        /// The holder has outgrown `--max-memory`.
+        case recycling
         /// The former holder is back, and answers more.
         case comeback
 
@@ -61,7 +63,7 @@ struct Transfer: Sendable {
         case .order(let order): order.node == node
         case .leaving: claim.map { $0.host != grant.holder.instance } ?? false
         case .resize: true
-        case .repair:
+        case .repair, .recycling:
             claim.map { $0.size >= grant.shards.count && $0.accepts(grant.shards) }
                 ?? (grant.shards.count == 1)
         case .comeback: false

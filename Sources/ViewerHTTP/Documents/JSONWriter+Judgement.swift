@@ -38,6 +38,7 @@ extension JSONWriter {
                     json.field("node", place.node)
                     json.field("spares", place.spares)
                 }
+                if let mayLoseHost = pool.mayLoseHost { json.field("largest_host_may_fail", mayLoseHost) }
                 json.key("identifies_left")
                 if let left = pool.identifiesLeft { json.number(left) } else { json.null() }
             }

@@ -11,9 +11,15 @@ extension JSONWriter {
             !$0.isRetired || pool.resize != nil && picture.failures[$0.identity].first?.wasStandby == true
         }
         guard !clusters.isEmpty else { return }
+        let loads = pool.clusterLoads
         key("clusters")
         array { json in
-            for cluster in clusters { json.object { $0.program(of: cluster, in: picture, failures: 1) } }
+            for cluster in clusters {
+                json.object { json in
+                    json.program(of: cluster, in: picture, failures: 1)
+                    if let load = loads[cluster.identity] { json.fields(of: load) }
+                }
+            }
         }
     }
 

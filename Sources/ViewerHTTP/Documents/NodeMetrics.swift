@@ -28,6 +28,7 @@ enum NodeMetrics {
         voters(status.voting, &text)
         margin(assessment.judgement.margin, &text)
         shards(picture.pools, hasMajority: picture.status.hasMajority, &text)
+        load(picture, &text)
         text.family(
             "rollcall_synchronised", .gauge, "Whether this node has synchronised its map with another node.")
         text.sample("rollcall_synchronised", [], status.isSynchronised ? 1 : 0)

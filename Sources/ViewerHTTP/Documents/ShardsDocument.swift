@@ -31,6 +31,7 @@ enum ShardsDocument {
                         json.key("problems")
                         json.problems(observation.judgement.problems(of: pool))
                         json.clusters(of: pool, in: picture)
+                        json.hosts(of: pool, in: picture)
                         states(pool, ages, since: known, &json)
                         rows(pool, ages, picture.generatedAt, since: known, &json)
                     }

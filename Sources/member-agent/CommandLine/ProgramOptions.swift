@@ -57,6 +57,12 @@ struct ProgramOptions: ParsableArguments {
 
     @Option(
         help: .init(
+            "Replace a program that has more memory than this, such as 2G or 500M, by a standby. It needs an adapter.",
+            valueName: "size"))
+    var maxMemory: String?
+
+    @Option(
+        help: .init(
             """
             File with NAME=VALUE lines, such as .env. It is read again for each start of a program. The environment \
             overrides it.
@@ -172,6 +178,14 @@ struct ProgramOptions: ParsableArguments {
         runner.restartsAlways = restart == "always"
         runner.stopTimeout = try Self.span(stopTimeout, of: "--stop-timeout")
         runner.finishTimeout = try Self.span(finishTimeout, of: "--finish-timeout")
+        if let maxMemory {
+            guard limit != nil else { throw Failure.usage("--max-memory needs --processes.") }
+            guard let size = TypedText.mebibytes(maxMemory) else {
+                throw Failure.usage(
+                    "--max-memory must be a size with a unit, from 1M to 100T, such as 500M or 1.5G.")
+            }
+            runner.memoryLimit = size
+        }
         let filesAllow = FileLimit.raise()
         guard filesAllow > 0 else {
             throw Failure.failed(

@@ -6,9 +6,9 @@ import Sharding
 struct RebalanceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rebalance",
-        abstract: "Spread the shards evenly, as after a host has returned.",
+        abstract: "Spread the load evenly, as after a host has returned.",
         discussion: """
-            Processes move from the hosts with the most shards to those with the fewest. A standby takes over \
+            Processes move from the fullest hosts to the emptiest, by memory and processors. A standby takes over \
             from each without a gap, so this needs `exec` with an adapter.
 
             Run it with sudo on any host of the mesh. `member-agent restart --cancel` ends it.

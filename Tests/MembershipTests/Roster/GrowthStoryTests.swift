@@ -93,9 +93,14 @@ struct GrowthStoryTests {
         var reports = (0..<5).map { _ in SessionReport() }
         for place in reports.indices { reports[place].loopDelay = place < 2 ? 2_000_000 : 1_000 }
         let size = PoolSize(shards: 5, buckets: 1, source: .setting)
-        #expect(size?.wished(recommended: nil, reports) == 5)
+        func wished() -> Int? {
+            size?.wished(
+                recommended: nil, reports,
+                lags: PoolLoad([], reports.enumerated().map { ($0, nil, $1) }).lacksShards)
+        }
+        #expect(wished() == 5)
         reports[2].loopDelay = 500_000
-        #expect(size?.wished(recommended: nil, reports) == 7)
+        #expect(wished() == 7)
     }
 
     @Test("A pool grows only at the hours that the operator chose")

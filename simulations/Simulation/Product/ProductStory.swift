@@ -35,6 +35,10 @@ enum ProductStory: String, CaseIterable {
     case lastingFaults
     /// `AloneScene`.
     case alone
+    /// Hosts that are full, busy or empty, and programs that leak or lag.
+    case load
+    /// All of that, for seven days.
+    case week
     /// Moments of a host that random faults seldom meet.
     case gaps
     /// What users expect of a process manager and of a deploy.
@@ -75,6 +79,8 @@ enum ProductStory: String, CaseIterable {
             case .resumes: ResumeScene.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .alone: AloneScene.run(seed: seed, sink: sink)
+            case .load: LoadScene.run(seed: seed, sink: sink)
+            case .week: WeekRun.run(seed: seed, sink: sink)
             case .outages: OutagesRun.run(seed: seed, sink: sink)
             case .twin: TwinRun.run(.draw(seed: seed), seed: seed, sink: sink)
             case .repairs:

@@ -55,7 +55,8 @@ struct ProductWorld {
     ///   - identifies: `--identifies-per-day`.
     init(
         seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false,
-        identifies: Int? = nil, geography: Geography? = nil, level: FeatureLevel = .current,
+        identifies: Int? = nil, growsTo: Int? = nil, geography: Geography? = nil,
+        level: FeatureLevel = .current,
         asksWitness: Bool = false, runsWithoutMajority: Bool = false
     ) {
         (self.shards, self.buckets, self.geography) = (shards, buckets, geography)
@@ -66,6 +67,7 @@ struct ProductWorld {
             ShardApplication(name: Self.applicationName, shards: shards, buckets: buckets, hasToken: hasToken)
         ]
         options.settings.applications[0].identifies = identifies
+        options.settings.applications[0].growsTo = growsTo
         options.settings.shardTerms.asksWitness = asksWitness
         options.settings.shardTerms.runsWithoutMajority = runsWithoutMajority
         options.settings.mainRegion = geography?.main
