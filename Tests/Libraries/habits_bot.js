@@ -102,4 +102,5 @@ const habits = {
 };
 
 note("started");
-Promise.resolve(habits[HABIT]()).then(() => client.login());
+// As `super.login()` in a subclass does.
+Promise.resolve(habits[HABIT]()).then(() => Object.getPrototypeOf(client).login.call(client));

@@ -90,3 +90,5 @@ export const ClusterManager: new (...args: unknown[]) => never;
 export const HeartbeatManager: new (...args: unknown[]) => never;
 /** @deprecated Always throws. Use `member-agent restart --all`. */
 export const ReClusterManager: new (...args: unknown[]) => never;
+/** @deprecated Always throws. Use `--grow-to`. */
+export const AutoResharderClusterClient: new (...args: unknown[]) => never;

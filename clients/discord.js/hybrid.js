@@ -26,6 +26,7 @@ const managerClass = (name, replacement) => class {
 const ClusterManager = managerClass("ClusterManager", "Start the bot's own file with `member-agent start -- node bot.js`.");
 const HeartbeatManager = managerClass("HeartbeatManager", "`member-agent start` restarts a process that hangs.");
 const ReClusterManager = managerClass("ReClusterManager", "Use `member-agent restart --all` or `member-agent resize --live`.");
+const AutoResharderClusterClient = managerClass("AutoResharderClusterClient", "Remove it, and give the nodes `--grow-to`.");
 
 /** @type {(guildId: string, totalShards?: number) => number} */
 const shardIdForGuildId = (guildId, totalShards = 1) => Number((BigInt(guildId) >> 22n) % BigInt(totalShards));
@@ -174,4 +175,6 @@ class ClusterClient extends EventEmitter {
   }
 }
 
-module.exports = { ClusterClient, ClusterManager, HeartbeatManager, ReClusterManager, getInfo, messageType, shardIdForGuildId };
+module.exports = {
+  AutoResharderClusterClient, ClusterClient, ClusterManager, HeartbeatManager, ReClusterManager, getInfo, messageType, shardIdForGuildId,
+};

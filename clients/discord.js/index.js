@@ -69,8 +69,7 @@ function attach(client, options = {}) {
     process.exit(1);
   });
 
-  const login = client.login.bind(client);
-  client.login = async (token) => {
+  wrapLogin(client, async (token, login) => {
     program.open();
     program.onToken(token ?? client.token);
     if (!reporter) {
@@ -83,7 +82,7 @@ function attach(client, options = {}) {
       answerLibrary(client, program);
     }
     try {
-      return await login(token);
+      return await login();
     } catch (error) {
       // Many bots only log this error. The client is destroyed and has lost its token, even if it connects later.
       process.exitCode = 1;
@@ -91,8 +90,23 @@ function attach(client, options = {}) {
       await program.send({ type: "state", state: "disconnected", close_code: error?.code === "TokenInvalid" ? AUTHENTICATION_FAILED : 0 });
       throw error;
     }
-  };
+  });
   return client;
+}
+
+/**
+ * Wraps each `login` in the client's chain of prototypes, because a subclass may call `super.login()`.
+ * @param {import("discord.js").Client} client
+ * @param {(token: string | undefined, login: () => Promise<string>) => Promise<string>} wrapper
+ */
+function wrapLogin(client, wrapper) {
+  for (let owner = client; owner; owner = Object.getPrototypeOf(owner)) {
+    if (!Object.hasOwn(owner, "login")) continue;
+    const { login } = owner;
+    owner.login = function (...args) {
+      return this === client ? wrapper(args[0], () => login.apply(this, args)) : login.apply(this, args);
+    };
+  }
 }
 
 /**
