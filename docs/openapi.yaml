@@ -904,7 +904,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Scale"}
-              example: {wished_replicas: 8, wished_shards: 16, shards: 8, held: 8}
+              example: {wished_replicas: 8, wished_shards: 16, wished_hosts: 3, shards: 8, held: 8}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooMany"}
@@ -2268,6 +2268,10 @@ components:
         shards: {type: array, items: {type: integer}}
         version: {type: string}
         version_since: {type: string, format: date-time, description: Crashes and moves do not change it.}
+        memory_bytes: {type: integer, description: "Resident memory. Like the next three, only in `/v1/shards`, once it is measured."}
+        processors: {type: number, description: The processor seconds that it takes each second.}
+        loop_delay_seconds: {type: number, description: How late its event loop was in the last 5 s. Needs an adapter.}
+        events_per_second: {type: number, description: Gateway events. Needs an adapter.}
         failures:
           type: array
           description: Newest first. Up to ten, or only the latest in `/v1/shards` and `/v1/guild`.
@@ -2283,6 +2287,19 @@ components:
               signal: {type: [string, "null"]}
               standby: {type: boolean}
               version: {type: string}
+    HostLoad:
+      type: object
+      description: The sum of the hosts that run `exec` at one node, within the limits of their cgroups.
+      additionalProperties: false
+      required: [node, clusters, memory_bytes, free_memory_bytes, usable_memory_bytes, processors, usable_processors]
+      properties:
+        node: {type: string}
+        clusters: {type: integer}
+        memory_bytes: {type: integer}
+        free_memory_bytes: {type: integer, description: File caches count as free.}
+        usable_memory_bytes: {type: integer, description: What would be free without the bot.}
+        processors: {type: number}
+        usable_processors: {type: number, description: What other programs leave to the bot.}
     ClusterPage:
       type: object
       required: [generated_at, node, cluster, home_state, home_http, has_majority, pool_shards, history, events,
@@ -2435,6 +2452,9 @@ components:
       properties:
         wished_replicas: {type: integer, description: "How many bots should run, if each runs one shard."}
         wished_shards: {type: integer, description: "How many shards the pool should have. `resize` changes their number."}
+        wished_hosts:
+          type: integer
+          description: How many hosts should run `exec --processes`, with room for a failover. Absent while figures are missing.
         shards: {type: integer, description: How many shards the pool has.}
         held: {type: integer, description: How many of them a bot runs.}
       additionalProperties: false
@@ -2529,6 +2549,7 @@ components:
               coordinator: {type: [string, "null"], description: The node that gives out the shards.}
               term: {type: [integer, "null"], description: Counts the coordinators.}
               clusters: {type: array, description: Also complete with `since`., items: {$ref: "#/components/schemas/Program"}}
+              hosts: {type: array, description: Absent if no host reports its load., items: {$ref: "#/components/schemas/HostLoad"}}
               shard_states:
                 type: array
                 description: An element for each row.
@@ -2695,6 +2716,9 @@ components:
                   required: [node, spares]
                   properties: {node: {type: string}, spares: {type: integer}}
                   additionalProperties: false
+              largest_host_may_fail:
+                type: boolean
+                description: Whether the other hosts have room for its clusters. Absent with one host, or while figures are missing.
               identifies_left: {type: [integer, "null"]}
             additionalProperties: false
         alerting_nodes: {type: array, items: {type: string}, description: Running nodes whose webhooks work.}
@@ -2716,7 +2740,7 @@ components:
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync, hidden node,
               unreported, witness,
               shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares,
-              link, calls]
+              link, calls, load, memory, memory limit, balance]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.
