@@ -41,6 +41,11 @@ def test_a_pod_is_ready_only_after_the_whole_wait_of_a_rollout():
     assert (probe["successThreshold"] - 1) * probe["periodSeconds"] >= kubernetes.ready_seconds
 
 
+def test_a_pod_has_all_the_memory_that_placement_counts_on():
+    [bot] = Kubernetes().objects["StatefulSet"]["spec"]["template"]["spec"]["containers"]
+    assert bot["resources"]["requests"]["memory"] == bot["resources"]["limits"]["memory"]
+
+
 def test_all_files_use_the_image_of_this_version():
     version = subprocess.run([agent_binary(), "--version"], check=True, capture_output=True, text=True).stdout.strip()
     images = {Kubernetes().sidecar["image"], Compose().services["rollcall"]["image"],
@@ -71,16 +76,16 @@ def keda_replicas(kubernetes: Kubernetes, node: Node) -> int:
     service, route = trigger["metadata"]["url"].split(f".default.svc:{node.port}")
     assert service == f"http://{kubernetes.objects['Service']['metadata']['name']}"
     answer = node.get(route, token=kubernetes.secrets[token["key"]]).json()
-    name, spares = scaled["advanced"]["scalingModifiers"]["formula"].split(" + ")
-    assert name == trigger["name"]
-    return answer[trigger["metadata"]["valueLocation"]] + int(spares)
+    assert (trigger["metricType"], trigger["metadata"]["targetValue"]) == ("AverageValue", "1")
+    assert "fallback" not in scaled  # It would set the number of pods while the value is missing.
+    return answer[trigger["metadata"]["valueLocation"]]
 
 
 def nomad_replicas(nomad: Nomad, node: Node) -> int:
-    query = nomad.group["scaling"][0]["policy"][0]["check"][0]["shards"]["query"]
-    [(series, spares)] = re.findall(r"^max\((.*)}\) \+ (\d+)$", query)
+    query = nomad.group["scaling"][0]["policy"][0]["check"][0]["hosts"]["query"]
+    [series] = re.findall(r"^max\(max_over_time\((.*)}\[1h]\)\)$", query)
     [value] = re.findall(rf"^{re.escape(series)}.* (\d+)$", node.get("/metrics").text, re.MULTILINE)
-    return int(value) + int(spares)
+    return int(value)
 
 
 @needs_root
@@ -99,7 +104,8 @@ def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, new_fake, plat
     assert first.native("/v1/scale")["wished_replicas"] == 2
     assert {node.status()["without_majority"] for node in site.nodes} == {"witness"}
     if autoscaler := {Kubernetes: keda_replicas, Nomad: nomad_replicas}.get(platform):
-        assert autoscaler(site.deployment, first) == len(site.nodes)
+        patiently("the autoscaler reads the wished hosts",  # On a busy machine, that is one more.
+                  lambda: autoscaler(site.deployment, first) == first.native("/v1/scale")["wished_hosts"] >= len(site.nodes))
     identity = site.deployment.bot_variables(first.machine)["ARGUS_CLUSTER_ID"]
     patiently("the bot with Argus has a number", lambda: identity in first.numbers())
     assert len({site.deployment.bot_variables(node.machine)["ARGUS_CLUSTER_ID"] for node in site.nodes}) == 3

@@ -1,8 +1,7 @@
-# Runs a pod for each shard and a spare, with KEDA 2.15 or newer (https://keda.sh). Once the pods run, remove `replicas` from
-# rollcall.yaml: each apply would set it back. `member-agent resize`, or a node's `--grow-to`, changes the number of shards.
+# Runs as many pods as the bot's load needs, with KEDA 2.15 or newer (https://keda.sh). Once the pods run, remove `replicas` from
+# rollcall.yaml: each apply would set it back. A new pod gets running clusters through `member-agent rebalance`.
 #
-# Kubernetes ignores changes of less than 10 %. So after a small step, such as from 40 to 42 shards, set the number of pods
-# once: kubectl scale statefulset bot --replicas 43
+# The number changes by one, and Kubernetes ignores changes of up to 10 %. For ten pods or more, see docs/containers.md.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:
@@ -16,24 +15,22 @@ spec:
   minReplicaCount: 3
   maxReplicaCount: 100 # your limit
   advanced:
-    scalingModifiers:
-      formula: shards + 1 # your spares
-      target: "1" # your shards for each pod
-      metricType: AverageValue
     horizontalPodAutoscalerConfig:
       behavior:
         scaleDown:
+          # Only running pods count, so the number also falls while one restarts.
+          stabilizationWindowSeconds: 3600
           # One pod a minute, so that a majority of the voters stays.
           policies:
             - {type: Pods, value: 1, periodSeconds: 60}
   triggers:
-    - name: shards
+    - name: hosts
       type: metrics-api
       metricType: AverageValue
       metadata:
-        # While a node does not know the number, it answers 503, and nothing changes.
+        # While a node does not know the number, it answers 503 or leaves the field out. Both are errors, and change nothing.
         url: http://rollcall.default.svc:9190/v1/scale?application=default # your namespace instead of the first "default"
-        valueLocation: wished_replicas
+        valueLocation: wished_hosts # includes room for a failover
         targetValue: "1"
         authMode: bearer
       authenticationRef:

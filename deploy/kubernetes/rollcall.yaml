@@ -134,6 +134,10 @@ spec:
             - --ready-http=[::]:9188
             - --
           args: [python, bot.py] # your program
+          # `exec` places clusters by this limit. Without one, each pod would count its whole machine as its own.
+          resources:
+            requests: {memory: 1Gi} # your bot's need: twice a pod's even share of the processes
+            limits: {memory: 1Gi} # the same
           ports:
             - {name: ready, containerPort: 9188}
           # The next pod stops only when this one's bot works, and can take its clusters.

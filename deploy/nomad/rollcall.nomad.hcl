@@ -25,16 +25,17 @@ job "bot" {
       distinct_hosts = true
     }
 
-    # With the Nomad Autoscaler, and Prometheus as its APM: a client for each shard, and a spare.
+    # With the Nomad Autoscaler, and Prometheus as its APM: as many clients as the load and a failover need.
     scaling {
       enabled = false
       min     = 3
       max     = 3 # your number of clients
 
       policy {
-        check "shards" {
+        # Only running clients count, so the hour outlasts a restart. An empty result changes nothing.
+        check "hosts" {
           source = "prometheus"
-          query  = "max(rollcall_wished_replicas{application=\"default\"}) + 1"
+          query  = "max(max_over_time(rollcall_wished_hosts{application=\"default\"}[1h]))"
 
           strategy "pass-through" {}
         }
