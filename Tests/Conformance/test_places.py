@@ -228,6 +228,10 @@ def test_exec_feeds_the_watchdog_of_systemd_also_as_a_spare(host):
 @pytest.mark.parametrize(("words", "advice"), [
     (["exec", "--processes", "0"], "--processes must be auto, or from 1 to 256"),
     (["exec", "--processes", "auto", "--max-processes", "0"], "--max-processes must be"),
+    (["exec", "--max-memory", "2G"], "--max-memory needs --processes"),
+    (["start", "--max-shards", "1", "--max-memory", "2"], "--max-memory must be a size with a unit"),
+    *((["exec", "--processes", "auto", f"--max-memory={size}"], "--max-memory must be a size with a unit")
+      for size in ("500", "0M", "-1G", "1K", "G", "1,5G", "2X", "nanG", "9" * 30 + "T")),
     (["exec", "--restart", "never"], "on-failure or always"),
     (["exec", "--processes", "2", "--health-url", "http://127.0.0.1:1/"], "cannot share one --health-url"),
     (["exec", "--ready-http", "127.0.0.1:9188"], "--ready-http needs --processes"),

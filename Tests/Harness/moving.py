@@ -33,7 +33,8 @@ class Tally:
 
 class Moving(Crew):
     def __init__(self, directory: Path, library: str, hosts: int, count: int, shards_each: int, *,
-                 processes: str = "auto", command: str = "", flags: Sequence[str] = (), **settings: object) -> None:
+                 processes: str = "auto", command: str = "", flags: Sequence[str] = (), wrapper: Sequence[str] = (),
+                 **settings: object) -> None:
         super().__init__(directory, library, hosts, count, guilds=8 * count, **settings)
         self.fake.control("set", json={"members": MEMBERS, "global_limit": 10_000, "skew_ms": 100})
         self.count, self.version, self._since = count, directory / "version.sh", 0.0
@@ -43,7 +44,7 @@ class Moving(Crew):
             self.deploy()
         for host, node in enumerate(self.mesh.nodes):
             prefix = under_exec(f"--processes={processes}", f"--shards={shards_each}", "--instance", f"host-{host}", *flags)
-            self.add_bot(node, name=f"host-{host}", prefix=prefix, command=["sh", str(self.version)],
+            self.add_bot(node, name=f"host-{host}", prefix=[*wrapper, *prefix], command=["sh", str(self.version)],
                          MOVING=str(self.notes), **ADAPTER_VARIABLES)
 
     def deploy(self, prefix: str = "", program: Path | None = None) -> None:
