@@ -1647,4 +1647,12 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story load --seed 12",
         "INV-22",
     ),
+    Mutant(
+        "waitsForLeftovers",
+        RUNNER + "Runner.swift",
+        "since + settings.stopTimeout < leavesBy",
+        "since > leavesBy",
+        "--shards --story care --seed 9",
+        "INV-16",
+    ),
 ]

@@ -181,6 +181,12 @@ package struct Runner: Sendable {
         return exchange(&outbox.actions, with: [])
     }
 
+    /// Whether its program had left its shards before `exec` got SIGTERM.
+    var isLeftover: Bool {
+        guard let leavesBy, let since = state.departure?.since else { return false }
+        return since + settings.stopTimeout < leavesBy
+    }
+
     private var awaitsStandby: Bool {
         guard run != nil else { return false }
         return state.isSwitching

@@ -104,15 +104,19 @@ struct PoolWatch: Sendable {
 
     private mutating func watchSpares(of pool: ShardPool, isWhole: Bool, at now: Instant) {
         let loss = log.known(Problem.Key(kind: .spares, subject: pool.name).onsetKey)
+        // A deploy only borrows the room.
+        let hasSpare =
+            pool.spares > 0
+            || loss == nil && (pool.health.standbys.count > 0 || pool.health.standbys.isRoomComing)
         // The spare may have left during a gap, before it counted as margin.
-        let waiting = loss == nil && pool.spares == 0 ? log.current(key(-1)) : log.known(key(-1))
+        let waiting = loss == nil && !hasSpare ? log.current(key(-1)) : log.known(key(-1))
         hasLostSpares = false
         guard pool.resize == nil else { return }
-        if pool.spares == 0, let waiting {
+        if !hasSpare, let waiting {
             hasLostSpares =
                 loss.map { $0.age(at: now) < Self.spareMemory } ?? (waiting.age(at: now) >= Self.spareAge)
         }
-        if hasLostSpares || pool.spares > 0 && (isWhole || waiting != nil) { log.note(key(-1)) }
+        if hasLostSpares || pool.spares > 0 && isWhole || hasSpare && waiting != nil { log.note(key(-1)) }
     }
 
     private func failureKey(_ shard: Int) -> UInt64 { key(shard + 1 << 20) }

@@ -204,6 +204,18 @@ extension HostClusters {
         return true
     }
 
+    /// Once a cluster has stopped without a handover, it may be dark until the next `exec`. That must not wait for the processes
+    /// that an earlier deploy has replaced.
+    mutating func dismissLeftovers(at now: Instant, _ outbox: inout HostOutbox) {
+        let runners = processes.map(\.program.runner)
+        guard runners.contains(where: { $0.isStopping && !$0.state.hasSwitched && !$0.held.standsBy }) else {
+            return
+        }
+        for place in runners.indices where runners[place].isLeftover && !runners[place].isStopping {
+            hand(.end, to: place, at: now, &outbox)
+        }
+    }
+
     mutating func end(
         code: Int32, by input: Runner.Input = .end, at now: Instant, _ outbox: inout HostOutbox
     ) {

@@ -98,7 +98,7 @@ struct HostClusters: Sendable {
             if let place = place(of: id) { processes[place].lastLines = text }
             return
         case .usage(let id, let usage):
-            if let place = place(of: id) { processes[place].program.measure(usage, at: now) }
+            if let place = place(of: id) { processes[place].program.measure(usage, at: now, &outbox) }
             return
         case .machine(let reading):
             return gauge.take(
@@ -197,6 +197,7 @@ struct HostClusters: Sendable {
         if facts?.grantsClusters != true {
             for call in outbox.turns.take() ?? [] { outbox.ask(call) }
         }
+        if phase != .running { dismissLeftovers(at: now, &outbox) }
         advanceAlone(at: now, &outbox)
         hand(line.advance(processes, at: now, &outbox), at: now, &outbox)
         for place in processes.indices.reversed() where processes[place].program.runner.hasEnded {

@@ -73,7 +73,15 @@ struct HostedProgram: Sendable {
         if case .exited = input, runner.failure?.wasStandby == false { crashes += 1 }
     }
 
-    mutating func measure(_ usage: ProcessTable.Usage, at now: Instant) {
+    mutating func measure(_ usage: ProcessTable.Usage, at now: Instant, _ outbox: inout HostOutbox) {
+        let memory = usage.residentBytes >> 20
+        if memoryLimit > 0, memory > memoryLimit, let former = metrics?.gauge.load.memory,
+            former <= memoryLimit
+        {
+            carryOut(
+                [.log(.warning, "The program has \(memory) MiB, which is over --max-memory.")], at: now,
+                &outbox)
+        }
         let stage = (hasSaidHello, runner.hasLoaded(at: now))
         metrics?.measure(usage, stage, at: now)
     }

@@ -28,7 +28,7 @@ struct SingleProgram: Sendable {
         case .signal(let number): program.handle(.signal(number), at: now, &outbox)
         case .program(_, let input): program.handle(input, at: now, &outbox)
         case .usage(_, let usage):
-            if sent != nil || program.metrics?.figures != nil { program.measure(usage, at: now) }
+            if sent != nil || program.metrics?.figures != nil { program.measure(usage, at: now, &outbox) }
         case .replies(let replies, let news) where replies.isEmpty:
             let facts = news?.facts
             (isAsking, period) = (false, facts?.figurePeriod ?? HeldGrant.beatPeriod)

@@ -21,6 +21,8 @@ enum CareScene: CaseIterable {
     case slowSetUp
     /// The only free room is that of the process that is still finishing.
     case fullHost
+    /// The only `exec` is restarted while the processes of the last deploy are finishing.
+    case stopAfterDeploy
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -32,6 +34,7 @@ enum CareScene: CaseIterable {
         if scene == .fullHost {
             (world.hosted.execs[0].settings.limit, world.hosted.code.workSpan) = (.fixed(3), 50_000)
         }
+        if scene == .stopAfterDeploy { world.hosted.code.workSpan = 55_000 }
         world.hosted.code.version = "1"
         world.note("\(scene)")
         world.run(seconds: 20)
@@ -98,6 +101,13 @@ enum CareScene: CaseIterable {
             guard world.deploy() else { return "a slow version cannot be deployed" }
             return world.operations[0].rollout?.steps.last == "Version \(former).1 has replaced \(former)"
                 ? nil : "the versions are not named"
+        case .stopAfterDeploy:
+            guard world.deploy() else { return "the deploy fails" }
+            world.run(seconds: 12)
+            if world.mesh.assessment(0)?.judgement.isHealthy != true { return "a deploy has raised an alarm" }
+            world.hand(.leave, to: 0)
+            world.run(seconds: 4)
+            return world.hosted.execs[0].host == nil ? nil : "a dark bot waits for replaced processes"
         case .fullHost:
             return world.deploy() && world.deploy() && world.facts.counts["handlers cut short"] == nil
                 ? nil : "a handler could not finish"
