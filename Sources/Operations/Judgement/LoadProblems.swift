@@ -12,12 +12,15 @@ struct LoadProblems {
         guard pool.holders.contains(where: { $0.report.load != nil }) else { return [] }
         let rules = LoadProblems(pool: pool, load: pool.load, evidence: evidence)
         let balance = rules.balance
-        let remedy = balance?.remedy ?? "Add a host, and then run \(rules.rebalance)."
-        return [rules.memory(remedy), rules.limit, rules.lag(remedy), balance].compactMap(\.self)
+        let remedy = balance?.remedy ?? "Add a host or bring one back, and then run \(rules.rebalance)."
+        return [rules.memory(remedy) ?? balance ?? rules.fullness(remedy), rules.limit, rules.lag(remedy)]
+            .compactMap(\.self)
     }
 
-    private var rebalance: Phrase {
-        "\(command: "member-agent rebalance" + (pool.name == ShardApplication.defaultName ? "" : " --application \(pool.name)"))"
+    private var rebalance: Phrase { command("rebalance") }
+
+    private func command(_ words: String) -> Phrase {
+        "\(command: "member-agent " + words + (pool.name == ShardApplication.defaultName ? "" : " --application \(pool.name)"))"
     }
 
     private func names(_ hosts: [PoolLoad.Host]) -> Phrase { evidence.names(of: hosts.map(\.figures.node)) }
@@ -44,9 +47,18 @@ struct LoadProblems {
         return Problem(
             .memory, pool.name, .warning, "Memory is short at \(names(short))",
             why: """
-                \(attempt)The clusters at \(names([worst])) need \(worst.memory) MiB. It has \(figures.usableMemory) MiB for them, \
-                of which \(figures.reserve) MiB should stay free.
+                \(attempt)The clusters at \(names([worst])) need \(worst.memory) MiB. It has only \
+                \(max(figures.usableMemory - figures.reserve, 0)) MiB for them, beside its reserve of \(figures.reserve) MiB.
                 """, remedy: remedy)
+    }
+
+    private func fullness(_ remedy: Phrase) -> Problem? {
+        guard load.isComplete, load.hosts.allSatisfy(\.isTight) else { return nil }
+        return Problem(
+            .memory, pool.name, .notice, "All hosts\(PoolProblems.suffix(pool)) are nearly full",
+            why:
+                "The emptiest has \(load.hosts.map(\.lastingHeadroom).max() ?? 0) MiB left for a standby or a failover.",
+            remedy: remedy)
     }
 
     private var limit: Problem? {
@@ -55,6 +67,7 @@ struct LoadProblems {
         guard let first = hopeless.first ?? over.first, let figures = first.report.load,
             !hopeless.isEmpty || pool.health.standbys.count == 0
         else { return nil }
+        let restart: Phrase = "run \(command("restart --shard \(first.shards[0]) --no-standby"))"
         let (why, remedy): (Phrase, Phrase) =
             if !hopeless.isEmpty {
                 (
@@ -62,13 +75,13 @@ struct LoadProblems {
                     "Raise --max-memory, or give each process fewer guilds."
                 )
             } else if !first.report.hasGate {
-                ("Without an adapter, no standby can replace it.", "Add the adapter, or restart the cluster.")
+                ("Without an adapter, no standby can replace it.", "Add the adapter, or \(restart).")
             } else if !load.hosts.contains(where: {
                 $0.places > 0 && $0.figures.headroom >= first.need.memory
             }) {
                 (
-                    "No host has room for a standby of \(first.need.memory) MiB.",
-                    "Add memory or a host, raise --processes, or restart the cluster."
+                    "No host has room for a standby of \(first.need.memory) MiB beside its reserve.",
+                    "\(load.hosts.contains { $0.places > 0 } ? "Add memory or a host" : "Raise --processes"), or \(restart)."
                 )
             } else {
                 (
@@ -90,7 +103,9 @@ struct LoadProblems {
         guard !lagging.isEmpty, pool.resize == nil, !load.lacksShards || pool.health.hasGrownInVain else {
             return nil
         }
-        let busy = load.hosts.filter { $0.isBusy && $0.clusters.contains(where: \.report.hasSlowLoop) }
+        let busy = load.hosts.filter {
+            $0.isBusy && $0.clusters.count(where: \.report.hasSlowLoop) * 2 > $0.clusters.count
+        }
         let (why, remedy): (Phrase, Phrase) =
             if load.lacksShards {
                 (
@@ -98,7 +113,10 @@ struct LoadProblems {
                     "Look for code that blocks the event loop."
                 )
             } else if !busy.isEmpty {
-                ("The processors of \(names(busy)) are busy.", relief)
+                (
+                    "The processors of \(names(busy)) are busy. The bot takes \(busy.reduce(0) { $0 + $1.need.processor } * 100 / max(busy.reduce(0) { $0 + $1.figures.load.processor }, 1)) % of them.",
+                    relief
+                )
             } else {
                 (
                     "The other clusters keep up, so more shards would hardly help.",
@@ -132,7 +150,7 @@ struct LoadProblems {
                 "\(names([$0])) is \($0.isTight ? "nearly full" : "busy"), while \(target) has room"
             } ?? "\(target) runs no cluster\(PoolProblems.suffix(pool))",
             why: source.map {
-                "It has \($0.figures.load.freeMemory) of \($0.figures.load.memory) MiB free, and its processors are \($0.busyPercent) % busy."
+                "\(names([$0])) has \($0.figures.load.freeMemory) of \($0.figures.load.memory) MiB free, and its processors are \($0.busyPercent) % busy."
             } ?? "Clusters that run well do not move by themselves.",
             remedy: "Run \(rebalance).")
     }

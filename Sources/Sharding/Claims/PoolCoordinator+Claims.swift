@@ -63,12 +63,14 @@ extension PoolCoordinator {
         }
         // A program that ends in the instant of its SIGTERM frees its shards before its host can tell its new load.
         let leased = clusters.contains { released.contains($0.shards[0]) } ? leasedByHost : nil
-        let wanted = clusters.lazy.filter { [leases, spares, ledger, resize] cluster in
+        let wanted = clusters.lazy.filter { [leases, spares, ledger, resize, released] cluster in
             claim.accepts(cluster.shards)
                 && !(cluster.shards.allSatisfy(leases.isFree)
                     && spares.prefersAnother(
                         to: connect.spare, for: .cluster(cluster.shards, leased: leased),
-                        fit: ledger.fit(of: cluster.key(resize.counts)), at: now))
+                        fit: ledger.fit(
+                            of: cluster.key(resize.counts), wasStopped: released.contains(cluster.shards[0])),
+                        at: now))
         }
         // A cluster whose identifies are slowed down must not keep the others from starting.
         func rank(_ cluster: ClusterChoice.Cluster) -> Int {

@@ -23,6 +23,8 @@ struct LoadLedger: Sendable {
 
     private var hosts: [UInt64: Host] = [:]
     private var needs: [Cluster: ClusterNeed] = [:]
+    /// Where each cluster has last run.
+    private var homes: [Cluster: UInt64] = [:]
     /// By count, as of the last review.
     private var averages: [Int: (need: ClusterNeed, guildShare: Double)] = [:]
     /// By host and grant: the memory that a process is expected to take beyond its last figure.
@@ -53,12 +55,14 @@ struct LoadLedger: Sendable {
     }
 
     /// How each host would fare with this cluster. Without figures, all is well.
-    func fit(of cluster: Cluster) -> (UInt64) -> Placement.Fit {
+    /// - Parameter wasStopped: whether it was just stopped on purpose. Its host may not have reported the freed memory yet.
+    func fit(of cluster: Cluster, wasStopped: Bool = false) -> (UInt64) -> Placement.Fit {
         let need = need(of: cluster)?.memory ?? 0
         return { id in
             guard let host = hosts[id] else { return .easy }
             let left = headroom(of: id, host) - need
             let percent = (left + host.load.reserve) * 100 / max(host.load.memory, 1)
+            if left < 0, wasStopped, homes[cluster] == id { return .short(by: 0) }
             return left < 0 ? .short(by: -left) : percent < 30 ? .tight((30 - percent) / 5) : .easy
         }
     }
@@ -85,6 +89,7 @@ struct LoadLedger: Sendable {
         let isSettled = load.isSettled && report.standby == nil
         need.memory =
             load.hasOutgrownLimit ? load.freshMemory : isSettled ? load.memory : max(need.memory, load.memory)
+        if report.standby == nil { homes[cluster] = host }
         if isSettled { need.processor = load.processor }
         if load.freshMemory > 0 { need.bareMemory = load.bareMemory }
         if load.memory > 0, !report.isTrial { needs[cluster] = need }
@@ -103,6 +108,7 @@ struct LoadLedger: Sendable {
         if counts.former == nil, needs.keys.contains(where: { $0.count == counts.current }) {
             needs = needs.filter { $0.key.count == counts.current }
         }
+        homes = homes.filter { needs[$0.key] != nil }
         updateAverages()
         var nodes: [NodeID: NodeLoad] = [:]
         for (id, host) in hosts {

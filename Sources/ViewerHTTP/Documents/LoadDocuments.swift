@@ -84,7 +84,9 @@ extension JSONWriter {
 extension NodeMetrics {
     static func load(_ picture: FleetPicture, _ text: inout PrometheusText) {
         let pools = picture.pools.filter { $0.source != .stale }
-        gauge("rollcall_wished_hosts", "Hosts that the bot should have.", pools, &text) { $0.wishedHosts }
+        gauge("rollcall_wished_hosts", "Hosts that the bot should have.", pools, &text) {
+            ScaleTarget.hosts(of: $0, in: picture)
+        }
         let hosts = pools.filter { !$0.nodeLoads.isEmpty }.flatMap { pool in
             // Two nodes may have one name, and Prometheus refuses a repeated series.
             Dictionary(pool.load.hosts.map { (picture.name(of: $0.figures.node), $0) }) { first, _ in first }

@@ -71,7 +71,7 @@ extension Responder {
         document.object { json in
             json.field("wished_replicas", pool.wishedReplicas ?? shards)
             json.field("wished_shards", pool.wishedShards ?? shards)
-            if let hosts = pool.wishedHosts { json.field("wished_hosts", hosts) }
+            if let hosts = ScaleTarget.hosts(of: pool, in: picture) { json.field("wished_hosts", hosts) }
             json.field("shards", shards)
             json.field("held", PoolTally(pool).held)
         }

@@ -88,7 +88,7 @@ enum LoadScene: CaseIterable {
         guard self == .tightResize else {
             let (isDone, text) = bot.perform(.restart(application: Self.name, shard: nil))
             return bot.expect(
-                isDone && bot.starts == 12
+                isDone && bot.starts == 12 && bot.counts == [2, 2, 2]
                     && text.contains("too little free memory") == (self == .fullDeploy),
                 "the deploy succeeds: \(text)")
         }

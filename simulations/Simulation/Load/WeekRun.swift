@@ -63,7 +63,9 @@ struct WeekRun {
             bot.world.startExec(hosts)
             hosts += 1
         }
-        guard !bot.text(of: .balance).isEmpty else { return }
+        guard (bot.text(of: .balance) + bot.text(of: .memory)).contains("Run member-agent rebalance") else {
+            return
+        }
         let before = homes
         bot.perform(.rebalance(application: ProductWorld.applicationName))
         for (cluster, host) in homes where before[cluster] != host {
