@@ -2454,7 +2454,7 @@ components:
         wished_shards: {type: integer, description: "How many shards the pool should have. `resize` changes their number."}
         wished_hosts:
           type: integer
-          description: How many hosts should run `exec --processes`, with room for a failover. Absent while figures are missing.
+          description: How many hosts should run `exec --processes`, with room for a failover. Absent while figures are missing, or a dead node would lower it.
         shards: {type: integer, description: How many shards the pool has.}
         held: {type: integer, description: How many of them a bot runs.}
       additionalProperties: false
