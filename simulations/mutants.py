@@ -1524,7 +1524,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Coordinator/PoolCoordinator+Beats.swift",
         "turns: report.ownTurns",
         "turns: 0",
-        "--shards --story alone --seed 5",
+        "--shards --story alone --seed 8",
         "INV-21",
     ),
     Mutant(
@@ -1596,7 +1596,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Load/LoadLedger.swift",
         " - (pending[id]?.values.reduce(0, +) ?? 0)",
         "",
-        "--shards --story load --seed 2",
+        "--shards --story load --seed 1",
         "INV-22",
     ),
     Mutant(

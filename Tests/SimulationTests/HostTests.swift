@@ -192,7 +192,8 @@ struct HostTests {
     func rollouts(seed: Int) { #expect(ProductStory.rollouts.perform(seed: UInt64(seed)).violation == nil) }
 
     @Test(
-        "A host without a majority runs on, and gives way on proof", arguments: [0, 2, 3, 4, 5, 6, 7, 9, 17])
+        "A host without a majority runs on, and gives way on proof",
+        arguments: [0, 2, 3, 4, 5, 6, 7, 8, 10, 19])
     func alone(seed: UInt64) { #expect(ProductStory.alone.perform(seed: seed).violation == nil) }
 
     @Test("Placement and scaling follow the load", arguments: LoadScene.allCases.indices)

@@ -21,6 +21,8 @@ enum AloneScene: CaseIterable {
     case slowStart
     /// A host spends identifies alone, and gives way. The coordinator changes before the network heals.
     case spentShare
+    /// The same, but nobody replaces it.
+    case keptShare
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -89,19 +91,20 @@ enum AloneScene: CaseIterable {
             let left = world.mesh.picture(world.coordinator ?? 0)?.pools.first?.budget?.left ?? 40
             guard Int(left) + alone <= 40 else { return "the budget lacks the turns of the host" }
             return (10...20).contains(alone) ? nil : "\(alone) identifies are not the host's share"
-        case .spentShare:
-            (world.hosted.code.startSpan, world.hosted.code.answers) = (300_000, .messages)
+        case .spentShare, .keptShare:
+            (world.hosted.code.startSpan, world.hosted.code.answers) = (200_000, .messages)
             world.hosted.discord.allow(doubled: .max)
-            world.partition(sides: cut)
-            for _ in 0..<20 {
+            world.partition(sides: self == .keptShare ? apart : cut)
+            for _ in 0..<14 {
                 world.run(seconds: 14)
                 let now = world.milliseconds
                 for shard in 0..<2 { world.hosted[first]?.invalidate(shard, at: now) }
             }
-            world.run(seconds: 120)
-            let coordinator = world.coordinator ?? 0
-            world.killNode(coordinator)
-            world.powerOn(coordinator)
+            if self == .spentShare, let coordinator = world.coordinator {
+                world.run(seconds: 90)
+                world.killNode(coordinator)
+                world.powerOn(coordinator)
+            }
             world.run(seconds: 30)
             world.heal()
             world.run(seconds: 30)
