@@ -14,7 +14,7 @@ from planes import AgentPlane
 BEAT_SECONDS = 5.0
 REPORT_SECONDS = 15.0
 BEAT_PATIENCE_SECONDS = 4.0
-"""How long a bot waits for the answer to a beat (docs/bots.md, Timeouts)."""
+"""How long a bot waits for the answer to a beat (docs/reference/writing-a-client.md, Timeouts)."""
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""The rows of bench_outages.py about dead bots, dead hosts and short leases (docs/failover.md)."""
+"""The rows of bench_outages.py about dead bots, dead hosts and short leases (docs/concepts/failover.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The rows of bench_outages.py about restarts, evacuations and the history (docs/actions.md, docs/history.md)."""
+"""The rows of bench_outages.py about restarts, evacuations and the history (docs/reference/actions.md, docs/reference/history.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The rows of bench_outages.py about regions (docs/regions.md)."""
+"""The rows of bench_outages.py about regions (docs/operating/regions.md)."""
 
 from __future__ import annotations
 

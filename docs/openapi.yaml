@@ -4,7 +4,7 @@ info:
   version: "1"
   summary: The HTTP interface of a node (`member-agent`), on port 9190.
   description: |
-    Every node answers every route. [http.md](http.md) says who uses which part, and has the rules that hold for all routes:
+    Every node answers every route. [http.md](reference/http.md) says who uses which part, and has the rules that hold for all routes:
     tokens, errors, retries, limits, versions.
 
     Answers have exactly the fields that are listed here. Requests may have further fields, which the node ignores.
@@ -15,7 +15,7 @@ tags:
   - name: clusters
     description: Argus's control plane. Its clients work unchanged.
   - name: shards
-    description: shardman's routes, for bots that ask for a shard. [bots.md](bots.md) says how a bot must behave.
+    description: shardman's routes, for bots that ask for a shard. [bots.md](reference/writing-a-client.md) says how a bot must behave.
   - name: reading
     description: What a node knows, for people, scripts and the view.
   - name: operating
@@ -248,7 +248,7 @@ paths:
           schema: {type: string}
         - name: Rollcall-Room
           in: header
-          description: The bot can load a shard beside its holder (docs/switching.md).
+          description: The bot can load a shard beside its holder (docs/internals/switching.md).
           schema: {type: string}
         - name: Rollcall-Standby
           in: header
@@ -531,7 +531,7 @@ paths:
           example: 01MA210Z6QA2KHG4FB54002000
         - name: switched_at
           in: query
-          description: The bot leaves the events from these milliseconds since 1970 on to its standbys (docs/switching.md).
+          description: The bot leaves the events from these milliseconds since 1970 on to its standbys (docs/internals/switching.md).
           schema: {type: integer}
       responses:
         "204": {description: The shard is free.}
@@ -1565,7 +1565,7 @@ components:
         shard is freed when the bot's end of that connection closes.
       schema: {type: string}
     Leave:
-      description: An operator wants the shard back, or this spare to restart (docs/bots.md).
+      description: An operator wants the shard back, or this spare to restart (docs/reference/writing-a-client.md).
       schema: {enum: [restart, move]}
     RunSeconds:
       description: How long the bot may run the shard, in seconds, counted from when it sent this request.
@@ -1857,7 +1857,7 @@ components:
         hung_seconds: {description: "With `hung`: the time since the bot's last sign of life."}
         rest_limit: {description: "Discord's global limit for the bot, from 1 to 100,000 requests a second. It asks for a share."}
         loading_guilds: {description: "While the bot's library is not ready: the guilds that are not complete."}
-        has_gate: {description: "`true` if the bot can switch to a standby (docs/switching.md)."}
+        has_gate: {description: "`true` if the bot can switch to a standby (docs/internals/switching.md)."}
         standby_for: {description: "The number of shards, while the bot stands by for the holder of its shard."}
         rest_demand: {description: "With `rest_limit`: the requests a second that this process wants."}
         extra: {description: "Anything, for `/status` and the view. Dropped beyond 16 KiB of JSON without white space. Text in a form."}
@@ -2352,7 +2352,7 @@ components:
               at: {type: string, format: date-time, description: "For an outage, its start."}
               text: {type: string}
               change: {type: string, description: For all but outages.}
-              cause: {type: string, description: "This and the next three are for outages. docs/history.md lists the causes."}
+              cause: {type: string, description: "This and the next three are for outages. docs/reference/history.md lists the causes."}
               state: {enum: [ongoing, over, end unknown]}
               end: {type: [string, "null"], format: date-time}
               seconds: {type: number}

@@ -3,7 +3,7 @@
 //     npm install @discordjs/ws@2
 //     DISCORD_TOKEN=... SECRET_KEY=... node gateway_bot.js
 //
-// It follows the rules of docs/bots.md. Let systemd (Restart=always, RestartSec=5) or Kubernetes start it again when it ends.
+// It follows the rules of docs/reference/writing-a-client.md. Let systemd (Restart=always, RestartSec=5) or Kubernetes start it again when it ends.
 
 const { uptime } = require("node:os"); // Unlike `performance.now()`, it also counts while the machine is suspended.
 const { setTimeout: sleep } = require("node:timers/promises");

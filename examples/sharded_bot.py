@@ -1,4 +1,4 @@
-"""A discord.py bot with several shards in one process. docs/libraries.md has the other libraries.
+"""A discord.py bot with several shards in one process. docs/bots/libraries.md has the other libraries.
 
     pip install discord.py ./clients/adapters        # in Rollcall's repository
     DISCORD_TOKEN=... SECRET_KEY=... member-agent exec --shards 4 -- python sharded_bot.py

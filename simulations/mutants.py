@@ -26,7 +26,7 @@ ACTIONS = "Sources/Operations/Actions/"
 RUNNER = "Sources/ShardRunner/"
 
 MUTANTS = [
-    # docs/protocol.md, Suspicion and Refutation
+    # docs/internals/protocol.md, Suspicion and Refutation
     Mutant(
         "believesUnsignedRecords",
         NODE + "Node+Refuting.swift",
@@ -51,7 +51,7 @@ MUTANTS = [
         "--scenario hostile-member --seed 1",
         "INV-13",
     ),
-    # docs/voting.md, What was checked
+    # docs/internals/voting.md, What was checked
     Mutant(
         "votesBeforeDurable",
         VOTING + "Journal.swift",
@@ -126,7 +126,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--voting --story falseWitness",
         "INV-9",
     ),
-    # docs/shards.md, Why it is exclusive
+    # docs/internals/grants.md, Why it is exclusive
     Mutant(
         "actsTooLong",
         SHARDS + "Election/Election.swift",
@@ -258,7 +258,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story lateConnectInResize",
         "INV-3",
     ),
-    # docs/shards.md, Questions. Random faults find this soon.
+    # docs/internals/grants.md, Questions. Random faults find this soon.
     Mutant(
         "believesAnyAnswer",
         SHARDS + "Requests/BotRequests.swift",
@@ -267,7 +267,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --seeds 60",
         "INV-3",
     ),
-    # docs/identifies.md
+    # docs/internals/identifies.md
     Mutant(
         "trustsTheFormerCover",
         SHARDS + "Identifies/IdentifyPacer.swift",
@@ -276,7 +276,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story turnTakenBack",
         "pace",
     ),
-    # docs/resizing.md. Random faults find these soon.
+    # docs/internals/resizing.md. Random faults find these soon.
     Mutant(
         "grantsBesideFormerShards",
         SHARDS + "Resizing/Resize.swift",
@@ -301,7 +301,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story liveResize",
         "INV-3",
     ),
-    # docs/failover.md
+    # docs/concepts/failover.md
     Mutant(
         "shortensLongLeases",
         SHARDS + "Leases/LeaseTable.swift",
@@ -342,7 +342,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story failover --seeds 10",
         "INV-16",
     ),
-    # docs/invariants.md, Liveness
+    # docs/internals/invariants.md, Liveness
     Mutant(
         "movesNoShard",
         SHARDS + "Coordinator/Failover.swift",
@@ -407,7 +407,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story liveness --seed 1000",
         "budget",
     ),
-    # docs/problems.md
+    # docs/reference/problems.md
     Mutant(
         "asksNoWitness",
         JUDGEMENT + "OnsetLog.swift",
@@ -584,7 +584,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story scenes --seed 10",
         "INV-17",
     ),
-    # docs/actions.md, Checks
+    # docs/reference/actions.md, Checks
     Mutant(
         "actsBesideOthers",
         ACTIONS + "ActionLine.swift",
@@ -729,7 +729,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story actions --seed 70",
         "INV-18",
     ),
-    # docs/regions.md
+    # docs/operating/regions.md
     Mutant(
         "keepsFiveVoters",
         ELECTORATE + "RegionSpread.swift",
@@ -842,7 +842,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story regions --seed 29",
         "INV-17",
     ),
-    # docs/switching.md
+    # docs/internals/switching.md
     Mutant(
         "beginsBesideTheHolder",
         SHARDS + "Standbys/PoolCoordinator+Standbys.swift",
@@ -1019,7 +1019,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story standbys --seed 2",
         "INV-19",
     ),
-    # docs/clusters.md
+    # docs/internals/clusters.md
     Mutant(
         "backsOffAsAHost",
         RUNNER + "Host/HostClusters.swift",
@@ -1076,7 +1076,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story clusters --seed 8",
         "INV-17",
     ),
-    # docs/fail-open.md
+    # docs/internals/fail-open.md
     Mutant(
         "staysWithItsNode",
         RUNNER + "FailOpen/NodeRoutes.swift",
@@ -1277,7 +1277,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story standbys --seed 13",
         "INV-19",
     ),
-    # docs/fail-open.md, A reboot; docs/containers.md, Rollouts; docs/actions.md, If the node restarts
+    # docs/internals/fail-open.md, A reboot; docs/operating/containers.md, Rollouts; docs/reference/actions.md, If the node restarts
     Mutant(
         "waitsForItsFormerRun",
         SHARDS + "Election/Election.swift",
@@ -1358,7 +1358,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story resumes --seed 5",
         "INV-18",
     ),
-    # docs/repairs.md
+    # docs/concepts/repairs.md
     Mutant(
         "neverComesBack",
         SHARDS + "Transfers/PoolCoordinator+Offers.swift",

@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// Every bound of calls (docs/calls.md, Limits).
+/// Every bound of calls (docs/bots/calls.md, Limits).
 package enum CallLimits {
     /// The arguments of a call, and the value of each process, as compact JSON.
     package static let valueBytesMax = 1 << 20

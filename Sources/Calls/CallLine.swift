@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// A line from a process to its node (docs/calls.md, The lines).
+/// A line from a process to its node (docs/bots/calls.md, The lines).
 enum CallLine: Hashable, Sendable {
     case serve(ProcessCard)
     case call(id: UInt64, Result<Call, Fault>)

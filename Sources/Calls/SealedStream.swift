@@ -1,7 +1,7 @@
 import CRollcallSodium
 package import GossipCore
 
-/// One end of a TCP connection between two nodes (docs/protocol.md, Calls).
+/// One end of a TCP connection between two nodes (docs/internals/protocol.md, Calls).
 /// ```
 /// greeting   version 1 | hint of the group key 4 | random 32
 /// frame      length 4 | a message, sealed with ChaCha20-Poly1305. The nonce counts the frames of this direction

@@ -2,7 +2,7 @@ package import GossipCore
 import Membership
 package import Sharding
 
-/// A node's part in the calls of bots, without input or output (docs/calls.md).
+/// A node's part in the calls of bots, without input or output (docs/bots/calls.md).
 package struct Switchboard: Sendable {
     package enum Input: Sendable {
         case joined(process: UInt64, ApplicationID)

@@ -2,7 +2,7 @@ import GossipCore
 import Sharding
 
 /// A program whose cluster has gone to a successor that may not answer yet. It stays connected and holds its events, until it
-/// gets the cluster back, or the successor answers on all shards (docs/repairs.md).
+/// gets the cluster back, or the successor answers on all shards (docs/concepts/repairs.md).
 struct Aside: Sendable {
     enum Result {
         /// It has a new grant.

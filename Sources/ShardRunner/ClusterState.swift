@@ -1,7 +1,7 @@
 import GossipCore
 import Sharding
 
-/// The state of a cluster on its host (docs/clusters.md). The program of an `exec` without `--processes` has the same states,
+/// The state of a cluster on its host (docs/internals/clusters.md). The program of an `exec` without `--processes` has the same states,
 /// but goes through `pausing` into a new round where a cluster ends.
 enum ClusterState: Sendable {
     /// It waits for its shards, or for the end of a back-off.

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Discord's time, as a program tells it. `exec` needs it to divide events for a program that hangs (docs/repairs.md).
+/// Discord's time, as a program tells it. `exec` needs it to divide events for a program that hangs (docs/concepts/repairs.md).
 struct DiscordClock: Sendable {
     private var reading: (time: UInt64, at: Instant)?
     private var unanswered = 0

@@ -1,7 +1,7 @@
 import GossipCore
 import Sharding
 
-/// The steps by which a running program leaves its shards to others (docs/switching.md). Only a cluster goes through `saving`
+/// The steps by which a running program leaves its shards to others (docs/internals/switching.md). Only a cluster goes through `saving`
 /// or `aside`, and it has exactly one grant.
 struct Handover: Sendable {
     /// The bot's hooks have 5 s, and a blocked event loop is a common reason for a deploy.

@@ -15,7 +15,7 @@ struct IdentifyPermit: Sendable {
         case given
     }
 
-    /// The time from the permit to the first identify, and to each further one: what docs/bots.md allows the program, and
+    /// The time from the permit to the first identify, and to each further one: what docs/reference/writing-a-client.md allows the program, and
     /// a second more.
     private static let startSeconds = 4
     private static let nextShardSeconds = 7

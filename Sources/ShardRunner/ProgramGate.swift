@@ -1,9 +1,9 @@
 import GossipCore
 import Sharding
 
-/// Tells the gate in a program's adapter until when it may be open, and that of a standby when to open (docs/switching.md).
+/// Tells the gate in a program's adapter until when it may be open, and that of a standby when to open (docs/internals/switching.md).
 struct ProgramGate: Sendable {
-    /// How long Discord may take to deliver an event to a session (docs/assumptions.md).
+    /// How long Discord may take to deliver an event to a session (docs/internals/assumptions.md).
     static let lateSpan = Instant.Span.seconds(5)
     /// A standby has held its events for so long when it says that it has loaded.
     private static let calmSpan = Instant.Span.seconds(1)

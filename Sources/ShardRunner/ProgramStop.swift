@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The time from a program's SIGTERM to its SIGKILL (docs/exec.md, Stopping).
+/// The time from a program's SIGTERM to its SIGKILL (docs/reference/exec.md, Stopping).
 struct ProgramStop: Sendable {
     private var deadline: Instant
     /// When the program has to stop handling events, because it has lost a shard.

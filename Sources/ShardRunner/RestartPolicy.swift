@@ -1,6 +1,6 @@
 import GossipCore
 
-/// When a failed program starts again, and when `exec` gives up (docs/exec.md, Starting and stopping).
+/// When a failed program starts again, and when `exec` gives up (docs/reference/exec.md, Starting and stopping).
 struct RestartPolicy {
     /// Of one cluster, or of the one program without `--processes`.
     struct Backoff: Sendable {

@@ -28,7 +28,7 @@ package struct ShardGrant: Hashable, Sendable {
     }
 }
 
-/// What a beat says of the program's gate (docs/standbys.md).
+/// What a beat says of the program's gate (docs/operating/deploying.md).
 package struct GateReport: Hashable, Sendable {
     package struct Standby: Hashable, Sendable {
         package var shards: Int
@@ -70,7 +70,7 @@ package struct ShardRefusal: Error, Hashable {
     package var isOfNode: Bool { (502...504).contains(status ?? 503) && !isHostDrained }
 }
 
-/// A request of docs/bots.md. The driver answers each one exactly once, if only with a timeout.
+/// A request of docs/reference/writing-a-client.md. The driver answers each one exactly once, if only with a timeout.
 package enum NodeRequest: Hashable, Sendable {
     /// `place` says which one of its shards the program asks for, from 0. A program that runs cannot become a standby.
     case connect(place: Int, hasFailed: Bool, canStandBy: Bool = true)

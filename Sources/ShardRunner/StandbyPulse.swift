@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Tells within a second that a loaded standby has stopped answering, so that no holder pauses for it (docs/switching.md).
+/// Tells within a second that a loaded standby has stopped answering, so that no holder pauses for it (docs/internals/switching.md).
 /// Times are `ProgramHealth`'s uptime, which leaves out the pauses of `exec`.
 struct StandbyPulse {
     /// How often its adapter sends `alive`.

@@ -1,7 +1,7 @@
 import GossipCore
 import Sharding
 
-/// Why a program may handle the events of a grant, and until when (docs/fail-open.md).
+/// Why a program may handle the events of a grant, and until when (docs/internals/fail-open.md).
 struct Warrant: Sendable {
     enum Reason {
         /// A coordinator has promised it.

@@ -7,7 +7,7 @@ package enum ShardInput: Sendable {
 
     /// The voter set, and whether this node votes now.
     case voters([NodeID], isVoter: Bool)
-    /// Whether this node gives out no shards, because another mesh does (docs/voting.md, Quarrels).
+    /// Whether this node gives out no shards, because another mesh does (docs/internals/voting.md, Quarrels).
     case yields(Bool)
     case conditions(PoolConditions)
     /// The voters that lack `Feature.shardStates`.

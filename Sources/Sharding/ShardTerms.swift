@@ -10,7 +10,7 @@ package struct ShardTerms: Hashable, Sendable {
     /// Whether a node renews the leases of its bots itself when no coordinator answers, as without a majority
     /// of the voters. Then two bots may run one shard.
     package var runsWithoutMajority = false
-    /// Whether a host runs on after its leases, until it sees a successor answer (docs/fail-open.md).
+    /// Whether a host runs on after its leases, until it sees a successor answer (docs/internals/fail-open.md).
     package var asksWitness = false
 
     package init() {}
@@ -28,7 +28,7 @@ package struct ShardTerms: Hashable, Sendable {
     }
 }
 
-/// The times of `--failover fast` (docs/leases.md). A slot says only that its lease is short, so `promise` and `grace` are
+/// The times of `--failover fast` (docs/reference/leases.md). A slot says only that its lease is short, so `promise` and `grace` are
 /// part of the register's format: a later release must not raise them.
 package enum ShortLease {
     package static let promise = Instant.Span.seconds(10)

@@ -1,7 +1,7 @@
 import DequeModule
 package import GossipCore
 
-/// All that one node does about shards, without input or output (docs/shards.md). It passes the requests of
+/// All that one node does about shards, without input or output (docs/internals/grants.md). It passes the requests of
 /// its bots on to the coordinators of their pools. As a voter it also takes part in coordinating pools. Its
 /// purpose is INV-3.
 package struct Shards: Sendable {

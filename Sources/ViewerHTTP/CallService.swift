@@ -1,7 +1,7 @@
 package import NIOCore
 package import Sharding
 
-/// The calls of bots as the HTTP module sees them (docs/calls.md). Any thread may use it, and nothing blocks.
+/// The calls of bots as the HTTP module sees them (docs/bots/calls.md). Any thread may use it, and nothing blocks.
 package protocol CallService: Sendable {
     /// - Returns: the name of the connection.
     func join(_ application: ApplicationID, _ outlet: CallOutlet) -> UInt64

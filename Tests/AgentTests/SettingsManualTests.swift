@@ -5,7 +5,7 @@ import Testing
 @testable import Console
 @testable import member_agent
 
-@Suite("docs/settings.md")
+@Suite("docs/reference/settings.md")
 struct SettingsManualTests {
     /// The flags of its tables, each with the cell of its default.
     private let defaults: [String: String]
@@ -13,7 +13,8 @@ struct SettingsManualTests {
     init() throws {
         let root = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
         let page = String(
-            decoding: try FileAccess.read("/\(root)/docs/settings.md", bytesMax: 1 << 20), as: UTF8.self)
+            decoding: try FileAccess.read("/\(root)/docs/reference/settings.md", bytesMax: 1 << 20),
+            as: UTF8.self)
         var defaults: [String: String] = [:]
         for row in page.split(separator: "\n") where row.hasPrefix("| `--") {
             let cells = row.filter { $0 != "`" }.split(separator: "|").map {

@@ -14,7 +14,7 @@ from waiting import eventually
 @pytest.fixture
 def proxy(new_mesh, tmp_path):
     node = new_mesh(trusted_proxy="127.0.0.1").add()
-    snippet = (ROOT / "docs/reverse-proxy.md").read_text().split("```nginx")[1].split("```")[0]
+    snippet = (ROOT / "docs/operating/reverse-proxy.md").read_text().split("```nginx")[1].split("```")[0]
     port = free_port()
     temporary = "".join(f"{it}_temp_path {it};" for it in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
     (tmp_path / "nginx.conf").write_text(f"""

@@ -1,4 +1,4 @@
-"""Speaks the channel of `exec` without a gateway, and notes what it gets to restore (docs/channel.md)."""
+"""Speaks the channel of `exec` without a gateway, and notes what it gets to restore (docs/reference/channel.md)."""
 
 import json
 import math

@@ -1,4 +1,4 @@
-"""The limits for connections to the call port that do not show the group key (docs/threats.md)."""
+"""The limits for connections to the call port that do not show the group key (docs/internals/threats.md)."""
 
 import socket
 import time

@@ -1,4 +1,4 @@
-"""Calls between processes at real nodes (docs/calls.md)."""
+"""Calls between processes at real nodes (docs/bots/calls.md)."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""The limits of open files and of processes (docs/limits.md)."""
+"""The limits of open files and of processes (docs/reference/limits.md)."""
 
 from __future__ import annotations
 

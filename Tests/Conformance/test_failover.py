@@ -1,4 +1,4 @@
-"""Lifelines, short leases, several sidecars, and the first turn under `exec` (docs/failover.md)."""
+"""Lifelines, short leases, several sidecars, and the first turn under `exec` (docs/concepts/failover.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A pool under `exec --processes` grows by any step, or the command says why not (docs/scaling.md)."""
+"""A pool under `exec --processes` grows by any step, or the command says why not (docs/operating/scaling.md)."""
 
 import json
 import subprocess

@@ -1,4 +1,4 @@
-"""`member-agent` as the command of a container (docs/containers.md)."""
+"""`member-agent` as the command of a container (docs/operating/containers.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What may still fail, on every surface and at every node (docs/problems.md)."""
+"""What may still fail, on every surface and at every node (docs/reference/problems.md)."""
 
 import json
 import time

@@ -40,7 +40,7 @@ NO_LIMITS = {"register_limit": 0, "beat_limit": 0, "read_limit": 0}
 HEADERS_OF_ALL = {"date", "connection", "content-length", "transfer-encoding", "content-type", "content-encoding", "vary",
                   "cache-control", "x-content-type-options", "x-frame-options", "referrer-policy",
                   "content-security-policy"}
-"""Headers that `docs/http.md` explains once for all routes."""
+"""Headers that `docs/reference/http.md` explains once for all routes."""
 
 
 # The document
@@ -620,5 +620,5 @@ def test_a_token_in_the_address_always_works_and_a_cookie_only_as_documented(ben
 
 
 def test_http_md_lists_the_same_operations():
-    page = (ROOT / "docs" / "http.md").read_text()
+    page = (ROOT / "docs/reference/http.md").read_text()
     assert set(re.findall(r"^\| `((?:GET|POST) /[^`?]*)", page, re.MULTILINE)) == OPERATIONS.keys()

@@ -1,4 +1,4 @@
-"""The history, actions and retired clusters, with real nodes (docs/history.md, docs/actions.md)."""
+"""The history, actions and retired clusters, with real nodes (docs/reference/history.md, docs/reference/actions.md)."""
 
 import json
 import subprocess

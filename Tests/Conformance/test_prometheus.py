@@ -55,7 +55,7 @@ def test_the_metrics_of_a_node_are_well_formed(node):
 
 
 @pytest.mark.parametrize("path", ["deploy/prometheus/rollcall.rules.yml", "deploy/prometheus/grafana.json",
-                                  "deploy/prometheus/README.md", "docs/monitoring.md"])
+                                  "deploy/prometheus/README.md", "docs/operating/monitoring.md"])
 def test_a_node_has_all_metrics_that_are_named(node, path):
     metrics = set(re.findall(r"^# TYPE (\w+)", node.get("/metrics").text, re.MULTILINE))
     named = set(re.findall(r"\brollcall_[a-z]\w+", (ROOT / path).read_text()))

@@ -1,4 +1,4 @@
-"""Another node queries Prometheus while the first one cannot (docs/prometheus.md)."""
+"""Another node queries Prometheus while the first one cannot (docs/reference/prometheus.md)."""
 
 import shards
 from services import serving, vector

@@ -1,4 +1,4 @@
-"""Prometheus supplies the values of the view, and pushed ones fill the gaps (docs/prometheus.md)."""
+"""Prometheus supplies the values of the view, and pushed ones fill the gaps (docs/reference/prometheus.md)."""
 
 import base64
 import contextlib

@@ -1,4 +1,4 @@
-"""Real nodes in several regions, with real delay (docs/regions.md). The simulator has the many cases."""
+"""Real nodes in several regions, with real delay (docs/operating/regions.md). The simulator has the many cases."""
 
 import contextlib
 

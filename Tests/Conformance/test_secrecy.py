@@ -1,4 +1,4 @@
-"""Bot tokens and webhook URLs stay at the node that was given them (docs/secrets.md)."""
+"""Bot tokens and webhook URLs stay at the node that was given them (docs/operating/secrets.md)."""
 
 import json
 from collections.abc import Iterator

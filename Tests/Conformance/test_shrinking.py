@@ -1,4 +1,4 @@
-"""Nodes that leave hand over their votes (docs/hosts.md)."""
+"""Nodes that leave hand over their votes (docs/operating/hosts.md)."""
 
 import pytest
 

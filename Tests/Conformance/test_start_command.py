@@ -1,4 +1,4 @@
-"""`member-agent start`: its bots, its user and its environment file (docs/environment.md)."""
+"""`member-agent start`: its bots, its user and its environment file (docs/bots/environment.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What strangers and careless neighbours do to a node, and what it does about it (docs/threats.md)."""
+"""What strangers and careless neighbours do to a node, and what it does about it (docs/internals/threats.md)."""
 
 from __future__ import annotations
 
@@ -183,7 +183,7 @@ def varint(number: int) -> bytes:
 
 
 def death(victim: str, incarnation: int, key: bytes) -> bytes:
-    """A datagram that calls a member dead, sealed as docs/protocol.md says (Datagram)."""
+    """A datagram that calls a member dead, sealed as docs/internals/protocol.md says (Datagram)."""
     liar, header = os.urandom(16), b"\x03" + hashlib.blake2b(key, digest_size=32).digest()[:4]
     nonce = os.urandom(16) + (1).to_bytes(8, "little")
     body = bytes.fromhex(victim) + varint(incarnation) + liar

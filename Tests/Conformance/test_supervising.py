@@ -1,4 +1,4 @@
-"""`member-agent exec` as a process manager: output, signals, sockets, and which bot it runs (docs/exec.md)."""
+"""`member-agent exec` as a process manager: output, signals, sockets, and which bot it runs (docs/reference/exec.md)."""
 
 import json
 import os

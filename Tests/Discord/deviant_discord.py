@@ -1,6 +1,6 @@
 """The fake Discord with assumptions broken that no setting covers, so that tests see each check of the probe fail.
 
-`POST /control/deviate?rules=a,b` names them, mostly as docs/assumptions.md does.
+`POST /control/deviate?rules=a,b` names them, mostly as docs/internals/assumptions.md does.
 """
 
 from __future__ import annotations

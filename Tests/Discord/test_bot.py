@@ -1,4 +1,4 @@
-"""The example bot follows docs/bots.md, whatever happens to its sidecar. A bot that does not is noticed."""
+"""The example bot follows docs/reference/writing-a-client.md, whatever happens to its sidecar. A bot that does not is noticed."""
 
 from __future__ import annotations
 

@@ -115,7 +115,7 @@ def test_every_check_holds_and_is_in_the_manual(runs):
     assert probe.checks("holds") == {"pace"}.union(*map(differences, VARIANTS))
     assert f"start {probe.count('identify')} gateway sessions" in probe.output
     assert f"post {probe.count('reply')} messages" in probe.output and probe.count("reply") == probe.count("reply_deleted")
-    page = (ROOT / "docs" / "assumptions.md").read_text()
+    page = (ROOT / "docs/internals/assumptions.md").read_text()
     for word, result in (("yes", "holds"), ("no", "not checkable")):
         assert set(re.findall(rf"(?m)^\| `([a-z-]+)` .*\| {word}\b[^|]*\|$", page)) == probe.checks(result)
 

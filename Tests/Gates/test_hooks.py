@@ -1,4 +1,4 @@
-"""Errors in a Python bot's hooks for a switch (docs/standbys.md)."""
+"""Errors in a Python bot's hooks for a switch (docs/operating/deploying.md)."""
 
 import pytest
 from test_steps import Bot, in_loop

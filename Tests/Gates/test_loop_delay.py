@@ -1,4 +1,4 @@
-"""Both adapters compute the same `loop_delay` (docs/channel.md)."""
+"""Both adapters compute the same `loop_delay` (docs/reference/channel.md)."""
 
 import itertools
 import subprocess

@@ -1,4 +1,4 @@
-"""A process that speaks the lines of calls with its node (docs/calls.md)."""
+"""A process that speaks the lines of calls with its node (docs/bots/calls.md)."""
 
 from __future__ import annotations
 

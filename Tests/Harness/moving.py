@@ -1,4 +1,4 @@
-"""Bots under `exec --processes auto` that operators move while users write (docs/standbys.md)."""
+"""Bots under `exec --processes auto` that operators move while users write (docs/operating/deploying.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Two discord.js processes that call `broadcastEval` while operators move them (docs/discord-js.md)."""
+"""Two discord.js processes that call `broadcastEval` while operators move them (docs/bots/client-shard.md)."""
 
 from __future__ import annotations
 

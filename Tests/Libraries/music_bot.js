@@ -1,4 +1,4 @@
-// The recipe of docs/voice.md with Shoukaku. A message starts a player, and STORE is the folder for the saved ones.
+// The recipe of docs/bots/voice.md with Shoukaku. A message starts a player, and STORE is the folder for the saved ones.
 
 const { existsSync, readFileSync, rmSync, writeFileSync } = require("node:fs");
 const { Client } = require("discord.js");

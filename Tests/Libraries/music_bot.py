@@ -1,4 +1,4 @@
-"""The recipe of docs/voice.md with Wavelink. A message starts a player, and STORE is the folder for the saved ones."""
+"""The recipe of docs/bots/voice.md with Wavelink. A message starts a player, and STORE is the folder for the saved ones."""
 
 import asyncio
 import json

@@ -1,4 +1,4 @@
-"""Calls wait through a switch, and `respawnAll` is a deploy (docs/calls.md, docs/discord-js.md)."""
+"""Calls wait through a switch, and `respawnAll` is a deploy (docs/bots/calls.md, docs/bots/client-shard.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""SIGTERM to a leader with the adapter for discord.js (docs/calls.md)."""
+"""SIGTERM to a leader with the adapter for discord.js (docs/bots/calls.md)."""
 
 import shutil
 import signal

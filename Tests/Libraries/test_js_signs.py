@@ -1,4 +1,4 @@
-"""How the adapter for discord.js gives and reads signs (docs/channel.md)."""
+"""How the adapter for discord.js gives and reads signs (docs/reference/channel.md)."""
 
 from library_pool import LIBRARY_BOTS, bot_command
 from test_js_gate import run_node

@@ -1,4 +1,4 @@
-"""Real bots on three hosts keep their rows in the view, and exactly the dark ones are down (docs/clusters.md)."""
+"""Real bots on three hosts keep their rows in the view, and exactly the dark ones are down (docs/internals/clusters.md)."""
 
 import os
 import signal

@@ -1,4 +1,4 @@
-"""The bot gets one SIGTERM, and the rest of its process group gets one when the bot has ended (docs/exec.md)."""
+"""The bot gets one SIGTERM, and the rest of its process group gets one when the bot has ended (docs/reference/exec.md)."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""Real bots that lag or leak (docs/load.md)."""
+"""Real bots that lag or leak (docs/operating/load.md)."""
 
 from __future__ import annotations
 

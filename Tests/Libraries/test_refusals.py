@@ -1,4 +1,4 @@
-"""What the adapters do when Discord refuses a request or a resume (docs/rest.md)."""
+"""What the adapters do when Discord refuses a request or a resume (docs/bots/rest-limits.md)."""
 
 from __future__ import annotations
 

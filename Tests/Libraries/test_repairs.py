@@ -1,4 +1,4 @@
-"""A hung process gets a standby, and finishes or keeps its cluster when it wakes (docs/repairs.md)."""
+"""A hung process gets a standby, and finishes or keeps its cluster when it wakes (docs/concepts/repairs.md)."""
 
 from __future__ import annotations
 

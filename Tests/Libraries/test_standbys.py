@@ -1,4 +1,4 @@
-"""Planned moves cost no event, with real libraries (docs/standbys.md)."""
+"""Planned moves cost no event, with real libraries (docs/operating/deploying.md)."""
 
 from __future__ import annotations
 

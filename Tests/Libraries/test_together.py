@@ -1,4 +1,4 @@
-"""Calls, the leader, the totals and the global limit, with real libraries (docs/calls.md, docs/rest.md)."""
+"""Calls, the leader, the totals and the global limit, with real libraries (docs/bots/calls.md, docs/bots/rest-limits.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The recipe of docs/voice.md, with real Wavelink and Shoukaku."""
+"""The recipe of docs/bots/voice.md, with real Wavelink and Shoukaku."""
 
 from __future__ import annotations
 

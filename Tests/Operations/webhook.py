@@ -9,7 +9,7 @@ from typing import Any
 
 
 class Webhook:
-    """`notices` has all notices so far, as docs/webhooks.md describes them."""
+    """`notices` has all notices so far, as docs/reference/webhooks.md describes them."""
 
     def __init__(self) -> None:
         self.notices: list[dict[str, Any]] = []

@@ -95,7 +95,7 @@ def test_check_config_reads_the_file_of_the_service_or_says_that_it_cannot(boote
 
 def follow(debian, section: str) -> None:
     """Runs the commands of a section of disks.md. The test is root already."""
-    manual = (Path(__file__).parents[2] / "docs/disks.md").read_text()
+    manual = (Path(__file__).parents[2] / "docs/operating/disks.md").read_text()
     commands = re.search(rf"## {section}\n.*?```\n(.*?)```", manual, re.DOTALL).group(1)
     debian.run("sh", "-ec", commands.replace("sudo ", ""))
     eventually("the node is ready", lambda: get(debian.init, "/readyz") == "ready")

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/start.md on three hosts with the Debian package, and compares what they print."""
+"""Runs the commands of docs/start/tutorial.md on three hosts with the Debian package, and compares what they print."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from fakes import TOKEN, Fake
 from planes import ROOT
 from waiting import eventually
 
-GUIDE = (ROOT / "docs/start.md").read_text()
+GUIDE = (ROOT / "docs/start/tutorial.md").read_text()
 BLOCKS = {kind: re.findall(rf"```{kind}\n(.*?)```", GUIDE, re.DOTALL) for kind in ("sh", "text", "python")}
 NETWORK, BRIDGE, SHARDS = "10.215.0", "rollcall-start", 3
 TOWARDS_FAKE = """

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Simulation
 
-/// Attacks by a member that ignores the protocol, and nodes with another key or another version (docs/threats.md).
+/// Attacks by a member that ignores the protocol, and nodes with another key or another version (docs/internals/threats.md).
 @Suite("Hostile members, foreign keys and other versions")
 struct HostileTests {
     /// Eight hosts with six bots. From 15 s on, each attack hits another host.

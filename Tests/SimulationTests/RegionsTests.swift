@@ -25,7 +25,7 @@ struct RegionsTests {
     }
 
     @Test(
-        "The voters are placed as docs/regions.md says, and stay there",
+        "The voters are placed as docs/operating/regions.md says, and stay there",
         arguments: [
             ([3, 1, 1], nil, [1, 1, 1], "Any one region may fail"),
             ([2, 2, 1], nil, [2, 2, 1], "Any one region may fail"),

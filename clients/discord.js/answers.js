@@ -1,4 +1,4 @@
-// Keeps delayed and lost answers to interactions from crashing the bot ("Signs" in docs/channel.md). It works above the
+// Keeps delayed and lost answers to interactions from crashing the bot ("Signs" in docs/reference/channel.md). It works above the
 // library's queues of requests, so that nothing waits in them.
 
 const { setImmediate: nextTurn } = require("node:timers/promises");

@@ -1,4 +1,4 @@
-// Finds out whether Discord has banned this host from its REST API (docs/rest.md, A banned host).
+// Finds out whether Discord has banned this host from its REST API (docs/bots/rest-limits.md, A banned host).
 
 const { setTimeout: sleep } = require("node:timers/promises");
 

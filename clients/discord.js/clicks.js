@@ -1,5 +1,5 @@
 // After a switch, a click or a submitted form reaches both the old process's collectors and the new process's listeners.
-// This lets only one of them answer, and prefers the collector (docs/discord-js.md, Collectors in a deploy).
+// This lets only one of them answer, and prefers the collector (docs/bots/client-shard.md, Collectors in a deploy).
 
 const { performance } = require("node:perf_hooks");
 const { setTimeout: sleep } = require("node:timers/promises");

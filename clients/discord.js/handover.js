@@ -1,4 +1,4 @@
-// Carries out the steps of a switch or a repair that `exec` orders, in the old process and in the standby (docs/channel.md).
+// Carries out the steps of a switch or a repair that `exec` orders, in the old process and in the standby (docs/reference/channel.md).
 
 const { performance } = require("node:perf_hooks");
 const { setImmediate: nextTurn, setTimeout: sleep } = require("node:timers/promises");

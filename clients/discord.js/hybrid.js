@@ -1,4 +1,4 @@
-// Takes the place of discord-hybrid-sharding in a bot's own process (docs/discord-js.md).
+// Takes the place of discord-hybrid-sharding in a bot's own process (docs/bots/client-shard.md).
 
 const { EventEmitter } = require("node:events");
 const { readAssignment } = require("./assignment.js");

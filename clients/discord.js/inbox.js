@@ -1,4 +1,4 @@
-// Remembers which orders a process has accepted, so that it accepts each only once (docs/discord-js.md, Signed orders).
+// Remembers which orders a process has accepted, so that it accepts each only once (docs/bots/client-shard.md, Signed orders).
 
 const { randomBytes } = require("node:crypto");
 

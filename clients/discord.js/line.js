@@ -1,4 +1,4 @@
-// This process's connection for calls. It leads through `exec` to the node (docs/calls.md, The lines).
+// This process's connection for calls. It leads through `exec` to the node (docs/bots/calls.md, The lines).
 
 const { AsyncLocalStorage } = require("node:async_hooks");
 const { connect } = require("node:net");

@@ -1,4 +1,4 @@
-// Measures how late the event loop is, by a timer that runs anyway (docs/channel.md).
+// Measures how late the event loop is, by a timer that runs anyway (docs/reference/channel.md).
 
 const { performance } = require("node:perf_hooks");
 

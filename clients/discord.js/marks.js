@@ -1,4 +1,4 @@
-// How two processes recognise the same gateway event: by the time in its id, or by its key (docs/channel.md).
+// How two processes recognise the same gateway event: by the time in its id, or by its key (docs/reference/channel.md).
 
 const { performance } = require("node:perf_hooks");
 
@@ -21,7 +21,7 @@ const FLAGS = ["burst", "unavailable"];
 const CONTEXT = ["member", "presence", "referenced_message"];
 /** In a list of keys, smaller numbers are ages. */
 const KEY_MIN = 128;
-/** How long Discord may take to deliver an event to a session (docs/assumptions.md). */
+/** How long Discord may take to deliver an event to a session (docs/internals/assumptions.md). */
 const LATE_MS = 5000;
 
 /** Node.js has `zlib.crc32` only from 20.15 on. */

@@ -1,4 +1,4 @@
-// Writes a rank into the nonce of a message, and reads it ("Signs" in docs/channel.md).
+// Writes a rank into the nonce of a message, and reads it ("Signs" in docs/reference/channel.md).
 
 const { randomInt } = require("node:crypto");
 const { library } = require("./library.js");

@@ -1,5 +1,5 @@
-// Signs what one process tells another to do with its client, so that the secrets of the nodes give no such power (docs/threats.md).
-// An order names the inboxes that may accept it, so no other process can repeat it (docs/discord-js.md, Signed orders).
+// Signs what one process tells another to do with its client, so that the secrets of the nodes give no such power (docs/internals/threats.md).
+// An order names the inboxes that may accept it, so no other process can repeat it (docs/bots/client-shard.md, Signed orders).
 
 const { createHmac, createSecretKey, timingSafeEqual } = require("node:crypto");
 const { performance } = require("node:perf_hooks");

@@ -1,4 +1,4 @@
-// What a process can do together with the other processes of its bot (docs/calls.md).
+// What a process can do together with the other processes of its bot (docs/bots/calls.md).
 
 const { EventEmitter } = require("node:events");
 const { CallError } = require("./line.js");

@@ -1,4 +1,4 @@
-// Keeps a client to its share of Discord's global limit, and notices a ban of this host (docs/rest.md).
+// Keeps a client to its share of Discord's global limit, and notices a ban of this host (docs/bots/rest-limits.md).
 
 const { performance } = require("node:perf_hooks");
 const { BanWatch } = require("./ban.js");

@@ -1,4 +1,4 @@
-// When one shard gives way to another process ("Signs" in docs/channel.md). It has no clock and no input or output, and must
+// When one shard gives way to another process ("Signs" in docs/reference/channel.md). It has no clock and no input or output, and must
 // agree with Rivalry.swift. All times are in monotonic milliseconds.
 
 const { LATE_MS } = require("./marks.js");

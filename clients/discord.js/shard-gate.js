@@ -1,4 +1,4 @@
-// The gate of one shard (docs/channel.md). It has no clock and no input or output, and must agree with EventGate.swift:
+// The gate of one shard (docs/reference/channel.md). It has no clock and no input or output, and must agree with EventGate.swift:
 // Tests/Gates/replay.js checks that. `now` is in monotonic milliseconds, and the times of events are Discord's.
 
 const { HandledList, SKEW_MS, listableFrom, writeKeys } = require("./handled.js");

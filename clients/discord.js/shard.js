@@ -1,4 +1,4 @@
-// `client.shard` as under ShardingManager, and `client.cluster` as under discord-hybrid-sharding (docs/discord-js.md).
+// `client.shard` as under ShardingManager, and `client.cluster` as under discord-hybrid-sharding (docs/bots/client-shard.md).
 
 const { randomUUID } = require("node:crypto");
 const { setTimeout: sleep } = require("node:timers/promises");

@@ -1,4 +1,4 @@
-// Connects the rivalry of each shard to the lease, the gateway and the client's requests ("Signs" in docs/channel.md).
+// Connects the rivalry of each shard to the lease, the gateway and the client's requests ("Signs" in docs/reference/channel.md).
 
 const { performance } = require("node:perf_hooks");
 const { setTimeout: sleep } = require("node:timers/promises");

@@ -1,4 +1,4 @@
-// Holds back a new process's calls to all, until they can reach the right processes (docs/discord-js.md, Broadcasts at the start).
+// Holds back a new process's calls to all, until they can reach the right processes (docs/bots/client-shard.md, Broadcasts at the start).
 
 const { performance } = require("node:perf_hooks");
 const { setImmediate: nextTurn, setTimeout: sleep } = require("node:timers/promises");

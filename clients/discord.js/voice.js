@@ -1,4 +1,4 @@
-// Lets a standby take over the bot's voice connections, and keeps the old process from ending them (docs/voice.md).
+// Lets a standby take over the bot's voice connections, and keeps the old process from ending them (docs/bots/voice.md).
 
 const UPDATE_VOICE_STATE = 4;
 

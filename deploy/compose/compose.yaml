@@ -1,4 +1,4 @@
-# A bot under `member-agent exec` with a node beside it, on each of your hosts. See docs/containers.md.
+# A bot under `member-agent exec` with a node beside it, on each of your hosts. See docs/operating/containers.md.
 # Build the bot's image from a file in deploy/images, and change what is marked with "your".
 #
 #   echo "ARGUS_CLUSTER_ID=$(hostname)" >>.env                          # on every host

@@ -1,5 +1,5 @@
 # The image of a Python bot, with member-agent and the adapter. Copy this file into the bot's folder as Dockerfile, list
-# .env in .dockerignore, and run `docker build --tag bot .`. See docs/containers.md.
+# .env in .dockerignore, and run `docker build --tag bot .`. See docs/operating/containers.md.
 FROM rollcall:0.7.0 AS rollcall
 
 # member-agent needs glibc 2.35 or newer, so it does not run on Alpine.

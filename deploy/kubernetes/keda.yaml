@@ -1,7 +1,7 @@
 # Runs as many pods as the bot's load needs, with KEDA 2.15 or newer (https://keda.sh). Once the pods run, remove `replicas` from
 # rollcall.yaml: each apply would set it back. A new pod gets running clusters through `member-agent rebalance`.
 #
-# The number falls by one, and Kubernetes ignores changes of up to 10 %. For ten pods or more, see docs/containers.md.
+# The number falls by one, and Kubernetes ignores changes of up to 10 %. For ten pods or more, see docs/operating/containers.md.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

@@ -1,4 +1,4 @@
-# A bot under `member-agent exec`: three pods that share its shards, each with a node. See docs/containers.md.
+# A bot under `member-agent exec`: three pods that share its shards, each with a node. See docs/operating/containers.md.
 # Build the bot's image from a file in deploy/images, and change what is marked with "your". Then make the secrets, once:
 #
 #   WORKER=$(openssl rand -hex 24) READ=$(openssl rand -hex 24)

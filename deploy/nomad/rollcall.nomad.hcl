@@ -1,4 +1,4 @@
-# A bot under `member-agent exec`: three Nomad clients that share its shards, each with a node. See docs/containers.md.
+# A bot under `member-agent exec`: three Nomad clients that share its shards, each with a node. See docs/operating/containers.md.
 # Build the bot's image from a file in deploy/images, and change what is marked with "your".
 #
 # Set max_kill_timeout = "130s" in the `client` block of each Nomad client. Its default of 30 s would cut a handover short.

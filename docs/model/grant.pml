@@ -1,5 +1,5 @@
 /*
- * A grant of several shards (docs/repairs.md): one holder, one deadline and one phase, but a slot for each shard.
+ * A grant of several shards (docs/concepts/repairs.md): one holder, one deadline and one phase, but a slot for each shard.
  *
  * Grant 1 holds both shards at first. Grant 2 belongs to another process, and has shard 0 or both. Grant 3 is the comeback
  * of the first process. Requests and answers may be late, repeated or lost, and the coordinator may change at any moment.

@@ -1,5 +1,5 @@
 /*
- * A model of docs/voting.md for the model checker spin: one register, and a change of voters.
+ * A model of docs/internals/voting.md for the model checker spin: one register, and a change of voters.
  *
  * "errors: 0" means that in every interleaving no two attempts, of either epoch, decide different values (the assertion
  * in DECIDE). docs/model/check runs the model and all mutants.

@@ -1,5 +1,5 @@
 /*
- * Repairs, offers and the backlog (docs/repairs.md). Process 0 holds a cluster of two shards at first.
+ * Repairs, offers and the backlog (docs/concepts/repairs.md). Process 0 holds a cluster of two shards at first.
  *
  *   - At most one gate is open (INV-3).
  *   - No event is handled twice.

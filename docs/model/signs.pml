@@ -1,11 +1,11 @@
 /*
- * The signs (docs/channel.md). Processes share one shard, and all lack a majority. A process's number is its rank.
+ * The signs (docs/reference/channel.md). Processes share one shard, and all lack a majority. A process's number is its rank.
  *
  * They never all give way.
  *
  * What is simplified:
  *   - There are no clocks. An answer may take any time or never be sent, which covers rule 3. "5 s after a marked message"
- *     is any moment at which every session has read it (`delay` in docs/assumptions.md).
+ *     is any moment at which every session has read it (`delay` in docs/internals/assumptions.md).
  *   - A process marks any number of messages, one at a time. Discord acts on a request before it ends, or never.
  *   - A process may forget a lost race that it has not decided. That covers time limits, and keeping only one race.
  *   - Nobody dies or gets a lease. Everybody is connected from the start, except with -DLATECOMER.

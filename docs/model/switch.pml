@@ -1,4 +1,4 @@
-/* The switch from a bot to its standbys (docs/standbys.md), as a pool doubles. A restart is the same with one standby.
+/* The switch from a bot to its standbys (docs/operating/deploying.md), as a pool doubles. A restart is the same with one standby.
 
    The former bot has shard 0 of 1, and so both guilds. Standby g and spare g want shard g of 2, and so guild g. Any bot may
    die at any moment, and the coordinator may lose its memory. coordinator.pml covers leases and terms; here a lease ends only

@@ -1,4 +1,4 @@
-// A discordgo bot that speaks Rollcall's channel, with one shard in each process. See docs/other-libraries.md.
+// A discordgo bot that speaks Rollcall's channel, with one shard in each process. See docs/bots/other-libraries.md.
 //
 //	go mod tidy && go build -o bot .
 //	DISCORD_TOKEN=... member-agent start -- ./bot

@@ -4,7 +4,7 @@ import PackageDescription
 let package = Package(
     name: "swift-mesh",
     dependencies: [
-        // In a project of your own, give the git URL instead (docs/swift.md).
+        // In a project of your own, give the git URL instead (docs/reference/swift-library.md).
         .package(name: "rollcall", path: "../..")
     ],
     targets: [

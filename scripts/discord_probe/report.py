@@ -1,4 +1,4 @@
-"""The table of results. Its names are those of docs/assumptions.md."""
+"""The table of results. Its names are those of docs/internals/assumptions.md."""
 
 CHECKS = {
     "address": "/gateway and /gateway/bot give one address",

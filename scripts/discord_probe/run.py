@@ -66,7 +66,7 @@ async def run(api: str, token: str, channel_id: str, waits: Waits) -> int:
         is_clean, _ = await asyncio.gather(channel.clean(), gateway.close_all())
     if gateway.identifies or not status:
         print(f"\n{report.table()}\n\nIdentifies: {gateway.identifies}. Messages: {len(channel.nonces)}"
-              f"{', all deleted' if is_clean else ''}. docs/assumptions.md says what each difference means.")
+              f"{', all deleted' if is_clean else ''}. docs/internals/assumptions.md says what each difference means.")
     if not is_clean:
         say(f'Some messages may be left in the channel. Delete those that begin with "{channel.text}".')
         return FAILED

@@ -95,7 +95,9 @@ package struct NextSteps {
                 """
                 : "If Rollcall is to give out shards, run `sudo member-agent init --max-shards N`.")
         if code.workerToken == nil {
-            print("That token can also stop nodes. docs/secrets.md says how to give bots one that cannot.")
+            print(
+                "That token can also stop nodes. docs/operating/secrets.md says how to give bots one that cannot."
+            )
         }
     }
 

@@ -2,7 +2,7 @@ import FoundationEssentials
 import GossipRuntime
 import Sharding
 
-/// What tells this host from a copy of it, and this boot from earlier ones (docs/fail-open.md).
+/// What tells this host from a copy of it, and this boot from earlier ones (docs/internals/fail-open.md).
 package enum ThisHost {
     /// nil where the kernel does not tell.
     static let boot: UInt64? = text("/proc/sys/kernel/random/boot_id").map { Shards.hash($0) }

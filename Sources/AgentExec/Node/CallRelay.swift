@@ -7,7 +7,7 @@ import NIOHTTP1
 import NIOPosix
 import Synchronization
 
-/// Joins a program's connection for calls with one to its node, and copies bytes between them (docs/channel.md, Calls). All
+/// Joins a program's connection for calls with one to its node, and copies bytes between them (docs/reference/channel.md, Calls). All
 /// relays share a thread, so calls hold up no beat.
 package final class CallRelay: Sendable {
     private let program: EventLoopFuture<any Channel>

@@ -8,7 +8,7 @@ package import ShardRunner
 import Sharding
 import Synchronization
 
-/// The requests of a whole host (docs/clusters.md, The exchange).
+/// The requests of a whole host (docs/internals/clusters.md, The exchange).
 extension ShardClient: NodeLink {
     package var chosenAddress: String { choice.peer.withLock { $0 } ?? String(chosenNode) }
 

@@ -11,7 +11,7 @@ package import ShardRunner
 package import Sharding
 import Synchronization
 
-/// What `exec` asks of the sidecar for its program (docs/bots.md).
+/// What `exec` asks of the sidecar for its program (docs/reference/writing-a-client.md).
 package struct ShardClient: Sendable {
     /// Which of the nodes is asked.
     final class Choice: Sendable {

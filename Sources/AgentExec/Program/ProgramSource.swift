@@ -6,7 +6,7 @@ package import ShardRunner
 import Synchronization
 import SystemPackage
 
-/// Finds the command, the directory and the variables of a program, afresh for each start (docs/environment.md).
+/// Finds the command, the directory and the variables of a program, afresh for each start (docs/bots/environment.md).
 package final class ProgramSource: Sendable {
     /// As it was when `exec` began. `exec` takes its own settings from these variables.
     package let first: ProgramSpec

@@ -3,7 +3,7 @@ package import GossipRuntime
 package import NIOHTTP1
 import NIOSSL
 
-/// The Prometheus that supplies values (docs/prometheus.md).
+/// The Prometheus that supplies values (docs/reference/prometheus.md).
 package struct PrometheusSettings: Sendable {
     package var address: WebAddress
     package var authorityFile: String?

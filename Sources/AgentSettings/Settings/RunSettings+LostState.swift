@@ -1,7 +1,7 @@
 import GossipRuntime
 import Operations
 
-/// A host that has belonged to a mesh founds no other by itself (docs/install.md).
+/// A host that has belonged to a mesh founds no other by itself (docs/start/install.md).
 extension RunSettings {
     package var meshNote: MeshNote {
         MeshNote(stateDirectory: stateDirectory, configuration: configuration?.path)

@@ -5,7 +5,7 @@ import Sharding
 import ViewerHTTP
 
 /// The settings of `run`. Flags, help, variables and the keys of the configuration file follow from these declarations, and
-/// docs/settings.md is tested against them.
+/// docs/reference/settings.md is tested against them.
 package enum Setting: String, CaseIterable, Sendable {
     case name
     case gossip

@@ -3,7 +3,7 @@ import GossipRuntime
 import Membership
 package import Sharding
 
-/// The settings of the shard pools (docs/shards.md).
+/// The settings of the shard pools (docs/internals/grants.md).
 package struct ShardSettings: Sendable {
     /// The default application first, then those of `--application` by name.
     package var applications: [Application]

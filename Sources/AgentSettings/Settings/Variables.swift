@@ -56,7 +56,7 @@ enum Variables {
         {
             return "did you mean \(meant)?"
         }
-        if upper.hasPrefix("ARGUS_FLEET_") { return "docs/moving.md says what to use" }
+        if upper.hasPrefix("ARGUS_FLEET_") { return "docs/start/from-argus-or-shardman.md says what to use" }
         return isOurs ? "`member-agent run --help` lists the variables" : nil
     }
 

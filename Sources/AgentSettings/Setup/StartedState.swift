@@ -14,7 +14,7 @@ import SystemPackage
     import Darwin
 #endif
 
-/// The state directory of `member-agent start`. `init` takes it over, so that the numbers stay (docs/start.md).
+/// The state directory of `member-agent start`. `init` takes it over, so that the numbers stay (docs/start/tutorial.md).
 package struct StartedState: Sendable {
     package struct Settings: Codable {
         package var region: String

@@ -11,7 +11,7 @@ package import SystemPackage
 #endif
 
 /// A file that says that this host has shared a mesh with others, and has some of their addresses. It is outside the state
-/// directory, because it is for the start after that is lost (docs/install.md).
+/// directory, because it is for the start after that is lost (docs/start/install.md).
 package struct MeshNote: Sendable {
     /// Beside the state directory, else beside the configuration: in a container, the node can write only to its volumes.
     package let directories: [String]

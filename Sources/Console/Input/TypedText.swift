@@ -3,7 +3,7 @@ import SystemPackage
 import ViewerHTTP
 
 /// Text as people type it and editors save it. Every file and variable from an operator passes through here
-/// (docs/settings.md).
+/// (docs/reference/settings.md).
 package enum TypedText {
     /// Why a file cannot be read. It never quotes the content, which may be a secret.
     package struct Defect: Error, Equatable, CustomStringConvertible {

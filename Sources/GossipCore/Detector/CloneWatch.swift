@@ -1,5 +1,5 @@
 /// Notices a cloned state directory: another living boot of the same node. Both say when they started, and the
-/// later one ends (docs/protocol.md, Copies).
+/// later one ends (docs/internals/protocol.md, Copies).
 ///
 /// Without contact, their records show that there are two. After a restart, peers may hold the incarnation of the
 /// former boot, which this boot has to exceed once. A clone exceeds it again and again.

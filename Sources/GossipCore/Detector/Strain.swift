@@ -1,4 +1,4 @@
-/// How busy the mesh is, judged by the entries that arrive (docs/protocol.md, Overload).
+/// How busy the mesh is, judged by the entries that arrive (docs/internals/protocol.md, Overload).
 ///
 /// In a burst of changes, nodes answer late, and the voters latest. Suspecting them would add gossip to the load. Every node sees
 /// the burst, so all of them wait longer without a word between them.

@@ -1,5 +1,5 @@
 /// What a member says about its mesh. Nodes of two meshes that meet decide by it which one gives way
-/// (docs/voting.md, Quarrels).
+/// (docs/internals/voting.md, Quarrels).
 struct Affiliation: Hashable, Sendable {
     /// The first voter set of the mesh. A node that goes over starts from it.
     var founding: VoterSet

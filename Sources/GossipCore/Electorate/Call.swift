@@ -1,4 +1,4 @@
-/// Asks a member whether it can become a voter (docs/voting.md, Choosing).
+/// Asks a member whether it can become a voter (docs/internals/voting.md, Choosing).
 struct Call: Hashable, Sendable {
     /// Random. The answer echoes it, so that a recorded answer proves nothing.
     var challenge: UInt64

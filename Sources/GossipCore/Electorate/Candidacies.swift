@@ -1,4 +1,4 @@
-/// The candidacies that this node knows, and which of them belong in the map (docs/voting.md, Candidacies).
+/// The candidacies that this node knows, and which of them belong in the map (docs/internals/voting.md, Candidacies).
 struct Candidacies: Sendable {
     private var byNode: [NodeID: Candidacy] = [:]
 

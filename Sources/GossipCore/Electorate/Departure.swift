@@ -1,4 +1,4 @@
-/// What a node does about its vote before it is stopped on purpose (docs/voting.md, Shrinking).
+/// What a node does about its vote before it is stopped on purpose (docs/internals/voting.md, Shrinking).
 package enum Departure: Sendable {
     /// It becomes no voter, and keeps a vote that it has.
     case standsAside

@@ -1,4 +1,4 @@
-/// The voters of the mesh as this node knows them, and this node's part in choosing them (docs/voting.md,
+/// The voters of the mesh as this node knows them, and this node's part in choosing them (docs/internals/voting.md,
 /// Choosing).
 ///
 /// The electorate founds the voters, replaces those that are gone, follows their changes in the map, and
@@ -400,7 +400,7 @@ struct Electorate: Sendable {
     }
 }
 
-// Meeting another mesh (docs/voting.md, Quarrels).
+// Meeting another mesh (docs/internals/voting.md, Quarrels).
 extension Electorate {
     /// Asks members to which mesh they belong, and judges what follows for this node.
     private mutating func meet(_ set: VoterSet, _ timing: VotingTiming, _ mesh: MeshView) {
@@ -466,7 +466,7 @@ extension Electorate {
     }
 }
 
-// Founding (docs/voting.md, Founding).
+// Founding (docs/internals/voting.md, Founding).
 extension Electorate {
     private mutating func foundIfReady(_ mesh: MeshView) {
         guard mesh.own.state == .alive, core?.set == nil, core?.chosenLineage == nil else { return }
@@ -524,7 +524,7 @@ extension Electorate {
     var foundingKeyHash: UInt64? { proofs.foundingKey?.keyHash }
 }
 
-// Which datagrams and entries this node accepts (docs/voting.md, Quarrels).
+// Which datagrams and entries this node accepts (docs/internals/voting.md, Quarrels).
 extension Electorate {
     /// How much this node accepts from a datagram.
     enum Trust {

@@ -1,4 +1,4 @@
-/// The members of other lineages: nodes of a mesh that was founded separately (docs/voting.md, Quarrels). The
+/// The members of other lineages: nodes of a mesh that was founded separately (docs/internals/voting.md, Quarrels). The
 /// two meshes share only the records of members, so that each side sees the other.
 struct Foreigners: Sendable {
     private var lineages: [NodeID: Lineage] = [:]

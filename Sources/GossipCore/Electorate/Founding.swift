@@ -1,4 +1,4 @@
-/// Whether this node founds the voters, while there are none (docs/voting.md, Founding).
+/// Whether this node founds the voters, while there are none (docs/internals/voting.md, Founding).
 struct Founding: Sendable {
     enum Step {
         case found

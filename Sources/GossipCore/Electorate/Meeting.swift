@@ -1,5 +1,5 @@
 /// A meeting with other meshes, from the first foreign member until the last one is gone or came over. It
-/// collects what members say about their meshes, and judges which mesh gives way (docs/voting.md, Quarrels).
+/// collects what members say about their meshes, and judges which mesh gives way (docs/internals/voting.md, Quarrels).
 struct Meeting: Sendable {
     /// What follows for this node.
     enum Verdict: Equatable {

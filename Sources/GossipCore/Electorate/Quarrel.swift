@@ -1,5 +1,5 @@
 /// A meeting with a mesh that was founded separately. The two share only the records of members until one of
-/// them joins the other (docs/voting.md, Quarrels).
+/// them joins the other (docs/internals/voting.md, Quarrels).
 package struct Quarrel: Hashable, Sendable {
     /// The lineage of the other mesh.
     package var lineage: Lineage

@@ -1,4 +1,4 @@
-/// Whether a rollout may stop the next host, now that this node has started (docs/containers.md, Rollouts).
+/// Whether a rollout may stop the next host, now that this node has started (docs/operating/containers.md, Rollouts).
 ///
 /// A node waits for the voters only once. Otherwise one dead voter would make every other node unready.
 struct Readiness: Sendable {

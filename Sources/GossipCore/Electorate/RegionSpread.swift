@@ -1,4 +1,4 @@
-/// Rates sets of voters by the regions whose loss they would not survive (docs/regions.md).
+/// Rates sets of voters by the regions whose loss they would not survive (docs/operating/regions.md).
 package struct RegionSpread: Sendable {
     /// The region that should have the majority if one must.
     var main: String?

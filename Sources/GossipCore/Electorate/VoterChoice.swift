@@ -1,4 +1,4 @@
-/// Chooses the next voters (docs/voting.md, Choosing). One voter becomes three, then five, on different hosts
+/// Chooses the next voters (docs/internals/voting.md, Choosing). One voter becomes three, then five, on different hosts
 /// and in different regions. Voters that are gone are replaced.
 struct VoterChoice: Sendable {
     /// Since when a voter has not voted, as this voter sees it.

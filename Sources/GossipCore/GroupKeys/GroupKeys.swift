@@ -1,4 +1,4 @@
-/// The group keys of this node, and its part in a rotation (docs/protocol.md, The group key).
+/// The group keys of this node, and its part in a rotation (docs/internals/protocol.md, The group key).
 ///
 /// The voters decide on a rotation, and it stands in the map. From then on each node goes its own way:
 /// 1. It asks a node that has the new key for it.

@@ -1,4 +1,4 @@
-/// A decision of the voters to change the group key (docs/protocol.md, The group key). It stands in the map, so all
+/// A decision of the voters to change the group key (docs/internals/protocol.md, The group key). It stands in the map, so all
 /// nodes hear of it. It names the new key only by its hash.
 ///
 /// ```

@@ -1,5 +1,5 @@
 /// The random id of one run of a node, 16 bytes. It is the first part of every nonce, and names the sender's
-/// run in the replay window (docs/protocol.md, Datagram). The first half never changes during a run, the second half does.
+/// run in the replay window (docs/internals/protocol.md, Datagram). The first half never changes during a run, the second half does.
 @usableFromInline
 package struct BootID: Hashable, Sendable {
     @usableFromInline package var high: UInt64

@@ -5,7 +5,7 @@ package enum Limits {
     package static let datagramBytesMax = 1_200
     /// Bytes of a datagram on a path that drops larger ones: the 576 that every IPv4 host accepts, without 28 of headers.
     static let smallDatagramBytes = 548
-    /// Version 1, key hint 4, nonce 24 (docs/protocol.md, Datagram).
+    /// Version 1, key hint 4, nonce 24 (docs/internals/protocol.md, Datagram).
     package static let headerBytes = 29
     /// The tag of Poly1305.
     package static let tagBytes = 16

@@ -1,4 +1,4 @@
-/// How two boots of one node find each other after somebody copied its state directory (docs/protocol.md, Copies).
+/// How two boots of one node find each other after somebody copied its state directory (docs/internals/protocol.md, Copies).
 extension Node {
     /// Reads a datagram that another boot of this node sent. That may be a clone, a recording of a former boot, or a
     /// forgery of another member. The two only tell each other when they started, and sign it.

@@ -1,4 +1,4 @@
-/// How this node changes its address, and checks the paths to its peers (docs/network.md).
+/// How this node changes its address, and checks the paths to its peers (docs/reference/network.md).
 extension Node {
     /// The pings of these checks bypass the failure detector, because a lost one must not make anybody a suspect.
     private enum Check: UInt64 {

@@ -1,4 +1,4 @@
-/// Removing entries that are no longer needed (docs/limits.md). A node also refuses them from peers, so they do not come back.
+/// Removing entries that are no longer needed (docs/reference/limits.md). A node also refuses them from peers, so they do not come back.
 /// The rule follows from the map itself, so all nodes end up with the same one.
 extension Node {
     package typealias Obsolescence = @Sendable (Entry) -> Bool

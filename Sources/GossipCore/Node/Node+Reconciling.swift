@@ -1,5 +1,5 @@
 /// How this node takes entries from peers, and how two nodes find the differences between their maps
-/// (docs/protocol.md, Reconciliation).
+/// (docs/internals/protocol.md, Reconciliation).
 extension Node {
     /// Takes an entry that a peer sent.
     mutating func mergeEntry(_ entry: Entry, isReconciliation: Bool, into outbox: inout Outbox) {

@@ -1,4 +1,4 @@
-/// Finding out quickly that many members have died together (docs/protocol.md, Mass failure). Relays and gossip peers are then
+/// Finding out quickly that many members have died together (docs/internals/protocol.md, Mass failure). Relays and gossip peers are then
 /// mostly dead too, so the ordinary rules would make this node blame itself and slow down.
 extension Node {
     private static let surveySize = 32

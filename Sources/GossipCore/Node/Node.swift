@@ -1,5 +1,5 @@
 /// The protocol of one node, as a state machine without input or output. It is handed inputs and a time, and
-/// fills an outbox. `docs/protocol.md` has the rules.
+/// fills an outbox. `docs/internals/protocol.md` has the rules.
 ///
 /// The state is in parts that know nothing of each other. The extensions in this folder connect them, one
 /// subject a file: what follows from a datagram (`Receiving`), who is here (`Members`, `Suspecting`,

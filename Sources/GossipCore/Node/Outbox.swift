@@ -79,7 +79,7 @@ package enum Event: Sendable {
     case decided(RegisterKey, Outcome)
     /// `Node.voting` changed.
     case votersChanged
-    /// This node went over to another mesh (docs/voting.md, Quarrels). Its map is empty, and open decisions and
+    /// This node went over to another mesh (docs/internals/voting.md, Quarrels). Its map is empty, and open decisions and
     /// writes have no answer.
     case startedOver
     /// The driver has to resolve the names of the seeds and hand in `Command.seeds`.

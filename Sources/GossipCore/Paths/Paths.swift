@@ -1,4 +1,4 @@
-/// What a node knows about the network between itself and its peers (docs/network.md).
+/// What a node knows about the network between itself and its peers (docs/reference/network.md).
 struct Paths: Sendable {
     var reachability: Reachability
     var seeds: SeedWatch

@@ -1,4 +1,4 @@
-/// Finds the differences between two replicas of the map, by ranges (Meyer 2023; docs/protocol.md,
+/// Finds the differences between two replicas of the map, by ranges (Meyer 2023; docs/internals/protocol.md,
 /// Reconciliation). There is no session. Each frame is answered from the frame and the index alone, within
 /// fixed limits of work and bytes. Anything that does not fit is found at the next mismatch.
 ///

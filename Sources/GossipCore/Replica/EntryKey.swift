@@ -47,6 +47,6 @@ package struct Keyspace: RawRepresentable, Hashable, Sendable {
     /// member writes the entry, and the entry is removed when the member is forgotten.
     package static let notices = Keyspace(rawValue: 3)
 
-    /// The space with an entry for each feature level that the mesh has reached (docs/formats.md).
+    /// The space with an entry for each feature level that the mesh has reached (docs/internals/formats.md).
     package static let levels = Keyspace(rawValue: 196)
 }

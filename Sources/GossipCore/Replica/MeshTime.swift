@@ -1,5 +1,5 @@
 /// The time by which tombstones are stamped and expire: the median of this node's wall clock and of the
-/// clocks that other members sent in their acks (docs/protocol.md, Forgetting).
+/// clocks that other members sent in their acks (docs/internals/protocol.md, Forgetting).
 ///
 /// One clock alone would not do. If it were a year fast, every tombstone would seem expired. If it were a
 /// year slow, its own tombstones would expire at once elsewhere. While fewer than half of the clocks are

@@ -1,5 +1,5 @@
 /// The replicated map at one node: its entries, and the index by which two nodes find how their maps differ
-/// (docs/protocol.md, Reconciliation). The index also has the versions of the members.
+/// (docs/internals/protocol.md, Reconciliation). The index also has the versions of the members.
 struct Replica: Sendable {
     private var map = EntryMap()
     /// Peers hear only of what is in here.

@@ -1,4 +1,4 @@
-/// The group keys of a node (docs/protocol.md, Datagram). The label separates meshes that share a key by mistake. It is
+/// The group keys of a node (docs/internals/protocol.md, Datagram). The label separates meshes that share a key by mistake. It is
 /// authenticated, but never sent.
 ///
 /// A change of the group key has three steps: install the new key, use it, drop the old one. Every node has to finish a

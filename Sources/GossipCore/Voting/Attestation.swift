@@ -3,7 +3,7 @@
 /// (`Keyspace.isAttested`) need one. So a member that has the group key, but no voter's key, cannot invent
 /// decisions.
 ///
-/// One voter signs it, not a majority, because voters are trusted to run this code (docs/voting.md,
+/// One voter signs it, not a majority, because voters are trusted to run this code (docs/internals/voting.md,
 /// Assumptions).
 package enum Attestation {
     package static let byteCount = VoterKey.wireBytes + Signature.wireBytes

@@ -5,7 +5,7 @@
 /// counter would repeat if a disk was restored or cloned.
 ///
 /// The epoch comes first in the order. A new voter may have taken over a value that was never decided. That
-/// value must not outweigh a decision of the new epoch, even if its round is higher (docs/voting.md, Epochs).
+/// value must not outweigh a decision of the new epoch, even if its round is higher (docs/internals/voting.md, Epochs).
 package struct Ballot: Hashable, Comparable, Sendable {
     package var epoch: Epoch
     package var round: UInt64

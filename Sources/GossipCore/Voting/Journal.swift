@@ -2,7 +2,7 @@ import DequeModule
 
 /// Holds back packets and events until the votes behind them are on the disk. Every write has a sequence
 /// number, and every answer waits for all writes before it. The number is also on the disk and in each vote.
-/// By it, peers notice a disk that went back in time (docs/voting.md, Disks).
+/// By it, peers notice a disk that went back in time (docs/internals/voting.md, Disks).
 struct Journal: Sendable {
     /// The sequence number of the last write.
     private(set) var sequence: UInt64

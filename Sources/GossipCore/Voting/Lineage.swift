@@ -1,5 +1,5 @@
 /// The founding from which the voters of a mesh descend. Meshes of different lineages do not mix until an operator
-/// chooses one (docs/voting.md, Quarrels).
+/// chooses one (docs/internals/voting.md, Quarrels).
 ///
 /// A lineage proves who founded it: `mark 2 | random 6 | hash of both, the first epoch and the founder's key 8`. So nobody
 /// else can name other first voters for it. The lineages of version 0.3 and older are random, and prove nothing.

@@ -32,7 +32,7 @@ struct Voter: Sendable {
         sequenceAtStart = isActive ? sequence : 0
     }
 
-    /// Whether enough peers confirmed that the disk is not an old one (docs/voting.md, Disks). Together with
+    /// Whether enough peers confirmed that the disk is not an old one (docs/internals/voting.md, Disks). Together with
     /// this voter they are a majority. It needs as many for every decision, so this costs no availability.
     var isAttested: Bool { attestors.count >= set.majority - 1 }
 

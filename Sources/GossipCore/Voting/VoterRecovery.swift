@@ -1,5 +1,5 @@
 /// The remains of a mesh whose voters lost their majority for good, and the new lineage that an operator
-/// founds from it (docs/voting.md, A majority that is lost for good).
+/// founds from it (docs/internals/voting.md, A majority that is lost for good).
 package struct VoterRecovery: Sendable {
     /// The disk of one node.
     package struct State: Sendable {

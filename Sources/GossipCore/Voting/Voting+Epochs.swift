@@ -1,4 +1,4 @@
-// How one voter set replaces another (docs/voting.md, Epochs). The register `successor` decides the next set.
+// How one voter set replaces another (docs/internals/voting.md, Epochs). The register `successor` decides the next set.
 // The voters are sealed, and the seals of a majority prove it. Then the new voters copy the registers of a
 // majority.
 extension Voting {

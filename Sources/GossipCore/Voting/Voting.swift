@@ -1,7 +1,7 @@
 import DequeModule
 
 /// The voting core of one node, without input or output. A majority of the voters decides registers, and also
-/// the change of the voters themselves (docs/voting.md). `Voting+Receiving.swift` votes, and
+/// the change of the voters themselves (docs/internals/voting.md). `Voting+Receiving.swift` votes, and
 /// `Voting+Epochs.swift` changes the voters.
 ///
 /// Any node may have a core. But only voters vote, and they take proposals only from voters of their set. So

@@ -38,7 +38,7 @@ package struct VotingRow: Hashable, Sendable {
         self.value = value
     }
 
-    /// The row that lets a node without voters join only this lineage (docs/voting.md, Quarrels).
+    /// The row that lets a node without voters join only this lineage (docs/internals/voting.md, Quarrels).
     package static func adopting(_ lineage: Lineage) -> VotingRow { VotingRows.chosenLineage(lineage) }
 }
 

@@ -16,7 +16,7 @@ package struct VotingStatus: Hashable, Sendable {
     /// Whether the voters can decide, as far as this node knows. More than half of them are here, and no
     /// decision that this node asked for has just failed.
     package var hasMajority = false
-    /// Whether this node gave up its vote in this epoch, because its disk is an old one (docs/voting.md,
+    /// Whether this node gave up its vote in this epoch, because its disk is an old one (docs/internals/voting.md,
     /// Disks).
     package var isResigned = false
     /// The mesh of another lineage that this node met, until its members are gone or came over.

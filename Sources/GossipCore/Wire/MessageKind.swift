@@ -1,4 +1,4 @@
-/// The part for which a message between nodes is meant. Each has a range of first bytes (docs/protocol.md).
+/// The part for which a message between nodes is meant. Each has a range of first bytes (docs/internals/protocol.md).
 package enum MessageKind: Sendable {
     case numbers, reports, following, shards, groupKeys, history, onsets, extras
 

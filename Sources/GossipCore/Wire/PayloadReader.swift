@@ -49,7 +49,7 @@ package struct PayloadReader {
         }
     }
 
-    /// All remaining bytes: the fields of a later release (docs/formats.md).
+    /// All remaining bytes: the fields of a later release (docs/internals/formats.md).
     package mutating func tail() -> [UInt8] { fixed(remaining) ?? [] }
 
     /// Two little-endian words, unlike an id in a record.

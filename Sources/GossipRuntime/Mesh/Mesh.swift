@@ -4,7 +4,7 @@ public import Logging
 import NIOCore
 import NIOPosix
 
-/// One member of a mesh: it finds the others, notices when they die, and shares a map with them (docs/swift.md).
+/// One member of a mesh: it finds the others, notices when they die, and shares a map with them (docs/reference/swift-library.md).
 ///
 /// It runs on a thread of its own until `leave` or `stop`, and can be used from any task.
 public final class Mesh: Sendable {

@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// Chooses the address that a node advertises (docs/network.md). It reads the routing table, but never asks DNS.
+/// Chooses the address that a node advertises (docs/reference/network.md). It reads the routing table, but never asks DNS.
 package struct AddressChoice: Sendable {
     /// The address of the gossip socket, with the actual port.
     package var bound: Address

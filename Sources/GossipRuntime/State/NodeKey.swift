@@ -1,7 +1,7 @@
 import CRollcallSodium
 package import GossipCore
 
-/// The Ed25519 key of a node. It identifies the node for good and signs its votes (docs/voting.md).
+/// The Ed25519 key of a node. It identifies the node for good and signs its votes (docs/internals/voting.md).
 package struct NodeKey: Equatable {
     /// The private key of RFC 8032, from which libsodium derives the rest.
     private let seed: [UInt8]

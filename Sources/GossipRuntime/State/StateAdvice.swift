@@ -8,7 +8,7 @@ import SystemPackage
     import Darwin
 #endif
 
-/// What a failed start tells the operator to do about the state directory (docs/disks.md). A node with an empty directory
+/// What a failed start tells the operator to do about the state directory (docs/operating/disks.md). A node with an empty directory
 /// knows no numbers, so no advice leads to one without saying when that is safe.
 enum StateAdvice {
     /// For state that cannot be repaired.

@@ -11,7 +11,7 @@ package import SystemPackage
 #endif
 
 /// The directory with everything that a node keeps between runs. A lock lets in one process at a time
-/// (docs/disks.md).
+/// (docs/operating/disks.md).
 package final class StateDirectory: Sendable {
     package let path: String
     private let lock: Mutex<FileDescriptor?>

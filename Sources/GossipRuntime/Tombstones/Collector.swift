@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Removes the tombstones of a `Mesh`, without waiting for any member (docs/formats.md, The map of a Mesh).
+/// Removes the tombstones of a `Mesh`, without waiting for any member (docs/internals/formats.md, The map of a Mesh).
 ///
 /// A write is *retired* once a member has seen it replaced, or has collected it as a tombstone. That stays true for ever,
 /// whatever the clocks say. Members record it in their `Backlog`, publish it in the `Ledger`, and refuse retired writes. A

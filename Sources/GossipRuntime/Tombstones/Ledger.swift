@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The replicated record of retired writes (docs/formats.md). It is the union of its pages, which are entries of the map.
+/// The replicated record of retired writes (docs/internals/formats.md). It is the union of its pages, which are entries of the map.
 /// Each page is true by itself, so pages may arrive in any order, and any member may write one.
 struct Ledger: Sendable {
     static let space = Keyspace(rawValue: 65)

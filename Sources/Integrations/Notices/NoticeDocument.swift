@@ -3,7 +3,7 @@ import GossipCore
 import Membership
 import Operations
 
-/// A batch of notices as JSON, for programs (docs/webhooks.md).
+/// A batch of notices as JSON, for programs (docs/reference/webhooks.md).
 struct NoticeDocument: Encodable {
     var node: String
     var nodeId: String

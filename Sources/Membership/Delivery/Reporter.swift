@@ -76,7 +76,7 @@ struct Reporter: Sendable {
         return overlay(pushed, interval: max(interval, interval.asPrometheusPeriod))
     }
 
-    /// Adds the values from Prometheus, except where the last snapshot knows better (docs/prometheus.md).
+    /// Adds the values from Prometheus, except where the last snapshot knows better (docs/reference/prometheus.md).
     private func overlay(_ pushed: ClusterReport, interval: Instant.Span) -> ClusterReport {
         guard let sample = ClusterReport(pages: scraped.map(\.page)),
             let readAt = scraped.first(where: { $0.page.index == 0 })?.at

@@ -1,7 +1,7 @@
 import GossipCore
 
 /// The reports of all clusters that this node knows, and how those of its own clusters reach the voters
-/// (docs/reports.md).
+/// (docs/internals/reports.md).
 ///
 /// A heartbeat becomes a report here. It goes into this node's book, and by `ReportPost` to the voters, whose
 /// nodes put it into theirs. `ReportSubscription` gets the reports of other homes from a voter.

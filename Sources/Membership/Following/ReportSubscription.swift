@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Gets the reports of other nodes' clusters from a voter while somebody looks at metrics (docs/reports.md,
+/// Gets the reports of other nodes' clusters from a voter while somebody looks at metrics (docs/internals/reports.md,
 /// From a voter to other nodes). A voter needs that only once, to copy what was reported before it voted.
 struct ReportSubscription: Sendable {
     /// How long the node goes on following after somebody looked.

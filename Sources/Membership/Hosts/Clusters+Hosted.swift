@@ -1,7 +1,7 @@
 import GossipCore
 import Sharding
 
-// Clusters that are blocks of shards (docs/clusters.md). Only `exec` says whether such a cluster is up, and where. Argus in its
+// Clusters that are blocks of shards (docs/internals/clusters.md). Only `exec` says whether such a cluster is up, and where. Argus in its
 // program supplies nothing but metrics, so a standby can share the identity.
 extension Clusters {
     /// `exec` reports every 5 s, and may miss one.

@@ -1,7 +1,7 @@
 import GossipCore
 package import Sharding
 
-/// All that `exec` has to say about its clusters at one moment (docs/clusters.md, The exchange).
+/// All that `exec` has to say about its clusters at one moment (docs/internals/clusters.md, The exchange).
 package struct HostMessage: Hashable, Sendable {
     /// Tells this body of `POST /beat` from that of a single shard. An earlier release answers 422.
     package static let contentType = "application/vnd.rollcall.host"

@@ -1,7 +1,7 @@
 package import GossipCore
 package import Sharding
 
-/// The pre-shared key for TLS between `exec` and the nodes of other hosts (docs/fail-open.md, Another node). Every node
+/// The pre-shared key for TLS between `exec` and the nodes of other hosts (docs/internals/fail-open.md, Another node). Every node
 /// derives it from the group key, and it does not reveal that key.
 package struct PeerKey: Sendable {
     /// Names the group key and the application, so that one bot cannot pose as a node to another.

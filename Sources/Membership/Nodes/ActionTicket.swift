@@ -1,7 +1,7 @@
 import GossipCore
 package import Sharding
 
-/// A node's place in the line of operators' actions (docs/actions.md, One at a time). It is part of that node's notice.
+/// A node's place in the line of operators' actions (docs/reference/actions.md, One at a time). It is part of that node's notice.
 package struct ActionTicket: Hashable, Sendable {
     /// The raw values are on the wire.
     package enum Kind: UInt8, CaseIterable, Sendable {

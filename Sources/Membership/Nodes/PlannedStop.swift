@@ -1,7 +1,7 @@
 import GossipCore
 import Sharding
 
-/// An operator's `leave` or `drain`, until the voters can go on without this node (docs/voting.md, Shrinking).
+/// An operator's `leave` or `drain`, until the voters can go on without this node (docs/internals/voting.md, Shrinking).
 struct PlannedStop: Sendable {
     var requests: [RequestID]
     var isForGood: Bool

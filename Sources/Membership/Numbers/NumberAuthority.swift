@@ -1,7 +1,7 @@
 import GossipCore
 import HeapModule
 
-/// Gets numbers for the clusters of this home, and as a voter decides them for all (docs/voting.md, Numbers).
+/// Gets numbers for the clusters of this home, and as a voter decides them for all (docs/internals/voting.md, Numbers).
 ///
 /// All homes ask the same voter for the numbers of a fleet, its proposer. So a hundred bots that start at
 /// once do not make voters compete. The proposer puts the requests on the fleet's `Ledger`, in the order of

@@ -2,7 +2,7 @@ package import GossipCore
 import Sharding
 
 /// The numbers that are left when the voters lost their majority for good: those of the map, which were
-/// decided, and those that registers of survivors hold (docs/voting.md, A majority that is lost for good).
+/// decided, and those that registers of survivors hold (docs/internals/voting.md, A majority that is lost for good).
 package struct NumberRecovery: Sendable {
     /// The numbers of one fleet, as far as they are known.
     package struct Fleet: Sendable, Hashable {

@@ -1,7 +1,7 @@
 import GossipCore
 
 /// Numbers that an import has to pass over. The voters give out numbers in order, so each goes to a placeholder. These
-/// have no registration: they are no clusters, and their numbers expire like those of forgotten ones (docs/limits.md).
+/// have no registration: they are no clusters, and their numbers expire like those of forgotten ones (docs/reference/limits.md).
 package struct UnusedNumbers: Hashable, Sendable {
     /// In one request.
     package static let countMax = 1_000

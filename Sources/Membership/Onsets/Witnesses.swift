@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Asks the voters since when things have been wrong, and answers that question (docs/problems.md).
+/// Asks the voters since when things have been wrong, and answers that question (docs/reference/problems.md).
 ///
 /// Voters watch the mesh and its pools all the time. Any other node may see an old problem for the first time when somebody
 /// asks, and so may a voter after its restart.

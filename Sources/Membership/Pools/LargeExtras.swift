@@ -1,7 +1,7 @@
 import GossipCore
 import Sharding
 
-/// Each `extra` that is too large for a beat between nodes (docs/bots.md, What the view shows).
+/// Each `extra` that is too large for a beat between nodes (docs/reference/writing-a-client.md, What the view shows).
 ///
 /// It stays at its bot's node, and beats and rows carry a digest in its place. Another node fetches it only while somebody
 /// looks there, and only when the digest changes. Nodes of earlier releases make no digests, so they are never asked.

@@ -4,7 +4,7 @@ import Sharding
 /// The shard pools as this node shows them.
 ///
 /// A pool that this node coordinates is read from `Shards`, and its changes are told to other nodes. Those
-/// follow the coordinator while somebody looks (docs/reports.md, From a voter to other nodes).
+/// follow the coordinator while somebody looks (docs/internals/reports.md, From a voter to other nodes).
 struct PoolBoard: Sendable {
     private let applications: [ShardApplication]
     private let own: NodeID

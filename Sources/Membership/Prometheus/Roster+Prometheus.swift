@@ -1,6 +1,6 @@
 package import GossipCore
 
-// One node reads Prometheus, and sends each cluster's values to its home, which puts them into its reports (docs/prometheus.md).
+// One node reads Prometheus, and sends each cluster's values to its home, which puts them into its reports (docs/reference/prometheus.md).
 extension Roster {
     mutating func distribute(scraped values: [(identity: String, report: ClusterReport)], at now: Instant) {
         var byHome: [NodeID: [ReportRow]] = [:]

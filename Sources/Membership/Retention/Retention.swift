@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Keeps the map from growing with history (docs/limits.md). Once an hour a voter writes what is obsolete: forgotten
+/// Keeps the map from growing with history (docs/reference/limits.md). Once an hour a voter writes what is obsolete: forgotten
 /// registrations and failures up to a *horizon*, and the numbers of the oldest identities beyond the limit. Every node then removes those.
 struct Retention: Sendable {
     /// `key: the ticks of a stamp, 8, big-endian`, `payload: attestation`. The highest one counts.

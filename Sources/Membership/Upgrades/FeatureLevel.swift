@@ -1,4 +1,4 @@
-/// Says which formats a node can read (docs/formats.md). Each level includes all lower ones.
+/// Says which formats a node can read (docs/internals/formats.md). Each level includes all lower ones.
 package struct FeatureLevel: Hashable, Comparable, Sendable {
     package let number: UInt8
 

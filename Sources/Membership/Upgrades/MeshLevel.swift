@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The feature level of the mesh, and a voter's part in raising it (docs/formats.md). The level is the highest of a set of
+/// The feature level of the mesh, and a voter's part in raising it (docs/internals/formats.md). The level is the highest of a set of
 /// write-once entries, so it never falls, and needs no ballot.
 struct MeshLevel: Sendable {
     private(set) var level = FeatureLevel.first

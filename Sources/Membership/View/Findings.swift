@@ -29,7 +29,7 @@ package struct Findings: Hashable, Sendable {
         package var minutesAhead: Int
     }
 
-    /// How much is in use of each limit in docs/limits.md.
+    /// How much is in use of each limit in docs/reference/limits.md.
     package struct Usage: Hashable, Sendable {
         package var clusters = 0
         package var registrations = 0

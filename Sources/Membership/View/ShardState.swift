@@ -1,7 +1,7 @@
 import GossipCore
 package import Sharding
 
-/// Whether a shard answers its guilds (docs/shard-states.md). Every surface shows this one state.
+/// Whether a shard answers its guilds (docs/reference/shard-states.md). Every surface shows this one state.
 package enum ShardState: String, CaseIterable, Sendable {
     case free
     case starting

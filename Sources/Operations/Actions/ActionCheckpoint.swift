@@ -2,7 +2,7 @@ package import GossipCore
 import Membership
 import Sharding
 
-/// What a node stores of a restart, an evacuation or a rebalance, to resume it after its own restart (docs/actions.md). The
+/// What a node stores of a restart, an evacuation or a rebalance, to resume it after its own restart (docs/reference/actions.md). The
 /// agent writes it as JSON, so the names of the fields are a stored format. Times are milliseconds.
 package struct ActionCheckpoint: Codable, Equatable, Sendable {
     /// The processes that a restart has to replace.

@@ -2,7 +2,7 @@ package import GossipCore
 package import Membership
 package import Sharding
 
-/// An operator's action, from its place in the line to its result (docs/actions.md). It asks `StepCheck` before each step. It
+/// An operator's action, from its place in the line to its result (docs/reference/actions.md). It asks `StepCheck` before each step. It
 /// reads pictures and gives orders, so it outlives a change of coordinator. It only asks bots to leave, so INV-3 does not
 /// depend on it.
 ///

@@ -217,7 +217,7 @@ struct ShardRound: Sendable {
         let busy = moves.shards
         let load = Dictionary(moves.underWay.map { ($0.holder.home, 1) }, uniquingKeysWith: +)
         let left = ShardPool.processes(of: targets(in: pool, input).filter { !busy.contains($0.shard) })
-        // The last shard goes last (docs/calls.md). The hosts share the memory and the processor time that the starts take.
+        // The last shard goes last (docs/bots/calls.md). The hosts share the memory and the processor time that the starts take.
         let processes = left.prefix(max(left.count - 1, 1))
             .filter { $0.allSatisfy(\.isRunning) }
             .sorted { (load[$0[0].home] ?? 0, $0[0].shard) < (load[$1[0].home] ?? 0, $1[0].shard) }

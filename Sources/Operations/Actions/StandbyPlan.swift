@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Where the standbys of a pool's processes would run (docs/standbys.md). It keeps count of the load and of the room at each
+/// Where the standbys of a pool's processes would run (docs/operating/deploying.md). It keeps count of the load and of the room at each
 /// node while it plans.
 struct StandbyPlan {
     typealias Move = (process: [ShardPool.Holder], to: NodeID)

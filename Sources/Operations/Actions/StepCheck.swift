@@ -10,7 +10,7 @@ struct Lack: Hashable, Sendable {
     var reason: String?
 }
 
-/// The one rule of all actions (INV-18, docs/actions.md): no step may leave a shard without a bot, or the mesh without a
+/// The one rule of all actions (INV-18, docs/reference/actions.md): no step may leave a shard without a bot, or the mesh without a
 /// majority. A drained node counts as switched off.
 package struct StepCheck {
     let picture: FleetPicture

@@ -2,7 +2,7 @@ package import GossipCore
 package import Membership
 import Sharding
 
-/// One node's part in the history of the mesh, without input or output (docs/history.md).
+/// One node's part in the history of the mesh, without input or output (docs/reference/history.md).
 ///
 /// A few nodes, the *keepers*, record the changes that they see, and copy from each other. Any other node copies from them
 /// while somebody reads. It runs beside the roster, so that a large logbook never delays the gossip loop.

@@ -1,7 +1,7 @@
 package import GossipCore
 import Sharding
 
-/// One fact of the mesh's history: an event, or a span of time (docs/history.md).
+/// One fact of the mesh's history: an event, or a span of time (docs/reference/history.md).
 package struct HistoryRecord: Hashable, Sendable {
     package enum Kind: UInt8, CaseIterable, Sendable {
         /// A time in which a coordinator observed a pool. Its shards were connected, except in the spans of this watch.

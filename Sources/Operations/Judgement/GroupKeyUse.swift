@@ -4,7 +4,7 @@ import Membership
 /// The group keys of the living nodes, and the next step of a rotation.
 ///
 /// A rotation has three steps: add the new key, put it first, remove the old one. Each step may start only
-/// when every node has taken the one before (docs/secrets.md, On Kubernetes and Nomad).
+/// when every node has taken the one before (docs/operating/secrets.md, On Kubernetes and Nomad).
 struct GroupKeyUse {
     struct Key: Equatable {
         var hint: String

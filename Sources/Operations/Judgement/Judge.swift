@@ -2,7 +2,7 @@ import GossipCore
 package import Membership
 import Sharding
 
-/// Decides what is wrong, and since when. It is the only place that does (docs/problems.md, INV-17).
+/// Decides what is wrong, and since when. It is the only place that does (docs/reference/problems.md, INV-17).
 package struct Judge: Sendable {
     // The onsets of problems, by what this node must see to witness them.
     private var own = OnsetLog()

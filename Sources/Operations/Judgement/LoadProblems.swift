@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Lagging event loops and hosts that are full or empty, each with the remedy that helps (docs/load.md).
+/// Lagging event loops and hosts that are full or empty, each with the remedy that helps (docs/operating/load.md).
 struct LoadProblems {
     private let pool: ShardPool
     private let load: PoolLoad

@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// What may still fail before bots stop, or before nobody is told (docs/problems.md).
+/// What may still fail before bots stop, or before nobody is told (docs/reference/problems.md).
 package struct Margin: Hashable, Sendable {
     package struct Voter: Hashable, Sendable {
         /// The raw values are those of `/v1/status`.

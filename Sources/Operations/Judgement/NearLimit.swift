@@ -1,7 +1,7 @@
 import GossipCore
 import Membership
 
-/// A limit of docs/limits.md that is 80 % used, or more.
+/// A limit of docs/reference/limits.md that is 80 % used, or more.
 struct NearLimit: Hashable, Sendable {
     var problem: Problem
 

@@ -1,7 +1,7 @@
 import GossipCore
 import Membership
 
-/// Regions that are lost or cannot reach each other, and a main region that cannot be one (docs/regions.md).
+/// Regions that are lost or cannot reach each other, and a main region that cannot be one (docs/operating/regions.md).
 enum RegionProblems {
     /// Begins the subject of the problem of a lost region.
     static let subjectPrefix = "region "

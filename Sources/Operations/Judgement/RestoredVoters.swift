@@ -1,7 +1,7 @@
 import GossipCore
 import Membership
 
-/// What to do about voters whose state directories were restored from backups (docs/disks.md).
+/// What to do about voters whose state directories were restored from backups (docs/operating/disks.md).
 enum RestoredVoters {
     /// Whether the others are too few to decide, even if all of them run. Then the mesh cannot heal by itself.
     static func needRecovery(_ margin: Margin) -> Bool {

@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Says where `--without-majority witness` behaves as `stop`, and why (docs/fail-open.md).
+/// Says where `--without-majority witness` behaves as `stop`, and why (docs/internals/fail-open.md).
 enum WitnessProblem {
     static func find(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {
         guard evidence.settings.shardTerms.asksWitness, evidence.picture.members.count > 1,

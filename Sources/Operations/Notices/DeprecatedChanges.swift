@@ -2,7 +2,7 @@ package import GossipCore
 import Membership
 import Sharding
 
-/// Makes the `changes` of the JSON webhook, which `notices` has superseded (docs/deprecated.md). A change is reported once it
+/// Makes the `changes` of the JSON webhook, which `notices` has superseded (docs/reference/deprecated.md). A change is reported once it
 /// has lasted for `ProblemWatch.patience`, so a quick restart sends nothing.
 package struct DeprecatedChanges {
     package struct Item: Hashable, Sendable {

@@ -3,7 +3,7 @@ package import GossipCore
 import Membership
 package import Sharding
 
-/// A line from a program to `exec` (docs/channel.md).
+/// A line from a program to `exec` (docs/reference/channel.md).
 package enum ChannelMessage: Hashable, Sendable {
     /// The sender claims the shards of the program. With a gate it follows `lease`, `begin` and `switchOver`.
     case hello(hasGate: Bool = false, hasSteps: Bool = false, hasAges: Bool = false, hasSigns: Bool = false)

@@ -11,7 +11,7 @@ import Sharding
     import Darwin
 #endif
 
-/// The end of the channel in `exec`, for one run of a program (docs/channel.md). It never blocks.
+/// The end of the channel in `exec`, for one run of a program (docs/reference/channel.md). It never blocks.
 ///
 /// Any process of the program may connect, but only the first one that says hello has its shards, until it closes.
 package final class ChannelSocket {

@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Remembers the clusters that a host has last held, and says when to start one without a coordinator (docs/fail-open.md).
+/// Remembers the clusters that a host has last held, and says when to start one without a coordinator (docs/internals/fail-open.md).
 struct ClusterMemory: Sendable {
     /// A cluster without a process, which may not have gone to another host.
     private struct Orphan {

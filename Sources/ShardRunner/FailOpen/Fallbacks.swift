@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// The ways in which a host keeps its programs running when its node renews no leases (docs/fail-open.md).
+/// The ways in which a host keeps its programs running when its node renews no leases (docs/internals/fail-open.md).
 struct Fallbacks: Sendable {
     var memory: ClusterMemory
     private(set) var keeper = LeaseKeeper()

@@ -1,7 +1,7 @@
 import GossipCore
 import Sharding
 
-/// The clusters that a host may start without a coordinator, as it stores them for its next run (docs/formats.md).
+/// The clusters that a host may start without a coordinator, as it stores them for its next run (docs/internals/formats.md).
 struct Holdings: Equatable, Sendable {
     struct Cluster: Equatable, Sendable {
         var identity: String

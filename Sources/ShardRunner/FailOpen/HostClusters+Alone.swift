@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Starts clusters and gives turns while no coordinator does (docs/fail-open.md).
+/// Starts clusters and gives turns while no coordinator does (docs/internals/fail-open.md).
 extension HostClusters {
     mutating func advanceAlone(at now: Instant, _ outbox: inout HostOutbox) {
         fallbacks.advance(at: now, &outbox)

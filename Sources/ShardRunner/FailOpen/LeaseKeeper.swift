@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Stands in for the coordinator while the only voter, on this host, gives out no shards (docs/fail-open.md). Nobody else can
+/// Stands in for the coordinator while the only voter, on this host, gives out no shards (docs/internals/fail-open.md). Nobody else can
 /// get them then. `KeptLeases` is the coordinator's side.
 struct LeaseKeeper: Sendable {
     /// Whether its own node has last said that it is the only voter.

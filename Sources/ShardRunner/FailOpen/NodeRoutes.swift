@@ -1,7 +1,7 @@
 import GossipCore
 import Membership
 
-/// Chooses the node that a host asks: its own, or another that it has heard of while its own is of no use (docs/fail-open.md).
+/// Chooses the node that a host asks: its own, or another that it has heard of while its own is of no use (docs/internals/fail-open.md).
 struct NodeRoutes: Sendable {
     /// A node that only restarts is back by then.
     private static let patience = Instant.Span.seconds(2)

@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// All decisions of `member-agent exec` and `start`, without input or output: events in, effects out (docs/clusters.md).
+/// All decisions of `member-agent exec` and `start`, without input or output: events in, effects out (docs/internals/clusters.md).
 /// `Supervisor` drives it with real processes, and the simulator with simulated ones.
 package struct Host: Sendable {
     /// While all clusters are up. Beats are due at multiples of it.

@@ -61,7 +61,7 @@ extension Host {
     }
 
     package enum Effect: Sendable {
-        /// A request of docs/bots.md.
+        /// A request of docs/reference/writing-a-client.md.
         case ask(NodeCall)
         case exchange(NodeExchange)
         /// `POST /place`, for the program of an `exec` without `--processes`.

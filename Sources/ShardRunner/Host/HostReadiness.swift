@@ -1,4 +1,4 @@
-/// Whether a rollout may go on to the next host (docs/containers.md).
+/// Whether a rollout may go on to the next host (docs/operating/containers.md).
 package enum HostReadiness: Sendable {
     /// No coordinator has answered yet, so none knows of the room here.
     case unheard

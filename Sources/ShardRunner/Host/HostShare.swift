@@ -1,7 +1,7 @@
 import GossipCore
 import Membership
 
-/// Decides how many processes a host has room for, and whether other hosts go first (docs/exec.md).
+/// Decides how many processes a host has room for, and whether other hosts go first (docs/reference/exec.md).
 package struct HostShare: Sendable {
     package enum Limit: Hashable, Sendable {
         case fixed(Int)

@@ -9,7 +9,7 @@ package struct NodeCall: Sendable {
         var request: RequestID
     }
 
-    /// The headers of docs/bots.md.
+    /// The headers of docs/reference/writing-a-client.md.
     package struct Sender: Sendable {
         package var instance: String?
         package var cluster: String?

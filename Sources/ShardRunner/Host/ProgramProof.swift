@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Finds out whether the program works on this host, so that a rollout stops at a broken image (docs/containers.md). A host
+/// Finds out whether the program works on this host, so that a rollout stops at a broken image (docs/operating/containers.md). A host
 /// that gets no cluster runs a trial: a standby on one shard, which never takes over.
 struct ProgramProof: Sendable {
     private enum State: Equatable {

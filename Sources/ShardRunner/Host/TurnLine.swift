@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Keeps a host's shards in line for their turns to identify (docs/identifies.md). Their questions travel with the beats, and
+/// Keeps a host's shards in line for their turns to identify (docs/internals/identifies.md). Their questions travel with the beats, and
 /// once more when a turn is due. So a waiting shard costs a few bytes a second, and no connection.
 struct TurnLine: Sendable {
     private struct Entry {

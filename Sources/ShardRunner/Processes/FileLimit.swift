@@ -8,7 +8,7 @@ import SystemPackage
     import Darwin
 #endif
 
-/// This process's limit of open files, and how many programs fit into it (docs/limits.md).
+/// This process's limit of open files, and how many programs fit into it (docs/reference/limits.md).
 package enum FileLimit {
     /// Three for the lifeline; two each for the output, the channel and calls; one each for the guard, `NOTIFY_SOCKET`, the
     /// sockets' directory and the process name.

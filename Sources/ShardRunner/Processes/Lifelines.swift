@@ -9,7 +9,7 @@ import Synchronization
     import Darwin
 #endif
 
-/// The lifelines of `exec` (docs/leases.md). They must stay open until the guard and the program have ended too, and a
+/// The lifelines of `exec` (docs/reference/leases.md). They must stay open until the guard and the program have ended too, and a
 /// sidecar that restarts needs a new one, which those cannot inherit any more. So each lifeline also lies unread in the
 /// queue of `anchor`, which they do inherit. The kernel keeps it open for as long as any process has that socket.
 package final class Lifelines: Sendable {

@@ -8,7 +8,7 @@ import GossipRuntime
     import Darwin
 #endif
 
-/// Gives each process of a program one SIGTERM, the bot first (docs/exec.md, Starting and stopping). A launcher would pass its
+/// Gives each process of a program one SIGTERM, the bot first (docs/reference/exec.md, Starting and stopping). A launcher would pass its
 /// own signal on, and the bot's shutdown code may need its children.
 struct Termination {
     private enum Stage: Equatable {

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// A host's request for one more cluster: a block of shards that is granted, and ends, as a whole (docs/clusters.md).
+/// A host's request for one more cluster: a block of shards that is granted, and ends, as a whole (docs/internals/clusters.md).
 package struct ClusterClaim: Hashable, Sendable {
     package static let shardsMax = IdentifyTurn.othersMax + 1
     package static let avoidedMax = 256
@@ -18,7 +18,7 @@ package struct ClusterClaim: Hashable, Sendable {
     /// The shards that are in back-off at this host. A host with another `size` may split their clusters.
     package var avoided: [Int] = []
     package var abilities: BotAbilities = []
-    /// Whether it wants a standby that never takes over, if it gets nothing else (docs/containers.md, Rollouts).
+    /// Whether it wants a standby that never takes over, if it gets nothing else (docs/operating/containers.md, Rollouts).
     package var wantsTrial = false
     /// Whether its program has failed in a trial, and has not worked since. Such a host is no spare, and goes last.
     package var hasFailedTrial = false

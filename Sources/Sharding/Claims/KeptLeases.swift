@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The coordinator's side of leases that a host renews itself while its node, the only voter, does not (docs/fail-open.md).
+/// The coordinator's side of leases that a host renews itself while its node, the only voter, does not (docs/internals/fail-open.md).
 /// Such a lease runs out only during a time in which the host could have heard otherwise, so INV-3 holds.
 struct KeptLeases: Sendable {
     /// As the pool's register has them.

@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// What a host may do with a cluster once no coordinator answers (docs/fail-open.md). It comes with each renewal, unless the
+/// What a host may do with a cluster once no coordinator answers (docs/internals/fail-open.md). It comes with each renewal, unless the
 /// nodes use `--without-majority stop`.
 package struct Mandate: Hashable, Sendable {
     package enum Kind: UInt8, Sendable {

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// How hosts get their clusters (docs/clusters.md).
+/// How hosts get their clusters (docs/internals/clusters.md).
 extension PoolCoordinator {
     /// - Returns: nil while the host has to wait.
     mutating func serve(

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Prepares hosts for the loss of the majority (docs/fail-open.md).
+/// Prepares hosts for the loss of the majority (docs/internals/fail-open.md).
 extension PoolCoordinator {
     private var givesMandates: Bool {
         conditions.allowsAges && (terms.asksWitness || terms.runsWithoutMajority)

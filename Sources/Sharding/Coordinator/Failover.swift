@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Finds the shards that have had no connection for too long, and that another process could help (docs/shard-states.md,
+/// Finds the shards that have had no connection for too long, and that another process could help (docs/reference/shard-states.md,
 /// INV-16). It frees no shard, so INV-3 does not depend on it.
 struct Failover: Sendable {
     /// Whether most shards fail together, and nothing shows that the cause is one process or one host.

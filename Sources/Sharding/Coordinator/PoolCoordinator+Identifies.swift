@@ -68,7 +68,7 @@ extension PoolCoordinator {
     }
 
     /// After the only voter's reboot, the first turn waits only for the hosts that have run on. They may have given turns
-    /// themselves (docs/fail-open.md).
+    /// themselves (docs/internals/fail-open.md).
     mutating func openTurnsEarly(at now: Instant) {
         guard let end = mayOpenUntil, leases.isRead else { return }
         let hasSurvivor = (0..<leases.reach).contains { shard in

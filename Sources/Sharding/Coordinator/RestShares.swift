@@ -15,7 +15,7 @@ package struct RestDemand: Hashable, Sendable {
     }
 }
 
-/// Divides Discord's global limit among the processes of a bot (docs/rest.md). A process learns its share only when it beats, so
+/// Divides Discord's global limit among the processes of a bot (docs/bots/rest-limits.md). A process learns its share only when it beats, so
 /// it gets no more than the others have been told to leave. Shares are in hundredths of a request a second.
 struct RestShares: Sendable {
     private struct Process: Sendable {

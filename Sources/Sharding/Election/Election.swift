@@ -1,6 +1,6 @@
 import GossipCore
 
-/// This voter's part in electing the coordinator of one pool (docs/shards.md, Who coordinates). It watches
+/// This voter's part in electing the coordinator of one pool (docs/internals/grants.md, Who coordinates). It watches
 /// the pool's register, takes over when the coordinator is gone, renews its own term, and resigns.
 struct Election: Sendable {
     /// Facts about former coordinators that a new one has to know.

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// What a coordinator tells the voters once it has stopped acting for good (docs/shards.md, Who coordinates). Without it, a
+/// What a coordinator tells the voters once it has stopped acting for good (docs/internals/grants.md, Who coordinates). Without it, a
 /// successor must assume that every lease was renewed at the last moment.
 package struct Farewell: Hashable, Sendable {
     package struct Lease: Hashable, Sendable {

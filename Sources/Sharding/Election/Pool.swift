@@ -11,7 +11,7 @@ struct Pool: Sendable {
     private var wish = PoolWish()
     /// Whether the wish changed after the last renewal was asked for.
     private var isWishNew = false
-    /// Whether another mesh gives out the shards (docs/voting.md, Quarrels). The coordinator then stays, so that no
+    /// Whether another mesh gives out the shards (docs/internals/voting.md, Quarrels). The coordinator then stays, so that no
     /// voter takes over that does not know it yet, but it does not act.
     var isYielding = false
     /// Whether questions have left work for `advance`. It is done once for all that arrive together.

@@ -1,7 +1,7 @@
 package import GossipCore
 
 /// The register `pool` of one application: who coordinates it, and what must survive that coordinator
-/// (docs/shards.md, Registers).
+/// (docs/internals/grants.md, Registers).
 package struct PoolRecord: Hashable, Sendable {
     package enum State: UInt8, Sendable {
         case serving = 1

@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// The names of the registers of shards (docs/shards.md, Registers).
+/// The names of the registers of shards (docs/internals/grants.md, Registers).
 package enum ShardRegisters {
     /// Registers of the former version, in which each node promised shards to its own bots.
     package static let formerSpaces: ClosedRange<UInt8> = 16...19

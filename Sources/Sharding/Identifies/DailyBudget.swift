@@ -1,6 +1,6 @@
 import GossipCore
 
-/// A coordinator's account of the day's identifies (docs/identifies.md). Each renewal of the pool's register refills it by
+/// A coordinator's account of the day's identifies (docs/internals/identifies.md). Each renewal of the pool's register refills it by
 /// time, and takes a batch for the pacer.
 struct DailyBudget: Sendable {
     private(set) var discord: GatewayInfo?

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// A coordinator's account of the turns that hosts give themselves (docs/identifies.md).
+/// A coordinator's account of the turns that hosts give themselves (docs/internals/identifies.md).
 struct HostTurns: Sendable {
     /// What a silent host may spend.
     struct Share: Hashable, Sendable {

@@ -7,7 +7,7 @@ struct BotPlace: Hashable, Sendable {
 }
 
 /// Slows down a shard that identifies again and again, so that it cannot spend the budget of the others
-/// (docs/identifies.md, Crash loops).
+/// (docs/internals/identifies.md, Crash loops).
 struct IdentifyBackoff: Sendable {
     /// The identifies of a shard since it last ran stably.
     private struct Streak: Sendable {

@@ -1,7 +1,7 @@
 package import GossipCore
 
 /// Paces the identifies of one pool: one bot in 5 s in each bucket, and no more in a day than Discord allows
-/// (docs/identifies.md). A bot is told its turn only when the pool's register covers it. So a new
+/// (docs/internals/identifies.md). A bot is told its turn only when the pool's register covers it. So a new
 /// coordinator knows how long to wait.
 package struct IdentifyPacer: Sendable {
     /// Between two identifies of a bucket: 5 s, and a margin.

@@ -1,7 +1,7 @@
 import GossipCore
 
 /// The right of one process to run some shards until a deadline. A host's cluster is one grant, and `/connect` gets a grant of
-/// one shard. A beat for any of its shards renews it, and it ends as a whole (docs/clusters.md).
+/// one shard. A beat for any of its shards renews it, and it ends as a whole (docs/internals/clusters.md).
 struct Grant: Sendable {
     enum Phase: Comparable, Sendable {
         case held

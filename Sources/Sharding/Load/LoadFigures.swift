@@ -1,6 +1,6 @@
 package import GossipCore
 
-// Memory is in MiB, and processor time in percent of one processor (docs/load.md).
+// Memory is in MiB, and processor time in percent of one processor (docs/operating/load.md).
 
 /// What `exec` measures of one process.
 package struct ClusterLoad: Hashable, Sendable {

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// A coordinator's account of what hosts have, and what clusters need (docs/load.md). It is in memory only.
+/// A coordinator's account of what hosts have, and what clusters need (docs/operating/load.md). It is in memory only.
 struct LoadLedger: Sendable {
     /// Shards under a count.
     struct Cluster: Hashable, Sendable {

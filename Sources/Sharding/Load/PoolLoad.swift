@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// The load of a pool at one moment, and what follows from it (docs/load.md). The coordinator and the other nodes conclude alike.
+/// The load of a pool at one moment, and what follows from it (docs/operating/load.md). The coordinator and the other nodes conclude alike.
 package struct PoolLoad: Sendable {
     package struct Cluster: Sendable {
         package var shards: [Int]

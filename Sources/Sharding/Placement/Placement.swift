@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// Decides which of the bots that ask for shards gets them (docs/clusters.md, Claims). It has no state.
+/// Decides which of the bots that ask for shards gets them (docs/internals/clusters.md, Claims). It has no state.
 package enum Placement {
     /// How the memory of a host suits a cluster, the best first.
     enum Fit: Comparable {

@@ -48,7 +48,7 @@ struct BotRequests: Sendable {
 
     /// A question is repeated after this.
     private static let repetitionPeriod = Instant.Span.milliseconds(500)
-    /// After this a bot gets 503. Bots wait for at least 4 s (docs/bots.md, Timeouts).
+    /// After this a bot gets 503. Bots wait for at least 4 s (docs/reference/writing-a-client.md, Timeouts).
     private static let patience = Instant.Span.seconds(3)
     /// The same for `/identify`: discord.py gives a connection attempt up after 60 s.
     private static let identifyPatience = Instant.Span.seconds(45)

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// How this node reaches the coordinator of one pool, and whether answers come back (docs/shards.md, Questions).
+/// How this node reaches the coordinator of one pool, and whether answers come back (docs/internals/grants.md, Questions).
 struct CoordinatorRoute: Sendable {
     /// As a voter named it.
     private(set) var coordinator: NodeID?

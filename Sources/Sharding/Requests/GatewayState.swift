@@ -1,6 +1,6 @@
 import GossipCore
 
-/// What a bot reports about its connection to Discord (docs/shard-states.md).
+/// What a bot reports about its connection to Discord (docs/reference/shard-states.md).
 package enum GatewayState: Hashable, Sendable {
     case starting
     case connected

@@ -4,7 +4,7 @@ import OrderedCollections
 /// Several messages to one node: `kind 1 | pack`. It needs `Feature.clusters` there.
 extension ShardMessage {
     private static let packKind: UInt8 = 73
-    /// The path may drop large datagrams (docs/network.md, MTU), so repetitions and their answers travel in small ones.
+    /// The path may drop large datagrams (docs/reference/network.md, MTU), so repetitions and their answers travel in small ones.
     static let repeatedBytesMax = 420
 
     /// Joins the messages to each node into as few as fit, in their order and without copies.

@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// Messages between nodes about shards (docs/shards.md, Questions).
+/// Messages between nodes about shards (docs/internals/grants.md, Questions).
 package enum ShardMessage: Hashable, Sendable {
     /// From a bot's node to the coordinator. The answer has the same number.
     case question(UInt64, ApplicationID, ShardQuestion)

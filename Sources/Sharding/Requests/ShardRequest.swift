@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// A request about shards, of a bot or an operator (docs/http.md). The HTTP side has checked its secret.
+/// A request about shards, of a bot or an operator (docs/reference/http.md). The HTTP side has checked its secret.
 package enum ShardRequest: Hashable, Sendable {
     /// `GET /connect`, with the headers `Rollcall-Instance` and `Rollcall-Cluster`. `waiter` tells spares without an instance
     /// apart; it is zero if the bot does not name its process.

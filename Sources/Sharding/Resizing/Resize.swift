@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The change of a pool's number of shards, as the pool's coordinator drives it (docs/resizing.md).
+/// The change of a pool's number of shards, as the pool's coordinator drives it (docs/internals/resizing.md).
 ///
 /// The groups of shards move to the new count one after the other, up to `max_concurrency` at a time. The bots of a group are
 /// told to stop, and its new shards are granted once no other session shares guilds with them. A group moves only when

@@ -18,7 +18,7 @@ enum ResizePhase: Hashable, Sendable {
     var isLive: Bool { if case .live = self { true } else { false } }
 }
 
-/// The state of a resize at its coordinator, with all transitions (docs/resizing.md).
+/// The state of a resize at its coordinator, with all transitions (docs/internals/resizing.md).
 struct ResizeState: Sendable {
     enum Stage: Hashable, Sendable {
         case steady

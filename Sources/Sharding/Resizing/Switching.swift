@@ -1,6 +1,6 @@
 import GossipCore
 
-/// A bot's progress in a live resize (docs/shards.md). It is sent with each beat.
+/// A bot's progress in a live resize (docs/internals/grants.md). It is sent with each beat.
 package struct Switching: Hashable, Sendable {
     /// The number of shards under which the bot handles events; 0 for a standby, which handles none yet.
     package var shards: UInt64

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// How a standby gets its session, and then its shard (docs/standbys.md).
+/// How a standby gets its session, and then its shard (docs/operating/deploying.md).
 extension PoolCoordinator {
     /// How long a shard whose holder has switched is kept for its standby, which a new coordinator has yet to hear.
     private static let switchSpan = Instant.Span.seconds(6)

@@ -1,6 +1,6 @@
 package import GossipCore
 
-/// What a standby says of itself in each beat. That is all a new coordinator needs to take it on (docs/standbys.md).
+/// What a standby says of itself in each beat. That is all a new coordinator needs to take it on (docs/operating/deploying.md).
 package struct StandbyReport: Hashable, Sendable {
     /// The number of shards under which it has identified.
     package var shards: Int

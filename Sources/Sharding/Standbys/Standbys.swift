@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The bots that load a shard beside its holder, and the shards that need one (docs/standbys.md). A standby has a session,
+/// The bots that load a shard beside its holder, and the shards that need one (docs/operating/deploying.md). A standby has a session,
 /// but no slot and no right to an event, so INV-3 does not depend on this table. It is in memory only: standbys and
 /// operators repeat to the next coordinator what it has to know.
 struct Standbys: Sendable {

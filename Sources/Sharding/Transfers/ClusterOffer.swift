@@ -1,6 +1,6 @@
 import GossipCore
 
-/// A process that has lost its grant, and is still connected, asks for its cluster back (docs/repairs.md).
+/// A process that has lost its grant, and is still connected, asks for its cluster back (docs/concepts/repairs.md).
 package struct ClusterOffer: Hashable, Sendable {
     /// One of the sessions that it had. They stay ended, so that no late message about them can end the new grant.
     let former: SessionID

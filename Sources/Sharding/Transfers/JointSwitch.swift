@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Commits all transfers together, in a live resize to a number that is no multiple (docs/switching.md). Each standby then takes
+/// Commits all transfers together, in a live resize to a number that is no multiple (docs/internals/switching.md). Each standby then takes
 /// guilds from several holders, so none of them can decide alone. This is a two-phase commit: holders pledge to keep their
 /// gates closed, and the first slot that names a standby is the decision.
 struct JointSwitch: Sendable {

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Decides between a process that stands aside and its successor: the one that answers on more shards stays (docs/repairs.md).
+/// Decides between a process that stands aside and its successor: the one that answers on more shards stays (docs/concepts/repairs.md).
 extension PoolCoordinator {
     /// A holder beats every 5 s at least.
     private static let reportLife = Instant.Span.seconds(6)

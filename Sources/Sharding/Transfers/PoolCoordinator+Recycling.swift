@@ -18,7 +18,7 @@ struct Recycling: Sendable {
     }
 }
 
-/// Replaces those processes, one at a time, and only while nothing else moves (docs/load.md).
+/// Replaces those processes, one at a time, and only while nothing else moves (docs/operating/load.md).
 extension PoolCoordinator {
     mutating func recycle(at now: Instant) {
         guard !nodeLoads.isEmpty, conditions.allowsJointSwitch, !resize.isUnderWay, now >= standbys.opensAt

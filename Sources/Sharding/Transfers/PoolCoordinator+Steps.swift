@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Passes the steps of a switch between a holder and its standbys (docs/switching.md). No step changes a lease.
+/// Passes the steps of a switch between a holder and its standbys (docs/internals/switching.md). No step changes a lease.
 extension PoolCoordinator {
     /// A successor with a lease that was not heard for so long may be gone.
     private static let successorPatience = Instant.Span.seconds(15)

@@ -1,7 +1,7 @@
 import GossipCore
 
 /// The last grants that could receive the events of each shard. It tells a process that has stood aside which of its held
-/// events nobody else has had (docs/repairs.md). It is in memory only, and what it does not know counts as had.
+/// events nobody else has had (docs/concepts/repairs.md). It is in memory only, and what it does not know counts as had.
 struct Receivers: Sendable {
     private struct Entry: Sendable {
         var grant: SessionID

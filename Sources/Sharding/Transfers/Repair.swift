@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The rule for repairs, for one grant: the old process stays until a better one is ready (docs/repairs.md).
+/// The rule for repairs, for one grant: the old process stays until a better one is ready (docs/concepts/repairs.md).
 struct Repair: Sendable {
     /// What the beats of a process say.
     struct Process: Equatable, Sendable {

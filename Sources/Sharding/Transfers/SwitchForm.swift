@@ -1,4 +1,4 @@
-/// The released encodings of a transfer's phases, as orders to its holder (docs/switching.md, Transfers).
+/// The released encodings of a transfer's phases, as orders to its holder (docs/internals/switching.md, Transfers).
 enum SwitchForm {
     /// A client that changes its number of shards while it runs.
     case inPlace

@@ -1,6 +1,6 @@
 import GossipCore
 
-// What a holder and its standbys tell each other through their beats (docs/switching.md). An `attempt` is a hash of the
+// What a holder and its standbys tell each other through their beats (docs/internals/switching.md). An `attempt` is a hash of the
 // standbys' sessions, so a new coordinator needs no memory of it. In a `JointSwitch` it is a time.
 
 /// What a holder has handled in the guilds that its shard shares with one standby's.
@@ -20,7 +20,7 @@ package struct HandledEvents: Hashable, Sendable {
     package var shard: Int
     /// The messages from this time on are the standby's, unless `keys` names them.
     package var from: UInt64
-    /// Of the last events. Only adapters read them (docs/channel.md, A part).
+    /// Of the last events. Only adapters read them (docs/reference/channel.md, A part).
     package var keys: [UInt32]
     /// Whether earlier keys were left out.
     package var isPartial: Bool

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// The way of a grant's shards to other processes, while its holder runs on (docs/switching.md, Transfers). It ends with the
+/// The way of a grant's shards to other processes, while its holder runs on (docs/internals/switching.md, Transfers). It ends with the
 /// grant, or when its cause is no longer repeated.
 struct Transfer: Sendable {
     enum Cause: Equatable, Sendable {

@@ -1,4 +1,4 @@
-/// What a client needs for a route (docs/secrets.md).
+/// What a client needs for a route (docs/operating/secrets.md).
 enum Permission: Sendable {
     /// No token, and there is no rate limit: probes, and the files of the page, which contain no secrets.
     case open

@@ -2,7 +2,7 @@ import Membership
 import NIOHTTP1
 import Sharding
 
-/// Checks the secret of a bot, and finds its application (docs/http.md).
+/// Checks the secret of a bot, and finds its application (docs/reference/http.md).
 ///
 /// The header is required even if no secret is set. Pages of other sites cannot send it without a preflight, so they
 /// cannot take shards through the browser of a visitor.

@@ -2,7 +2,7 @@ import Operations
 import GossipCore
 import Membership
 
-/// Fields and metrics that have successors. They stay for programs that were written against them (docs/deprecated.md).
+/// Fields and metrics that have successors. They stay for programs that were written against them (docs/reference/deprecated.md).
 enum Deprecated {
     /// Further troubles of a kind are only counted.
     private static let listedMax = 100

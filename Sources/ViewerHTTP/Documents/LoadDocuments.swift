@@ -3,7 +3,7 @@ import Membership
 import Operations
 import Sharding
 
-/// A figure of the load, under the same name in `/v1/shards` and in `/metrics` (docs/load.md).
+/// A figure of the load, under the same name in `/v1/shards` and in `/metrics` (docs/operating/load.md).
 private struct Figure<Subject>: Sendable {
     let name: String
     let help: String

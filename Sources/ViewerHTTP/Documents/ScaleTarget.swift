@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// The number of hosts that an autoscaler is told (docs/load.md, How many hosts).
+/// The number of hosts that an autoscaler is told (docs/operating/load.md, How many hosts).
 enum ScaleTarget {
     static func hosts(of pool: ShardPool, in picture: FleetPicture) -> Int? {
         pool.wishedHosts.flatMap {

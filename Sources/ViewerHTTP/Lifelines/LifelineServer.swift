@@ -3,7 +3,7 @@ package import NIOCore
 import NIOPosix
 import Sharding
 
-/// Frees the shard of a local bot as soon as its process is gone (docs/leases.md).
+/// Frees the shard of a local bot as soon as its process is gone (docs/reference/leases.md).
 ///
 /// A bot keeps a Unix socket open for its leases, and the kernel closes it when the last process that has it ends. Unlike a
 /// TCP connection, no network, proxy or timeout can end it.

@@ -3,7 +3,7 @@ import Membership
 import Operations
 import Sharding
 
-/// Reads from a query what an action is to do, and how (docs/actions.md, Routes).
+/// Reads from a query what an action is to do, and how (docs/reference/actions.md, Routes).
 struct ActionQuery {
     struct Mistake: Error {
         var text: String

@@ -5,7 +5,7 @@ import NIOHTTP1
 import Operations
 import Sharding
 
-/// The routes of actions (docs/actions.md).
+/// The routes of actions (docs/reference/actions.md).
 extension Responder {
     /// An action that moves shards is answered when it has begun, any other action when it has ended.
     func start(_ kind: ActionTicket.Kind, of application: String? = nil, _ call: Call, _ loop: any EventLoop)

@@ -4,7 +4,7 @@ import NIOCore
 import NIOHTTP1
 import Sharding
 
-/// The routes of bots: `/connect`, `/beat`, `/disconnect`, `/identify` (docs/http.md).
+/// The routes of bots: `/connect`, `/beat`, `/disconnect`, `/identify` (docs/reference/http.md).
 extension Responder {
     func admitBot(
         _ head: HTTPRequestHead, _ target: RequestTarget, _ route: Route, remoteKey: UInt64
@@ -247,7 +247,7 @@ extension Responder {
         ("Rollcall-Rest-Share", "\(Double(hundredths) / 100)")
     }
 
-    /// The header that tells a bot what to do in a live resize, or to leave (docs/bots.md).
+    /// The header that tells a bot what to do in a live resize, or to leave (docs/reference/writing-a-client.md).
     private static func header(for order: Switching.Order) -> (name: String, value: String) {
         switch order {
         case .prepare(let shards): ("Rollcall-Switch", "prepare \(shards)")

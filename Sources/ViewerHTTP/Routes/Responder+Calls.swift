@@ -2,7 +2,7 @@ import NIOCore
 import NIOHTTP1
 import Sharding
 
-/// The routes by which the processes of a bot work together: `/calls`, `/call` and `/totals` (docs/calls.md).
+/// The routes by which the processes of a bot work together: `/calls`, `/call` and `/totals` (docs/bots/calls.md).
 extension Responder {
     static let callsProtocol = "rollcall-calls"
 

@@ -3,7 +3,7 @@ import NIOCore
 import NIOHTTP1
 import Sharding
 
-/// `POST /beat` for a whole host: `exec` claims, renews and reports its clusters (docs/clusters.md, The exchange).
+/// `POST /beat` for a whole host: `exec` claims, renews and reports its clusters (docs/internals/clusters.md, The exchange).
 extension Responder {
     func host(_ call: Call, _ body: ByteBuffer, _ loop: any EventLoop) -> Answering {
         guard let message = HostMessage(encoded: Array(body.readableBytesView)) else {

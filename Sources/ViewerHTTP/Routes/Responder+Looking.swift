@@ -1,7 +1,7 @@
 import Membership
 import NIOCore
 
-/// Reads of metrics. A node subscribes to metrics only while somebody reads them (docs/reports.md).
+/// Reads of metrics. A node subscribes to metrics only while somebody reads them (docs/internals/reports.md).
 extension Responder {
     /// Answers a read of metrics. The first reader waits for them, at most a second. With `look=no` the answer has only
     /// the metrics that the node already has.

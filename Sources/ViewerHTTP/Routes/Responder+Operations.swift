@@ -4,7 +4,7 @@ import NIOCore
 import NIOHTTP1
 import Operations
 
-/// The routes of the history (docs/history.md).
+/// The routes of the history (docs/reference/history.md).
 extension Responder {
     func history(_ call: Call, _ loop: any EventLoop) -> Answering {
         let isTimeline = call.route == .availability

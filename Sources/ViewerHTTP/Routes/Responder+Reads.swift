@@ -98,7 +98,7 @@ extension Responder {
         return reply
     }
 
-    /// Whether a rollout may go on to the next host (docs/containers.md).
+    /// Whether a rollout may go on to the next host (docs/operating/containers.md).
     func readiness() -> Reply {
         let status = service.picture.status
         guard !status.hasJoined || status.awaitsVoters else { return health("joined") }

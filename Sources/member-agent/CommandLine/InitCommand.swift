@@ -130,7 +130,7 @@ struct InitCommand: AsyncParsableCommand {
     private func foundAgain() async throws(Failure) {
         if let lineage = try await askNode()?.lineage {
             throw .failed(
-                "This node belongs to the mesh \(lineage), so nothing was changed. docs/install.md says how to replace a mesh."
+                "This node belongs to the mesh \(lineage), so nothing was changed. docs/start/install.md says how to replace a mesh."
             )
         }
         var values = try choices.changes(to: setup)

@@ -4,7 +4,7 @@ import GossipRuntime
 import Membership
 
 /// The addresses that the node binds. Beyond loopback it needs a token and a group key
-/// (docs/secrets.md).
+/// (docs/operating/secrets.md).
 struct Exposure {
     var gossip: Address
     var http: Address

@@ -42,7 +42,7 @@ struct LifetimeTests {
         #expect(last.voterSets > 1_024)
         #expect(last.entries <= middle.entries + 5)
         #expect(last.members <= middle.members + 2)
-        // Each rotation keeps one. The fleet keeps those of its longest lap, whose length depends on timing (docs/limits.md).
+        // Each rotation keeps one. The fleet keeps those of its longest lap, whose length depends on timing (docs/reference/limits.md).
         // That lap may come late, so two samples cannot be compared. A leak for each change of voters would add 1,024.
         #expect(samples.allSatisfy { $0.registers <= 128 + $0.round })
     }

@@ -1,4 +1,4 @@
-"""Delays a call to all processes until it can reach the right ones (docs/calls.md, Calls at a start)."""
+"""Delays a call to all processes until it can reach the right ones (docs/bots/calls.md, Calls at a start)."""
 
 from __future__ import annotations
 

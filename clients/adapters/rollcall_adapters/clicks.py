@@ -1,4 +1,4 @@
-"""Gives each click to one process, while a former holder finishes (docs/channel.md, Waiters).
+"""Gives each click to one process, while a former holder finishes (docs/reference/channel.md, Waiters).
 
 Both processes receive the click. The successor owns it, and decides whether its predecessor may have it.
 """

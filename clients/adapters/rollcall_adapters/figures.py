@@ -1,4 +1,4 @@
-"""The figures of a bot for the view (docs/channel.md)."""
+"""The figures of a bot for the view (docs/reference/channel.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The guild, time and key of a gateway event. All adapters and versions must find the same ones (docs/channel.md)."""
+"""The guild, time and key of a gateway event. All adapters and versions must find the same ones (docs/reference/channel.md)."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ BLOCKED_SECONDS = 1
 BACKLOG_SECONDS = 60
 """For so long after a blocked event loop or a resume, the messages that are read may be old."""
 LATE_SECONDS = 5
-"""How long Discord may take to deliver an event to a session (docs/assumptions.md)."""
+"""How long Discord may take to deliver an event to a session (docs/internals/assumptions.md)."""
 
 
 def guild_of(name: str, data: dict[str, Any]) -> int:

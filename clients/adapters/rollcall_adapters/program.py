@@ -1,4 +1,4 @@
-"""This process as a program of `member-agent exec`: its shards, and its end of the channel (docs/channel.md)."""
+"""This process as a program of `member-agent exec`: its shards, and its end of the channel (docs/reference/channel.md)."""
 
 from __future__ import annotations
 

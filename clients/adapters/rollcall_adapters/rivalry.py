@@ -1,4 +1,4 @@
-"""Decides when a process without a majority leaves one shard to another process (docs/channel.md, Signs).
+"""Decides when a process without a majority leaves one shard to another process (docs/reference/channel.md, Signs).
 
 It must agree with Rivalry.swift. Times are seconds of a monotonic clock, and interactions are their ids.
 """

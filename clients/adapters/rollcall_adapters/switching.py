@@ -1,4 +1,4 @@
-"""This process's steps in a switch or a repair (docs/channel.md, A switch and Standing aside)."""
+"""This process's steps in a switch or a repair (docs/reference/channel.md, A switch and Standing aside)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The versions of the libraries that the adapters support (docs/libraries.md)."""
+"""The versions of the libraries that the adapters support (docs/bots/libraries.md)."""
 
 from __future__ import annotations
 

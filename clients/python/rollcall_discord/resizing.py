@@ -1,4 +1,4 @@
-"""A process's part in a live resize. docs/bots.md in Rollcall's repository describes the orders."""
+"""A process's part in a live resize. docs/reference/writing-a-client.md in Rollcall's repository describes the orders."""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from .cooperation import Cooperation
 
 BANNED = 3429
-"""Stands for a ban of this host from Discord's REST API (docs/rest.md)."""
+"""Stands for a ban of this host from Discord's REST API (docs/bots/rest-limits.md)."""
 
 
 class ShardRun:

@@ -1,4 +1,4 @@
-"""The requests of a bot to its sidecar. docs/bots.md in Rollcall's repository explains the rules."""
+"""The requests of a bot to its sidecar. docs/reference/writing-a-client.md in Rollcall's repository explains the rules."""
 
 from __future__ import annotations
 
@@ -244,8 +244,8 @@ class Sidecar:
         Rollcall's view shows the number of guilds, the latency in seconds, and `extra`: any JSON of up to 16 KiB.
         If Rollcall does not take one of them, that is logged, and the lease is extended without it.
         `loop_delay` is how many seconds the event loop is late on average. With 0.5, Rollcall recommends more shards.
-        `switching` is `max_shards`, `ready_for` and `switched_at`, for live resizes (docs/bots.md). It also takes
-        `loading_guilds` (docs/bots.md), and `rest_limit` and `rest_demand` (docs/rest.md).
+        `switching` is `max_shards`, `ready_for` and `switched_at`, for live resizes (docs/reference/writing-a-client.md). It also takes
+        `loading_guilds` (docs/reference/writing-a-client.md), and `rest_limit` and `rest_demand` (docs/bots/rest-limits.md).
         """
         seconds_left = lease.seconds_left() + lease.hold_seconds
         if seconds_left <= 0:

@@ -1,7 +1,7 @@
 import GossipCore
 import Membership
 
-/// Checks that each host shows the newest metrics of every living cluster to its readers (docs/reports.md).
+/// Checks that each host shows the newest metrics of every living cluster to its readers (docs/internals/reports.md).
 enum MetricsAgree {
     /// - Returns: nil if all agree, and also if no voter is left that could receive reports.
     static func difference(in world: borrowing World) -> String? {

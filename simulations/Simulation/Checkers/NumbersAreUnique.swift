@@ -3,7 +3,7 @@ import Membership
 /// The checker of INV-1, INV-2 and INV-15 for the numbers that bots were given: each identity has one number, each
 /// number one identity, there are no gaps, and at the end every map has them.
 ///
-/// A disk that loses committed data excuses only what no other disk need have had (docs/voting.md, Disks).
+/// A disk that loses committed data excuses only what no other disk need have had (docs/internals/voting.md, Disks).
 struct NumbersAreUnique {
     /// The numbers that were given before the voters lost their votes. They may be missing, or be given again.
     private var atRisk: [String: [UInt32]] = [:]

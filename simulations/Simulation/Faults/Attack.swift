@@ -1,4 +1,4 @@
-/// A kind of datagram that a hostile member sends. It holds the group key and ignores all rules (docs/threats.md).
+/// A kind of datagram that a hostile member sends. It holds the group key and ignores all rules (docs/internals/threats.md).
 /// One kind comes from a node with another version of the protocol.
 package enum Attack: Sendable, CaseIterable {
     /// Random bytes, sealed. They are dropped as malformed.

@@ -3,7 +3,7 @@ import Membership
 import ShardRunner
 import Sharding
 
-/// Moments under `witness` that random faults seldom meet (docs/fail-open.md). Three hosts share one cluster of two shards.
+/// Moments under `witness` that random faults seldom meet (docs/internals/fail-open.md). Three hosts share one cluster of two shards.
 enum AloneScene: CaseIterable {
     /// A host boots without the others, after its cluster has moved.
     case staleBoot

@@ -3,7 +3,7 @@ import Membership
 import Operations
 import ShardRunner
 
-/// What users expect of a process manager and of a deploy, each twice in a row (docs/exec.md, docs/standbys.md).
+/// What users expect of a process manager and of a deploy, each twice in a row (docs/reference/exec.md, docs/operating/deploying.md).
 enum CareScene: CaseIterable {
     /// Each start fails before its login for a quarter of an hour.
     case databaseDown

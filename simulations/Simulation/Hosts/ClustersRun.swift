@@ -78,7 +78,7 @@ struct ClustersRun {
     private func startSpan(for guilds: some Sequence<Int>) -> Double {
         let count = shards
         let queues = Dictionary(grouping: Set(guilds.map { $0 % count })) { $0 % world.buckets }
-        // docs/identifies.md, Crash loops
+        // docs/internals/identifies.md, Crash loops
         let starts = queues.values.joined().map { world.hosted.starts[$0] ?? 0 }.max() ?? 0
         let backOff = starts < 5 ? 0 : (5..<starts).reduce(10.0) { pause, _ in pause * 1.2 }
         return backOff + Double((world.hosted.code.startSpan ?? 0) + SimulatedDiscord.deadline) / 1_000 + Self

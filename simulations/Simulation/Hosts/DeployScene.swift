@@ -4,7 +4,7 @@ import Operations
 import ShardRunner
 import Sharding
 
-/// Actions on ten clusters, of which each needs a whole identify turn (docs/actions.md, Several at once).
+/// Actions on ten clusters, of which each needs a whole identify turn (docs/reference/actions.md, Several at once).
 enum DeployScene: CaseIterable {
     /// Within twice Discord's limit.
     case usual

@@ -3,7 +3,7 @@ import Operations
 import Sharding
 
 /// INV-19 while each session gets the events of each guild late by its own number of seconds: a deploy, a doubling and a
-/// joint switch, between adapters with and without ages (docs/switching.md).
+/// joint switch, between adapters with and without ages (docs/internals/switching.md).
 enum DisorderScene {
     private static let shards = 8
     private static let goals = [8, 16, 12]

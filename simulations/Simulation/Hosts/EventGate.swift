@@ -1,6 +1,6 @@
 import Sharding
 
-/// The gate of one shard, as docs/channel.md specifies it. Adapters replay the traces of `GatesRun`, and must agree with it.
+/// The gate of one shard, as docs/reference/channel.md specifies it. Adapters replay the traces of `GatesRun`, and must agree with it.
 /// Times are milliseconds.
 struct EventGate {
     struct Event {

@@ -4,7 +4,7 @@ import ShardRunner
 import Sharding
 
 /// The twin of a `HostedBot`: the same bot under the same faults, with fixed shards under systemd. It is the measure of INV-21
-/// (docs/invariants.md, Fail open). Times are true milliseconds.
+/// (docs/internals/invariants.md, Fail open). Times are true milliseconds.
 struct FixedShards {
     private struct Process {
         let shards: [Int]

@@ -4,7 +4,7 @@ import Operations
 import ShardRunner
 import Sharding
 
-/// Moments that random faults seldom meet (docs/fail-open.md). The world itself checks that no event has two handlers.
+/// Moments that random faults seldom meet (docs/internals/fail-open.md). The world itself checks that no event has two handlers.
 enum GapScene: CaseIterable {
     /// The only voter gives its vote away and ends, while its `exec` hears nothing of that.
     case voteMoves

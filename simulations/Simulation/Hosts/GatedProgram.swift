@@ -2,7 +2,7 @@ import GossipCore
 import ShardRunner
 import Sharding
 
-/// A bot with an adapter, as docs/channel.md describes it. Times are true milliseconds, which are also Discord's.
+/// A bot with an adapter, as docs/reference/channel.md describes it. Times are true milliseconds, which are also Discord's.
 struct GatedProgram {
     struct Event {
         var number: Int

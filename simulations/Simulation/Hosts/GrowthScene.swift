@@ -2,7 +2,7 @@ import GossipCore
 import ShardRunner
 import Sharding
 
-/// Live resizes under `exec`, at sizes and moments that the random stories do not reach (docs/switching.md).
+/// Live resizes under `exec`, at sizes and moments that the random stories do not reach (docs/internals/switching.md).
 enum GrowthScene: CaseIterable {
     /// 32 shards become 48 and then 64, near Discord's limit.
     case largeSteps

@@ -1,6 +1,6 @@
 import Sharding
 
-/// The list of events that a holder has handled, as docs/channel.md specifies it. A value is a part at the standby.
+/// The list of events that a holder has handled, as docs/reference/channel.md specifies it. A value is a part at the standby.
 /// Times are milliseconds.
 struct HandledList {
     /// The arrival of an event without a time.

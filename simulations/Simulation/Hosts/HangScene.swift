@@ -2,7 +2,7 @@ import GossipCore
 import Operations
 import Sharding
 
-/// A standby hangs, or is only busy, in a deploy, a doubling and a joint switch (docs/switching.md).
+/// A standby hangs, or is only busy, in a deploy, a doubling and a joint switch (docs/internals/switching.md).
 enum HangScene: CaseIterable {
     /// It has loaded, and hangs a few seconds before the switch would begin.
     case beforeSwitch

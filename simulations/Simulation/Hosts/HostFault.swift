@@ -2,7 +2,7 @@ import GossipCore
 import ShardRunner
 import Sharding
 
-/// One fault of a program, an `exec`, a node or a host, and how long it may keep a guild dark (docs/invariants.md, Clusters).
+/// One fault of a program, an `exec`, a node or a host, and how long it may keep a guild dark (docs/internals/invariants.md, Clusters).
 struct HostFault {
     enum Kind: CaseIterable {
         case crash, exitWithZero, hang, hangBeforeLogin

@@ -2,7 +2,7 @@ import GossipCore
 import Operations
 import ShardRunner
 
-/// INV-21: the same fault strikes twice, and no guild is much worse off than with fixed shards (docs/invariants.md, Fail open).
+/// INV-21: the same fault strikes twice, and no guild is much worse off than with fixed shards (docs/internals/invariants.md, Fail open).
 struct OutagesRun {
     enum Fault: CaseIterable {
         case nodeStopped, nodeKilled, diskFull, reboot, hostOff, networkDown, hostCut

@@ -2,7 +2,7 @@ import GossipCore
 import Operations
 import ShardRunner
 
-/// Faults that last until Rollcall repairs them, so that no twin is a measure (docs/repairs.md).
+/// Faults that last until Rollcall repairs them, so that no twin is a measure (docs/concepts/repairs.md).
 enum RepairScene: CaseIterable {
     /// Only the old process cannot connect one of its shards.
     case stuckShard

@@ -3,7 +3,7 @@ import Membership
 import Operations
 import ShardRunner
 
-/// The node that leads an action restarts halfway, twice (docs/actions.md).
+/// The node that leads an action restarts halfway, twice (docs/reference/actions.md).
 enum ResumeScene: CaseIterable {
     case restart
     case onlyHost
@@ -35,7 +35,7 @@ enum ResumeScene: CaseIterable {
         world.hosted.code.version = "new"
         let first = world.hosted.discord.events.count
         if let fault = scene.play(&world) { world.checker.fail("INV-18: \(fault)", world.now) }
-        // docs/invariants.md, Switches
+        // docs/internals/invariants.md, Switches
         let mayBeLate = world.facts.counts["coordinators interrupted"] != nil
         let missed = world.hosted.discord.events[first...].count { event, handledAt in
             (handledAt ?? world.milliseconds) - event.at > SimulatedDiscord.deadline

@@ -1,4 +1,4 @@
-/// The signs of one shard, as docs/channel.md specifies them. Times are true milliseconds, and an event's number is its id.
+/// The signs of one shard, as docs/reference/channel.md specifies them. Times are true milliseconds, and an event's number is its id.
 struct Rivalry {
     private static let ageMax: UInt64 = 2_000
     private static let muteSpan: UInt64 = 10_000

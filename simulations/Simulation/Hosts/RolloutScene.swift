@@ -1,7 +1,7 @@
 import GossipCore
 import ShardRunner
 
-/// A scheduler replaces the containers of three hosts, each when the former one is ready (docs/containers.md, Rollouts).
+/// A scheduler replaces the containers of three hosts, each when the former one is ready (docs/operating/containers.md, Rollouts).
 enum RolloutScene: CaseIterable {
     case healthy
     case slowStart

@@ -40,7 +40,7 @@ struct TwinPlan {
     /// Whether the hosts lack room for a standby, and only another one has room for single shards.
     var isCrowded = false
 
-    /// The situations of docs/repairs.md.
+    /// The situations of docs/concepts/repairs.md.
     static let repairs = [
         TwinPlan(shards: 16, shardsEach: 16, faults: [Fault(kind: .hostCut, seconds: 25)], lostMax: 3),
         TwinPlan(shards: 3, startSeconds: 45, faults: [Fault(kind: .hostCut, seconds: 25)], lostMax: 0),

@@ -3,7 +3,7 @@ import Membership
 import Operations
 import Sharding
 
-/// One scene for each rule of docs/load.md. Three hosts run six clusters of 500 MiB.
+/// One scene for each rule of docs/operating/load.md. Three hosts run six clusters of 500 MiB.
 enum LoadScene: CaseIterable {
     /// A host dies. One of the others has room for exactly one more cluster, or for none.
     case failover, fitsNowhere

@@ -161,7 +161,7 @@ private struct CrashSpread {
         let messages = exchange(&formerMessages, with: present) + present
         guard let (crashedAt, shards) = crash else { return nil }
         // A move that has asked a process to stop takes the end of its session for obedience, whatever ended it. So
-        // this one crash is excused (docs/invariants.md, "No harm"), and the next one counts again.
+        // this one crash is excused (docs/internals/invariants.md, "No harm"), and the next one counts again.
         let isAsked = shards.contains { shard in
             messages.contains { $0.hasPrefix("Waiting for the bot of shard \(shard) ") }
         }

@@ -1,7 +1,7 @@
 import Membership
 import Sharding
 
-/// A bot that reports its connection, and keeps the rules of docs/bots.md. A process has one for each shard that it can
+/// A bot that reports its connection, and keeps the rules of docs/reference/writing-a-client.md. A process has one for each shard that it can
 /// take. Times are seconds.
 struct GatewayBot {
     enum Fault: CaseIterable {
@@ -15,7 +15,7 @@ struct GatewayBot {
         case neverStarts
         case killed
 
-        /// How long its shard may be without a bot (docs/invariants.md, Liveness).
+        /// How long its shard may be without a bot (docs/internals/invariants.md, Liveness).
         var bound: Double { self == .killed ? 80 : self == .neverStarts ? 135 : 45 }
     }
 

@@ -1,6 +1,6 @@
 import Sharding
 
-/// Holds each outage of a shard to the bound of its cause (INV-16, docs/invariants.md). The time only counts while the
+/// Holds each outage of a shard to the bound of its cause (INV-16, docs/internals/invariants.md). The time only counts while the
 /// conditions of the bounds hold. Times are seconds.
 struct LivenessBounds {
     private struct Outage {
@@ -12,7 +12,7 @@ struct LivenessBounds {
         var rivals: Set<Int> = []
 
         /// How many turns may come first: those of its own bucket, or those that a shard of an earlier round waits for.
-        /// Other buckets count because Discord asks that shards start in order, round by round (docs/identifies.md).
+        /// Other buckets count because Discord asks that shards start in order, round by round (docs/internals/identifies.md).
         func turns(before shard: Int, buckets: Int) -> Int {
             rivals.map { rival in
                 let queue = rivals.count { $0 % buckets == rival % buckets }

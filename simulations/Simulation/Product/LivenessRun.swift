@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// Draws faults and resizes from a seed, and holds each to its bound in docs/invariants.md (INV-16).
+/// Draws faults and resizes from a seed, and holds each to its bound in docs/internals/invariants.md (INV-16).
 enum LivenessRun {
     /// One seed in this many runs for three days.
     private static let daysEvery: UInt64 = 1_000

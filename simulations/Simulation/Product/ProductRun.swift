@@ -133,7 +133,7 @@ extension ProductWorld {
             fillDisk(host)
             return { $0.freeDisk(host) }
         case .restoredDisk:
-            // Only the other voters can make up for lost votes (docs/voting.md, Assumptions).
+            // Only the other voters can make up for lost votes (docs/internals/voting.md, Assumptions).
             let voters = voters
             guard voters != [host], voters.allSatisfy({ hosts[$0].votes }) else { return nil }
             note("restored disks", "host \(host)")

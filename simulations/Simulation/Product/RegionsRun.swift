@@ -3,7 +3,7 @@ import Membership
 import Sharding
 
 /// Draws an installation in two or three regions, and three faults of a region, a link or a host's network. They follow each
-/// other closely, so the voters must be spread again soon after each (docs/regions.md).
+/// other closely, so the voters must be spread again soon after each (docs/operating/regions.md).
 enum RegionsRun {
     enum Fault: CaseIterable {
         case regionCrash, regionCutOff, regionOneWay, hostOneWay, link, linkOneWay, plannedRestart

@@ -56,7 +56,7 @@ struct PlanGenerator {
         if chance(8) { steps += clone(hosts) }
         if chance(5) { steps += several { $0.foreignKey(hosts) } }
         if chance(4) { steps += several { $0.attack(hosts) } }
-        // A copy that is cut off from its original may vote beside it (docs/protocol.md, Copies).
+        // A copy that is cut off from its original may vote beside it (docs/internals/protocol.md, Copies).
         if steps.contains(where: { if case .copyState = $0.action { true } else { false } }) {
             steps.removeAll { if case .partition = $0.action { true } else { false } }
         }

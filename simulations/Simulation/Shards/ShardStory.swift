@@ -2,7 +2,7 @@ import GossipCore
 import Membership
 import Sharding
 
-/// A story: a fixed sequence of faults that random faults rarely produce. Without one rule of docs/shards.md
+/// A story: a fixed sequence of faults that random faults rarely produce. Without one rule of docs/internals/grants.md
 /// it ends with two bots on one shard, or with identifies too close together. In nearly all of them a bot runs the only shard, and others wait for
 /// it.
 enum ShardStory: String, CaseIterable, Sendable {

@@ -1,6 +1,6 @@
 import Membership
 
-/// Runs shards and their bots in virtual time with random faults, one run for each seed (docs/shards.md, Why it is
+/// Runs shards and their bots in virtual time with random faults, one run for each seed (docs/internals/grants.md, Why it is
 /// exclusive).
 package enum ShardSwarm {
     /// One seed in this many runs twice, to check that it gives the same trace (INV-14).

@@ -1,7 +1,7 @@
 import GossipCore
 import Membership
 
-/// Years in the life of a mesh of four nodes, without the idle time (docs/limits.md). A round stands for two weeks.
+/// Years in the life of a mesh of four nodes, without the idle time (docs/reference/limits.md). A round stands for two weeks.
 package struct LifeStudy {
     /// The state of one voter after a round.
     package struct Sample {

@@ -1,7 +1,7 @@
 import GossipCore
 
 /// A story: a fixed sequence of faults that random faults rarely produce. Without one rule of the core it loses a
-/// decision (docs/voting.md, What was checked). Random runs begin with a story now and then.
+/// decision (docs/internals/voting.md, What was checked). Random runs begin with a story now and then.
 enum VotingStory: String, CaseIterable, Sendable {
     /// A voter is cut off while its epoch is sealed and the next one begins. When it is back, it does not learn of
     /// that, and proposes in the old epoch.

@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Runs the voters in virtual time with random faults, one run for each seed (docs/voting.md, What was checked).
+/// Runs the voters in virtual time with random faults, one run for each seed (docs/internals/voting.md, What was checked).
 package enum VotingSwarm {
     /// One seed in this many runs twice, to check that it gives the same trace (INV-14).
     static let twiceEvery: UInt64 = 16

@@ -1,6 +1,6 @@
 import GossipCore
 
-// The expected result when all faults are over (docs/voting.md, Assumptions).
+// The expected result when all faults are over (docs/internals/voting.md, Assumptions).
 extension VotingWorld {
     enum Expectation {
         /// A majority of the newest voters has its votes, or can get them. It must decide.

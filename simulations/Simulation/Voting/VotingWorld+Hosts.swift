@@ -62,7 +62,7 @@ extension VotingWorld {
     }
 
     /// Whether the voters could still decide without this host. If a majority is lost, an operator has to act
-    /// (docs/voting.md, A majority that is lost for good), which is not simulated here.
+    /// (docs/internals/voting.md, A majority that is lost for good), which is not simulated here.
     func mayLose(_ host: Int) -> Bool {
         guard let newest = checker.newestSet else { return false }
         let id = hosts[host].id
@@ -79,7 +79,7 @@ extension VotingWorld {
         return core.set?.epoch ?? Epoch(0) < set.epoch
     }
 
-    /// Rolls the disk of a host back to an earlier state, if its peers can notice (docs/voting.md, Assumptions).
+    /// Rolls the disk of a host back to an earlier state, if its peers can notice (docs/internals/voting.md, Assumptions).
     /// - Returns: whether it did.
     @discardableResult
     mutating func rollBack(_ host: Int) -> Bool {

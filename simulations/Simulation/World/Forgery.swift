@@ -1,6 +1,6 @@
 import GossipCore
 
-/// Makes records of a hostile member by hand from the tables in docs/protocol.md (Datagram), independently of the
+/// Makes records of a hostile member by hand from the tables in docs/internals/protocol.md (Datagram), independently of the
 /// code under test.
 enum Forgery {
     /// A suspicion (type 6) or a death (type 7).

@@ -1,4 +1,4 @@
-"""The functions that run while the process is active (docs/standbys.md, Timers and servers)."""
+"""The functions that run while the process is active (docs/operating/deploying.md, Timers and servers)."""
 
 from __future__ import annotations
 

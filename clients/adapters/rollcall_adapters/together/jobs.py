@@ -1,4 +1,4 @@
-"""The leader's jobs (docs/calls.md)."""
+"""The leader's jobs (docs/bots/calls.md)."""
 
 from __future__ import annotations
 

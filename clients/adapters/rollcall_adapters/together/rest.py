@@ -1,4 +1,4 @@
-"""Keeps a bot to its share of Discord's global limit, and notices a ban of this host (docs/rest.md).
+"""Keeps a bot to its share of Discord's global limit, and notices a ban of this host (docs/bots/rest-limits.md).
 
 Every library sends its requests through aiohttp, so this is done there.
 """

@@ -1,4 +1,4 @@
-"""Finds out whether Discord has banned this host from its REST API (docs/rest.md, A banned host)."""
+"""Finds out whether Discord has banned this host from its REST API (docs/bots/rest-limits.md, A banned host)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""This process's connection for calls (docs/calls.md, The lines)."""
+"""This process's connection for calls (docs/bots/calls.md, The lines)."""
 
 from __future__ import annotations
 

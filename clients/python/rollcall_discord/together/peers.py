@@ -1,4 +1,4 @@
-"""Calls, the leader and the totals (docs/calls.md)."""
+"""Calls, the leader and the totals (docs/bots/calls.md)."""
 
 from __future__ import annotations
 

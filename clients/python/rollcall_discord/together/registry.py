@@ -1,4 +1,4 @@
-"""The functions that a bot registers, and when a new one replaces an old one (docs/calls.md, Reloading)."""
+"""The functions that a bot registers, and when a new one replaces an old one (docs/bots/calls.md, Reloading)."""
 
 from __future__ import annotations
 
