@@ -5,7 +5,7 @@ import Sharding
 /// gets the cluster back, or the successor answers on all shards (docs/concepts/repairs.md).
 struct Aside: Sendable {
     enum Result {
-        /// It has a new grant.
+        /// It has a new grant, or runs alone.
         case back
         /// It handles the events that nobody else has had, and ends.
         case finish
@@ -25,10 +25,11 @@ struct Aside: Sendable {
     /// When it gets SIGTERM. Each answer to its offer moves this.
     private(set) var until: Instant
     private var offerAt = Instant.zero
+    private var answeredAt: Instant
     /// No successor handles a message from before this time; zero if it has lost its lease without choosing one.
     private var leftFrom: UInt64 = 0
 
-    init(at now: Instant) { (since, until) = (now, now + ShortLease.lapse) }
+    init(at now: Instant) { (since, answeredAt, until) = (now, now, now + ShortLease.lapse) }
 
     /// Gives the grant back, once the gate is closed.
     mutating func leave(_ held: inout HeldGrant, _ gate: ProgramGate, at now: Instant) {
@@ -68,8 +69,20 @@ struct Aside: Sendable {
                 .info,
                 "Another process answers on all shards. The program ends when it has finished its work.")
             return .finish
-        case .renewed: until = min(now + ShortLease.lapse, since + Self.spanMax)
-        case .refused(let refusal) where refusal.isOfNode: break
+        case .renewed: (answeredAt, until) = (now, min(now + ShortLease.lapse, since + Self.spanMax))
+        case .refused(let refusal) where refusal.isOfNode:
+            guard now - answeredAt >= Warrant.wakeSpan, clock.isSet,
+                numbers.contains(where: { health?.state(of: $0) == .connected }),
+                all.comeBackAlone(unservedSince: answeredAt, at: now)
+            else { break }
+            for shard in numbers {
+                outbox.actions.append(
+                    .tell(
+                        .skip(
+                            shard: shard, from: start(.max, before: now, clock),
+                            until: clock.time(at: now + Self.margin))))
+            }
+            return .back
         case .some: until = now
         case nil:
             guard now >= offerAt, all.offer(health, &outbox) else { break }

@@ -109,6 +109,24 @@ struct ProgramShards: Sendable {
         updateShards(of: [0]) { $0.progress = program?.hasGate == true ? .idle : nil }
     }
 
+    /// Reopens a program that stands aside, like any other without a majority. The signs then decide on each shard.
+    /// - Returns: false if it could not give way, or has done so already.
+    mutating func comeBackAlone(unservedSince: Instant, at now: Instant) -> Bool {
+        let former = held[0]
+        guard let mandate = former.warrant.lastMandate, mandate.kind == .witness, former.hasSigns,
+            !isOutdated,
+            !former.shards.contains(where: \.hasGivenWay)
+        else { return false }
+        var grants = former.shards.map(\.grant)
+        for index in grants.indices { grants[index].end = now }
+        comeBack(to: grants)
+        (held[0].warrant, held[0].wasReturned) = (
+            Warrant(mandate, unservedSince: unservedSince, at: now), true
+        )
+        held[0].warrant.ownTurns = former.warrant.ownTurns
+        return true
+    }
+
     /// Whether all shards are given back, and no request can bring another one.
     var areGivenBack: Bool {
         held.allSatisfy(\.isGivenBack) && offerID == nil && offerAnswer == nil

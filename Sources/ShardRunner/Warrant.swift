@@ -17,7 +17,7 @@ struct Warrant: Sendable {
     /// The leader resigns this long before the lease ends.
     private static let lead = Instant.Span.milliseconds(1_500)
     /// After a pause of the host, its node finds the mesh again within this time.
-    private static let wakeSpan = Instant.Span.seconds(8)
+    static let wakeSpan = Instant.Span.seconds(8)
 
     var leaseEnd: Instant
     /// These two are zero while the lease suffices.
@@ -25,6 +25,8 @@ struct Warrant: Sendable {
     private(set) var aloneUntil = Instant.zero
     /// nil under `stop`, and once the cluster is given up.
     var mandate: Mandate?
+    /// The mandate of its last renewal, which a program that stands aside may fall back on.
+    private(set) var lastMandate: Mandate?
     /// Since when it runs on although its beats reach no coordinator.
     private(set) var unservedSince: Instant?
     /// The turns that its host has given it in that time.
@@ -38,6 +40,7 @@ struct Warrant: Sendable {
         (leaseEnd, aloneUntil, self.mandate, self.unservedSince) = (
             now, now + Self.aloneSpan, mandate, unservedSince
         )
+        lastMandate = mandate
     }
 
     /// Until when no other process can get the shards.
@@ -57,6 +60,7 @@ struct Warrant: Sendable {
 
     mutating func onRenewal(with mandate: Mandate?) {
         (self.mandate, aloneUntil, unservedSince, ownTurns, wokeAt) = (mandate, .zero, nil, 0, nil)
+        lastMandate = mandate
     }
 
     /// A beat has reached no coordinator.

@@ -193,7 +193,7 @@ struct HostTests {
 
     @Test(
         "A host without a majority runs on, and gives way on proof",
-        arguments: [0, 2, 3, 4, 5, 6, 7, 8, 10, 19])
+        arguments: [0, 2, 3, 4, 5, 6, 7, 8, 9, 11, 21])
     func alone(seed: UInt64) { #expect(ProductStory.alone.perform(seed: seed).violation == nil) }
 
     @Test("Placement and scaling follow the load", arguments: LoadScene.allCases.indices)

@@ -25,6 +25,8 @@ package struct HostFacts: Hashable, Sendable {
     package var hasMajority = true
     /// Whether no other node can give out shards.
     package var isOnlyVoter = false
+    /// The only voter is a majority even if it cannot write, but then it has no current pool.
+    package var mayHaveCoordinator: Bool { hasMajority && (!isOnlyVoter || shards != nil) }
     /// Whether a host that is out of reach may be running on, so that a program without signs must not take over.
     package var needsSigns = false
     /// `--without-majority stop`, which voids the mandates of a former run.
@@ -52,6 +54,20 @@ package struct HostFacts: Hashable, Sendable {
         )
     }
 
+    private static func blocks(of id: ApplicationID, _ picture: FleetPicture) -> [ShardBlock] {
+        picture.fleets.flatMap { $0.clusters.compactMap { $0.isRetired ? nil : $0.block } }.filter {
+            $0.application == id
+        }
+    }
+
+    package static func needsSigns(_ picture: FleetPicture, _ id: ApplicationID) -> Bool {
+        guard picture.settings.shardTerms.asksWitness, picture.meshLevel >= Feature.signs.level,
+            picture.members.contains(where: { [.suspect, .dead].contains($0.record.state) })
+        else { return false }
+        let blocks = blocks(of: id, picture)
+        return blocks.contains(where: \.wasProven) && blocks.allSatisfy { $0.adapter == .withSigns }
+    }
+
     package init(
         _ picture: FleetPicture, _ id: ApplicationID,
         address: (MemberRecord) -> String? = HostFacts.publicAddress
@@ -64,8 +80,7 @@ package struct HostFacts: Hashable, Sendable {
             heartbeatSeconds: Int(picture.settings.heartbeatInterval.seconds),
             shards: pool?.source == .stale ? nil : pool?.size?.shards)
         (application, isDrained) = (pool?.name ?? application, picture.status.isDrained)
-        let blocks = picture.fleets.flatMap { $0.clusters.compactMap { $0.isRetired ? nil : $0.block } }
-            .filter { $0.application == id }
+        let blocks = Self.blocks(of: id, picture)
         hasProof = blocks.contains(where: \.wasProven)
         bot = blocks.filter { $0.bot != 0 }.min { $0.shards.lexicographicallyPrecedes($1.shards) }?.bot ?? 0
         isConnected =
@@ -84,10 +99,7 @@ package struct HostFacts: Hashable, Sendable {
         isOnlyVoter = voting.voters.allSatisfy { $0 == own.id } && voting.quarrel == nil
         let terms = picture.settings.shardTerms
         mustStop = !terms.asksWitness && !terms.runsWithoutMajority
-        needsSigns =
-            terms.asksWitness && picture.meshLevel >= Feature.signs.level
-            && hasProof && blocks.allSatisfy { $0.adapter == .withSigns }
-            && picture.members.contains { [.suspect, .dead].contains($0.record.state) }
+        needsSigns = Self.needsSigns(picture, id)
         let others = zip(living, drained).filter {
             $0.id != own.id && $1 != true && voting.voters.contains($0.id)
                 && picture.nodeNotices.level(of: $0.id) ?? .current >= Feature.clusters.level

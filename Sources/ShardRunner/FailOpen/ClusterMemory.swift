@@ -53,7 +53,7 @@ struct ClusterMemory: Sendable {
             }
         }
         // A coordinator gives no answer to a claim in a resize, or without identifies.
-        if isServed || news?.facts.hasMajority == true { servedAt = now }
+        if isServed || news?.facts.mayHaveCoordinator == true { servedAt = now }
         if isServed, !isEnding {
             orphans.removeAll {
                 now - (news?.facts.isConnected == true ? $0.since : $0.dueAt) > Self.patience

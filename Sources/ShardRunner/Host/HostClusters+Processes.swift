@@ -4,6 +4,9 @@ import Sharding
 
 /// Follows each process from its grant to its end.
 extension HostClusters {
+    /// On a host that has never shown an adapter, a program that is silent for so long counts as having none.
+    private static let silenceMax = Instant.Span.seconds(210)
+
     mutating func begin(
         _ grants: [ShardGrant], remembered: Holdings.Cluster? = nil, at now: Instant,
         _ outbox: inout HostOutbox
@@ -98,6 +101,12 @@ extension HostClusters {
             processes[place].program.runner.run?.health?.hasNotified == true
         {
             rejectIfUnsigned(place, at: now, &outbox)
+        } else if processes[place].isMute, age > Self.silenceMax, hasSigns != true, facts?.needsSigns == true,
+            fallbacks.memory.former.clusters.isEmpty
+        {
+            rejectIfUnsigned(place, at: now, &outbox)
+            // Each further try could double for as long.
+            hasSigns = false
         }
         hasReports = hasReports || processes[place].program.runner.run?.health?.hasNotified == true
         processes[place].report(

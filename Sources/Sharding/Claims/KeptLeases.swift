@@ -6,6 +6,10 @@ struct KeptLeases: Sendable {
     /// As the pool's register has them.
     var keepers: [NodeID] = []
     private var candidate: NodeID?
+    /// When the last decided renewal of the register was asked for.
+    var decidedAt = Instant.zero
+    private var doubtedAt = Instant.zero
+    private static let proofLife = Instant.Span.seconds(2)
 
     /// A host counts its own renewal from up to this long after the beat that failed.
     private static let margin = Instant.Span.seconds(4)
@@ -15,6 +19,14 @@ struct KeptLeases: Sendable {
         guard conditions.onlyVoter == node, !keepers.contains(node) else { return true }
         candidate = node
         return false
+    }
+
+    /// A host gives the lease of an ended program back if its beat is answered, so the answer must prove that a new grant
+    /// can be written.
+    /// - Returns: whether the register was renewed since the first such question.
+    mutating func provesWrites(at now: Instant) -> Bool {
+        if now - doubtedAt > Self.proofLife { doubtedAt = now }
+        return decidedAt >= doubtedAt
     }
 
     func update(_ record: inout PoolRecord, _ leases: LeaseTable, _ conditions: PoolConditions) {

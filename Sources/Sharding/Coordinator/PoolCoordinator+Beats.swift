@@ -22,7 +22,11 @@ extension PoolCoordinator {
         case .over, .freeing: return session.shard < size?.shards ?? 0 ? .notFound : .noShards
         case .held: break
         }
-        if report.isKept, !kept.admits(node, conditions) {
+        // With a mandate, its host can start the program again without a lease.
+        let needsNewGrant =
+            report.gateway == .starting && lease.report.gateway == .connected
+            && mandate(for: lease, report)?.kind ?? .stop == .stop
+        if report.isKept, !kept.admits(node, conditions) || needsNewGrant && !kept.provesWrites(at: now) {
             needsRenewal = true
             return nil
         }

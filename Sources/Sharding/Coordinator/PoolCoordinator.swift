@@ -290,7 +290,7 @@ struct PoolCoordinator: Sendable {
     /// The register has this record now.
     mutating func adopt(_ record: PoolRecord, askedAt: Instant) {
         needsRenewal = false
-        kept.keepers = record.keepers
+        (kept.keepers, kept.decidedAt) = (record.keepers, askedAt)
         discord.adopt(record.discord)
         if size != record.size || record.discord != nil || resize.isUnderWay || growth.adopt(record) {
             changed.insert(ShardRow.poolKey)

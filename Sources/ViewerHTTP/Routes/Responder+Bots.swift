@@ -40,6 +40,10 @@ extension Responder {
             return .now(
                 .detail("No Shards Available", .unauthorized, more: [Self.header(for: .leave(.restart))]))
         }
+        // A client of single shards gives no signs, so a host that is out of reach would keep answering beside it.
+        if HostFacts.needsSigns(service.picture, call.bots) {
+            return .now(.detail("No Shards Available", .unauthorized))
+        }
         // Unknown identities are ignored.
         let cluster = call.head.headers.first(name: "rollcall-cluster") ?? ""
         var abilities: BotAbilities = []

@@ -23,6 +23,8 @@ enum AloneScene: CaseIterable {
     case spentShare
     /// The same, but nobody replaces it.
     case keptShare
+    /// The programs of the other hosts report nothing, so they may lack the adapter.
+    case silentSuccessor
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -79,6 +81,12 @@ enum AloneScene: CaseIterable {
             let dark = world.darkSeconds(within: 100)
             world.hosted.code.hasAges = true
             return dark == 0 ? nil : "the host has not run on"
+        case .silentSuccessor:
+            let span = world.hosted.code.startSpan.take()
+            world.partition(sides: cut)
+            world.run(seconds: 700)
+            world.hosted.code.startSpan = span
+            return world.hosted.programs.count == 1 ? nil : "a program without signs may double for ever"
         case .crashLoop:
             (world.hosted.code.life, world.checker.identifiesMax) = (2_500, 40)
             world.hosted.discord.allow(doubled: .max)

@@ -72,6 +72,19 @@ struct TwinPlan {
                 Fault(kind: .silentUplink, delay: 6, seconds: 86),
                 Fault(kind: .diskFull, seconds: 5, shard: 3),
             ]),
+        TwinPlan(
+            hosts: 1, shards: 1,
+            faults: [Fault(kind: .crash, seconds: 0), Fault(kind: .diskFull, seconds: 53)], darkMax: 15),
+        TwinPlan(
+            hosts: 1, shards: 1, asksWitness: true,
+            faults: [Fault(kind: .hostOff, seconds: 35), Fault(kind: .diskFull, delay: 29, seconds: 60)],
+            darkMax: 60),
+        TwinPlan(
+            hosts: 2, shards: 32, shardsEach: 16, startSeconds: 8, asksWitness: true, rounds: 1,
+            faults: [
+                Fault(kind: .block, seconds: 56, shard: 31),
+                Fault(kind: .networkDown, delay: 46, seconds: 100),
+            ]),
     ]
 
     /// One to three overlapping faults of 5 s to 10 min.
