@@ -35,7 +35,7 @@ services:
     command: [python, bot.py] # your program
     network_mode: host
     restart: unless-stopped
-    # The bot stops before its node.
+    # Compose stops the bot before its node. Docker's engine does not, so run `docker compose stop bot` before a reboot.
     depends_on: [rollcall]
     # Twice --stop-timeout and 10 s: the clusters move to other hosts, and then the programs end.
     stop_grace_period: 130s

@@ -25,7 +25,7 @@ spec:
     - {name: calls, port: 9189, protocol: TCP}
     - {name: http, port: 9190}
 ---
-# One pod at a time, so that a majority of the voters stays.
+# Evictions take one pod at a time, so that a majority of the voters stays. Rollouts ignore this budget.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -44,6 +44,7 @@ metadata:
 spec:
   serviceName: rollcall
   replicas: 3 # your pods; at least 3
+  # The voters must start together. A rollout may then ignore an unready pod with a lower number, so check all pods first.
   podManagementPolicy: Parallel
   # A rollout waits this long after each pod, so that its bot can connect, or its readiness probe can fail.
   minReadySeconds: 15

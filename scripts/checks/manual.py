@@ -1,4 +1,4 @@
-"""Checks the manual: links and anchors, citations from other files, the table of contents, and the guides' words."""
+"""Checks the manual: links and anchors, citations from other files, the index, release numbers, and the guides' words."""
 
 import re
 import subprocess
@@ -12,6 +12,12 @@ ROOT = Path(__file__).resolve().parents[2]
 CONTENTS = ROOT / "docs/README.md"
 # Recordings of earlier releases cite the manual of their time.
 RECORDINGS = ROOT / "Tests/Releases"
+# Other pages describe only the present release.
+RELEASE_PAGES = {ROOT / "docs/operating/upgrades.md", ROOT / "docs/internals/formats.md"}
+GUIDES = (
+    "start/*.md", "operating/*.md", "concepts/overview.md", "concepts/failover.md", "concepts/voters.md",
+    "bots/several-processes.md", "bots/surviving-deploys.md",
+)
 # An operator should get by with host, node, region, cluster, shard, standby and voter.
 REFERENCE_TERMS = re.compile(
     r"\b(?:announcement|beat|coordinator|dark|epoch|fleet|gate|gossip|holder|incarnation|keeper|lapse|leader|lease|lifeline"
@@ -55,9 +61,25 @@ def broken_references(file: Path) -> Iterator[str]:
             yield f"{file.relative_to(ROOT)}: no such heading: {target}"
 
 
-def guides() -> list[Path]:
-    [section] = re.findall(r"(?ms)^## Guides$(.*?)^## ", prose(CONTENTS))
-    return [CONTENTS.parent / target.partition("#")[0] for target in links(section)]
+@cache
+def release_pattern() -> re.Pattern[str]:
+    """Matches the changelog's releases. A short form such as 0.3 counts only where it cannot be a measurement."""
+    changelog = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
+    series = "|".join(map(re.escape, re.findall(r"(?m)^## (\d+\.\d+)\.", changelog)))
+    full = rf"(?<![\d.])(?<!Argus )(?:{series})\.\d+(?!\.?\d)"
+    short = rf"\b(?:runs?|release|version|Rollcall|since|before|from)\s+(?:{series})(?!\.?\d|\s+(?:%|(?:m?s|to)\b))"
+    return re.compile(f"{full}|{short}", re.IGNORECASE)
+
+
+def misplaced_releases(page: Path) -> Iterator[str]:
+    for release in sorted(set(release_pattern().findall(page.read_text(encoding="utf-8")))):
+        yield f'{page.relative_to(ROOT)}: "{release}" names a release. Move it to the upgrade guide or the formats'
+
+
+def stale_link_texts(page: Path) -> Iterator[str]:
+    for text, path in re.findall(r"\[`?([\w/.-]+\.md)`?\]\((?![a-z]+:)([^)#]+)", prose(page)):
+        if Path(text).name != Path(path).name:
+            yield f'{page.relative_to(ROOT)}: the link "{text}" leads to {path}'
 
 
 def misplaced_terms(guide: Path) -> Iterator[str]:
@@ -72,10 +94,15 @@ def main() -> int:
     files = [ROOT / name for name in subprocess.check_output(listing, cwd=ROOT, text=True).split("\0")]
     errors = [error for file in files if file.is_file() for error in broken_references(file)]
 
-    contents = prose(CONTENTS)
-    pages = sorted(set(CONTENTS.parent.glob("*.md")) - {CONTENTS})
-    errors += [f"docs/README.md does not list {page.name}" for page in pages if page.name not in links(contents)]
-    errors += [error for guide in guides() if guide.is_file() for error in misplaced_terms(guide)]
+    pages = set(CONTENTS.parent.rglob("*.md"))
+    listed = {CONTENTS} | {CONTENTS.parent / target for target in links(prose(CONTENTS))}
+    errors += [f"docs/README.md does not list {page.relative_to(ROOT)}" for page in sorted(pages - listed)]
+    for page in sorted(pages | {ROOT / "README.md"}):
+        errors += stale_link_texts(page)
+        if page not in RELEASE_PAGES:
+            errors += misplaced_releases(page)
+        if any(page.match(pattern) for pattern in GUIDES):
+            errors += misplaced_terms(page)
 
     for error in errors:
         print(error)
