@@ -1,17 +1,26 @@
 import AgentSettings
 import ArgumentParser
-import Console
 import GossipRuntime
 import Logging
+import ShardRunner
 
 struct DemoCommand: AsyncParsableCommand {
+    /// The demo starts this executable again for these jobs.
+    enum Role: String, ExpressibleByArgument {
+        case bot, janitor
+
+        var command: [String] { [ProcessStart.ownExecutable, "demo", "--role", rawValue] }
+    }
+
     static let configuration = CommandConfiguration(
         commandName: "demo",
-        abstract: "Run a mesh of three nodes and nine sample bots on this host, until Ctrl-C.",
+        abstract: "Run a sample bot on three simulated hosts, until Ctrl-C.",
         discussion: """
-            The nodes use loopback ports and a temporary directory. The bots register, ask for shards and \
-            send heartbeats over HTTP, as real bots do. One of them pauses for half a minute now and then, \
-            and is shown as down.
+            Each host is a real node and a real `exec`, with loopback ports and a temporary directory. The demo \
+            does not connect to Discord, and reads none of your settings.
+
+            Press k to kill a host or bring it back, d to deploy a new version, and r to resize. Each action \
+            waits for the previous one. Without a terminal, send the letter as a line to standard input.
             """)
 
     @Option(
@@ -22,10 +31,24 @@ struct DemoCommand: AsyncParsableCommand {
 
     @Option(
         help: .init(
-            "Log level of the three nodes: debug, info, notice, warning or error.", valueName: "level"))
+            "Log level of the three nodes: debug, info, notice, warning or error. With info or debug, `exec` logs too.",
+            valueName: "level"))
     var logLevel = "error"
 
+    @Option(help: .private)
+    var role: Role?
+
     func run() async throws {
+        switch role {
+        case .bot:
+            var bot = try SampleBot(RunSettings.Host.environment)
+            try bot.run()
+        case .janitor: try DemoSandbox.runJanitor(RunSettings.Host.environment)
+        case nil: try await runDemo()
+        }
+    }
+
+    private func runDemo() async throws {
         guard let endpoint = Endpoint(http), endpoint.host == "127.0.0.1" || endpoint.host == "localhost"
         else {
             throw Failure.usage("--http must be 127.0.0.1:PORT, not '\(http)'.")
@@ -34,6 +57,6 @@ struct DemoCommand: AsyncParsableCommand {
             throw Failure.usage(
                 "--log-level must be debug, info, notice, warning or error, not '\(logLevel)'.")
         }
-        try await Demo.run(firstPort: endpoint.port, log: LogSettings(format: .text, level: level))
+        try await Demo(logLevel: level).run(firstPort: endpoint.port)
     }
 }

@@ -1,129 +1,180 @@
+import AgentClient
 import AgentSettings
 import Console
-import GossipCore
+import FoundationEssentials
 import GossipRuntime
 import Logging
-import ServiceLifecycle
+import UnixSignals
 
-/// The demo: a mesh on one host, with three nodes in three regions, three sample bots at each node and four shards for
-/// each bot.
-enum Demo {
-    static let regions = ["asia", "europe", "us"]
-    static let botsPerRegion = 3
-    /// Seconds; shorter than for real bots, so that a paused bot is soon shown as down.
-    static let heartbeatInterval = 5.0
-    /// Exactly as many as the bots run.
-    static let shards = regions.count * botsPerRegion * SampleBot.shardCount
-    /// Not a real secret: the demo binds only to loopback.
-    static let shardSecret = "demo"
+/// The demo: a sample bot on three hosts, and three things to try. The first host serves the view and takes the
+/// commands; the last one gets killed.
+actor Demo {
+    private enum Key: String {
+        case kill = "k"
+        case deploy = "d"
+        case resize = "r"
+    }
+
+    private static let places = [("tokyo", "asia"), ("paris", "europe"), ("ohio", "us")]
+    /// The numbers of shards, in a cycle. Each spreads evenly over the hosts.
+    private static let sizes = [12, 18, 24]
+
+    private let sandbox: DemoSandbox
+    private let logLevel: Logger.Level
+    private var hosts: [DemoHost] = []
+    private var command: DemoProcess?
+    private var deploys = 0
+
+    private var version: String { "1.\(deploys).0" }
+    private var keyFile: String { sandbox.directory + "/group.key" }
+    private var envFile: String { sandbox.directory + "/bot.env" }
+
+    init(logLevel: Logger.Level) throws { (sandbox, self.logLevel) = (try DemoSandbox(), logLevel) }
 
     /// Runs the demo until Ctrl-C.
     /// - Parameter firstPort: the HTTP port of the first node.
-    static func run(firstPort: UInt16, log settings: LogSettings) async throws(Failure) {
-        Agent.prepareProcess(settings)
-        let log = Logger(label: "demo")
-        let loops = AgentLoops()
-        let state = try TemporaryState()
-        let agents = try await startAgents(firstPort: firstPort, in: state, on: loops, settings: settings)
-        let ending = Ending()
-        var services: [any Service] = []
-        for agent in agents {
-            let gossip = agent.gossip
-            // `leave` stops one node, not the demo.
-            services.append(
-                agent.httpService(
-                    on: loops, beginLeave: { gossip.node.leave() },
-                    log: log))
-            services += [GossipService(gossip: gossip), agent.operations.historyService]
-        }
-        services.append(SampleBots(bots: bots(at: agents)))
-        printAddresses(of: agents)
-        try await Agent.serve(services, until: ending, log: log)
-        for agent in agents { await agent.stop() }
-        await loops.stop()
-        state.remove()
-        print("The demo has ended.")
+    func run(firstPort: UInt16) async throws {
+        let signals = await UnixSignalsSequence(trapping: .sigint, .sigterm)
+        let tour = Task { try await self.tour(firstPort: firstPort) }
+        Task { for await _ in signals { tour.cancel() } }
+        let outcome = await tour.result
+        await stop()
+        if !tour.isCancelled { try outcome.get() }
+        say("\nThe demo has ended.")
     }
 
-    private static func startAgents(
-        firstPort: UInt16, in state: TemporaryState, on loops: AgentLoops, settings: LogSettings
-    ) async throws(Failure) -> [Agent] {
-        let key = String(decoding: GroupKeyText.make(), as: UTF8.self)
-        var agents: [Agent] = []
-        for (index, region) in regions.enumerated() {
-            var log = Logger(label: "member-agent")
-            log[metadataKey: "node"] = "node-\(region)"
-            var settings = try RunSettings.demo(
-                region: region, directory: state.path, key: key, log: settings)
-            if let first = agents.first {
-                settings.join = [Endpoint(host: "127.0.0.1", port: first.gossipAddress.port)]
-                settings.bootstrapExpect = 0
+    private func tour(firstPort: UInt16) async throws {
+        let (keys, pressed) = AsyncStream.makeStream(of: Key.self, bufferingPolicy: .bufferingOldest(16))
+        async let _ = sandbox.keyboard.listen { if let key = Key(rawValue: $0) { pressed.yield(key) } }
+        try await startHosts(firstPort: firstPort)
+        let client = hosts[0].client
+        async let _ = ArgusClient.run(at: client)
+        try await waitForShards()
+        say("Commands work too, in another terminal:")
+        say("  \(CommandLine.arguments[0]) doctor \(hosts[0].flags.joined(separator: " "))")
+        await showMenu()
+        for await key in keys {
+            try Task.checkCancellation()
+            switch key {
+            case .kill: if hosts[2].processes.isEmpty { try await reviveHost() } else { try await killHost() }
+            case .deploy: try await deploy()
+            case .resize: try await resize()
             }
-            let ports: [UInt16] = firstPort == 0 ? [0] : [UInt16(exactly: Int(firstPort) + index) ?? 0, 0]
-            agents.append(try await start(settings, ports: ports, on: loops, log: log))
+            await showMenu()
         }
-        return agents
     }
 
-    /// Starts a node at the first free port.
-    private static func start(
-        _ settings: RunSettings, ports: [UInt16], on loops: AgentLoops, log: Logger
-    ) async throws(Failure) -> Agent {
-        var settings = settings
-        var failure = Failure.failed("No port to try.")
-        for port in ports {
-            settings.http.port = port
-            do throws(Failure) {
-                _ = try await PortCheck.http(Address(ipv4: 0x7F00_0001, port: port), on: loops.http)
-            } catch {
-                failure = error
-                continue
-            }
-            return try await Agent.start(settings, on: loops, log: log)
-        }
-        throw failure
+    private func showMenu() async {
+        let how = sandbox.keyboard.isTerminal ? "press a key" : "send a letter as a line to standard input"
+        say(
+            """
+
+            Watch http://\(hosts[0].http)/ and \(how):
+              k  \(hosts[2].processes.isEmpty ? "bring back" : "kill") the host \(hosts[2].name)
+              d  deploy a new version
+              r  resize to \(await nextSize()) shards
+            Ctrl-C ends the demo.
+
+            """)
     }
 
-    private static func bots(at agents: [Agent]) -> [SampleBot] {
-        agents.flatMap { agent in
-            (1...botsPerRegion).map { number in
-                SampleBot(
-                    identity: "\(agent.settings.region)-bot-\(number)", fleet: agent.settings.region,
-                    home: Endpoint(host: "127.0.0.1", port: agent.httpAddress.port),
-                    pausesAfter: agent.settings.region == regions.last && number == botsPerRegion ? 90 : nil)
+    private func startHosts(firstPort: UInt16) async throws {
+        try FileAccess.writeSecret(GroupKeyText.make(), to: keyFile)
+        try writeVersion()
+        for (name, region) in Self.places {
+            let port = firstPort == 0 ? 0 : UInt16(exactly: Int(firstPort) + hosts.count) ?? 0
+            hosts.append(
+                try await DemoHost(
+                    number: UInt32(hosts.count + 1), name: name, region: region, port: port,
+                    in: sandbox.directory))
+        }
+        try await start(hosts.indices)
+        say("A sample bot is starting on three hosts, all on this machine. Each serves the view:")
+        for host in hosts { say("  http://\(host.http)/   \(host.name) (\(host.region))") }
+    }
+
+    private func start(_ indices: Range<Int>) async throws {
+        for index in indices {
+            let arguments = hosts[index].nodeArguments(among: hosts, keyFile: keyFile, shards: Self.sizes[0])
+            hosts[index].node = try await sandbox.start(arguments + ["--log-level", logLevel.rawValue])
+        }
+        for host in hosts[indices] {
+            guard try await host.wait(until: { await $0.pool()?.hasMajority == true }) else {
+                throw Failure.failed("The node of \(host.name) did not start. `--log-level info` shows why.")
             }
         }
-    }
-
-    private static func printAddresses(of agents: [Agent]) {
-        print("Three nodes and nine sample bots are running. Each node shows the whole mesh:")
-        for agent in agents {
-            print("  http://127.0.0.1:\(agent.httpAddress.port)/   (\(agent.settings.name))")
+        for index in indices {
+            hosts[index].exec = try await sandbox.start(
+                hosts[index].execArguments(envFile: envFile), isQuiet: logLevel > .info)
         }
-        print("Press Ctrl-C to end the demo.")
-        StandardOutput.flush()
     }
-}
 
-extension RunSettings {
-    /// The settings of a demo node. The system chooses its ports.
-    fileprivate static func demo(region: String, directory: String, key: String, log: LogSettings)
-        throws(Failure) -> RunSettings
-    {
-        let values: [Setting: String] = [
-            .region: region, .gossip: "127.0.0.1:0", .http: "127.0.0.1:0", .groupKey: key,
-            .stateDir: directory + "/" + region, .profile: "local", .registerLimit: "0", .beatLimit: "0",
-            .readLimit: "0",
-            .heartbeatInterval: "\(Demo.heartbeatInterval)", .maxClusters: "100",
-            .maxShards: "\(Demo.shards)",
-            .maxConcurrency: "16",
-            // Less than the pause of a bot, so that its shards become free.
-            .maxSeconds: "20", .leaseGrace: "5",
-        ]
-        var settings = try RunSettings(
-            SettingsReader(flags: [:], environment: [:], fileValues: values),
-            host: Host(name: "node-\(region)"))
-        settings.log = log
-        return settings
+    private func killHost() async throws {
+        for process in hosts[2].processes { process.destroy() }
+        for process in hosts[2].processes { try await process.wait() }
+        (hosts[2].node, hosts[2].exec) = (nil, nil)
+        say("Killed all processes of \(hosts[2].name). The other hosts take over its clusters ...")
+        try await waitForShards(outside: hosts[2].region)
     }
+
+    private func reviveHost() async throws {
+        say(
+            "Starting \(hosts[2].name). Healthy clusters move back only when you ask, so a rebalance follows."
+        )
+        try await start(2..<3)
+        _ = try await hosts[0].wait { [revived = hosts[2]] in await $0.seesRoom(at: revived) }
+        try await perform(["rebalance"])
+    }
+
+    private func deploy() async throws {
+        deploys += 1
+        try writeVersion()
+        say("Version \(version) is on all hosts. A standby takes over from each process.")
+        try await perform(["restart", "--all", "--soak", "1s"])
+    }
+
+    private func resize() async throws {
+        let size = await nextSize()
+        // Only growth can be live.
+        try await perform(["resize", "\(size)", size == Self.sizes[0] ? "--restart-all" : "--live", "--wait"])
+    }
+
+    private func nextSize() async -> Int {
+        let size = await hosts[0].pool()?.totalShards ?? Self.sizes[0]
+        return Self.sizes.first { $0 > size } ?? Self.sizes[0]
+    }
+
+    private func writeVersion() throws {
+        try "ROLLCALL_VERSION=\(version)\n".write(toFile: envFile, atomically: true, encoding: .utf8)
+    }
+
+    /// Runs a command as an operator would. It prints its own progress and outcome.
+    private func perform(_ arguments: [String]) async throws {
+        say("$ member-agent " + arguments.joined(separator: " "))
+        command = try await sandbox.start(arguments + hosts[0].flags)
+        try await command?.wait()
+    }
+
+    private func waitForShards(outside region: String? = nil) async throws {
+        let areConnected = try await hosts[0].wait { host in
+            guard let pool = await host.pool() else { return false }
+            return pool.shards.count { $0.connection?.state == "connected" && $0.fleet != region }
+                == pool.totalShards
+        }
+        say(areConnected ? "All shards are connected." : "Some shards are still offline. The view says why.")
+    }
+
+    private func stop() async {
+        command?.destroy()
+        // An `exec` that stops by itself removes its sockets, which for root are in /run.
+        for host in hosts { host.exec?.interrupt() }
+        let deadline = ContinuousClock.now + .seconds(3)
+        for host in hosts { try? await host.exec?.wait(until: deadline) }
+        let processes = hosts.flatMap(\.processes)
+        for process in processes { process.destroy() }
+        for process in processes + [command] { try? await process?.wait() }
+        await sandbox.remove()
+    }
+
+    private func say(_ text: String) { StandardOutput.write(text + "\n") }
 }

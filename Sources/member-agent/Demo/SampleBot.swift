@@ -1,77 +1,92 @@
-import AgentClient
 import AgentExec
-import AgentSettings
 import FoundationEssentials
 import GossipCore
 import GossipRuntime
-import NIOCore
-import NIOHTTP1
 import ShardRunner
 
-/// A simulated bot process. It registers, asks for shards and sends heartbeats with its metrics, all over the HTTP API.
-/// If the node does not know it, it registers again.
-struct SampleBot: Sendable {
-    let identity: String
-    let fleet: String
-    let home: Endpoint
-    /// Seconds between pauses, in which it sends nothing; nil for a bot that never pauses.
-    let pausesAfter: Double?
+#if canImport(Glibc)
+    import Glibc
+#elseif canImport(Musl)
+    import Musl
+#else
+    import Darwin
+#endif
 
-    static let pauseSeconds = 30.0
-    static let shardCount = 4
+/// The bot of the demo. It speaks the channel (docs/reference/channel.md) as an adapter does, but has no gateway, so its
+/// gate has no events to hold or hand over.
+struct SampleBot {
+    private struct Line: Decodable {
+        var type: String
+        var shard: Int?
+        var shards: Int?
+    }
 
-    /// Runs until the task is cancelled.
-    func run() async {
-        var life = BotLife(identity: identity, seed: identity.utf8.reduce(7) { $0 &* 31 &+ UInt64($1) })
-        let node = NodeClient(endpoint: home, token: nil)
-        var client = ShardClient(nodes: [node], secret: Secret(Demo.shardSecret))
-        (client.sender.instance, client.sender.cluster) = (identity, identity)
-        var grants = [ShardGrant?](repeating: nil, count: Self.shardCount)
-        var isRegistered = false
-        repeat {
-            if let pausesAfter, life.isPaused(every: pausesAfter, for: Self.pauseSeconds) { continue }
-            if !isRegistered { isRegistered = (try? await node.send(registration))?.status == 200 }
-            life.advance()
-            for place in grants.indices {
-                if grants[place] == nil { grants[place] = try? await client.connect(place).0 }
-                guard let grant = grants[place] else { break }
-                do {
-                    _ = try await client.beat(
-                        grant.session, health: .connected, figures: life.figures(), within: .seconds(4))
-                } catch { if !error.isOfNode { grants[place] = nil } }
+    private let channel: Int32
+    private let shards: [Int]
+    private let shardCount: Int
+    private var connected: Set<Int> = []
+    /// The shards whose events are its own.
+    private var active: Set<Int>
+    private var figures: SampleFigures
+    private var figuresDue = Instant.zero
+
+    init(_ environment: [String: String]) throws(Failure) {
+        guard let sessions = ProgramSessions.current(environment)?.sessions,
+            let count = environment["SHARD_COUNT"].flatMap({ Int($0) }), count > 0,
+            let path = environment["ROLLCALL_CHANNEL"], let socket = try? UnixSocket.connected(to: path)
+        else { throw .usage("The sample bot runs only under `member-agent exec`.") }
+        (channel, shards, shardCount) = (socket, sessions.keys.sorted(), count)
+        active = environment["ROLLCALL_STANDBY"] == "1" ? [] : Set(shards)
+        figures = SampleFigures(shardCount: count)
+        // A blocking socket writes whole lines.
+        _ = fcntl(channel, F_SETFL, 0)
+    }
+
+    /// Runs until SIGTERM or the end of the channel.
+    mutating func run() throws {
+        signal(SIGTERM) { _ in _exit(0) }
+        send(#"{"type":"hello","gate":true,"steps":true,"ages":true,"signs":true}"#)
+        for shard in shards { send(#"{"type":"identify","shard":\#(shard)}"#) }
+        var input = LineInput(channel)
+        while let lines = input.lines(waitingMilliseconds: active.count < shards.count ? 250 : 1_000) {
+            for line in lines { answer(try JSONDecoder().decode(Line.self, from: Data(line.utf8))) }
+            send(#"{"type":"alive"}"#)
+            guard Clocks.monotonic() >= figuresDue else { continue }
+            figuresDue = Clocks.monotonic() + .seconds(5)
+            send(figures.next(connected: connected.sorted(), active: active.intersection(connected).count))
+        }
+    }
+
+    private mutating func answer(_ line: Line) {
+        switch (line.type, line.shard) {
+        case ("turn", let shard?):
+            connected.insert(shard)
+            figuresDue = .zero
+            send(#"{"type":"state","shard":\#(shard),"state":"connected"}"#)
+            if connected.count == shards.count { send(#"{"type":"loading","guilds":0}"#) }
+        case ("clock", _): send(#"{"type":"clock","time":\#(Clocks.wall().milliseconds)}"#)
+        case ("close", _): closeGate(forShardCount: line.shards ?? shardCount)
+        case ("restore", let shard?): send(#"{"type":"restored","shard":\#(shard)}"#)
+        case ("begin", let shard?): active.insert(shard)
+        case ("finish", _):
+            active = []
+            send(#"{"type":"finished"}"#)
+        default: break
+        }
+    }
+
+    private func closeGate(forShardCount count: Int) {
+        let groups = (1...shardCount).last { shardCount % $0 == 0 && count % $0 == 0 } ?? 1
+        let now = Clocks.wall().milliseconds
+        for shard in shards {
+            // The age 127 says that no event was left out.
+            let parts = stride(from: shard % groups, to: count, by: groups).map {
+                #"{"shard":\#($0),"from":\#(now),"keys":[127]}"#
             }
-            let snapshot = life.snapshot(of: grants.compactMap { $0?.shard }.sorted())
-            if (try? await node.send(heartbeat(snapshot)))?.status == 404 { isRegistered = false }
-        } while (try? await Task.sleep(for: .seconds(Demo.heartbeatInterval))) != nil
+            send(#"{"type":"closed","shard":\#(shard),"parts":[\#(parts.joined(separator: ","))]}"#)
+        }
+        send(#"{"type":"saved"}"#)
     }
 
-    private var registration: HTTPRequest {
-        let body = RegistrationBody(
-            identity: identity, fleet: fleet, version: "demo", scrapeTarget: "127.0.0.1:9191")
-        return HTTPRequest(method: .POST, path: "/fleet/register", body: Self.encode(body))
-    }
-
-    private func heartbeat(_ snapshot: BotSnapshot) -> HTTPRequest {
-        HTTPRequest(
-            method: .POST, path: "/fleet/heartbeat",
-            body: Self.encode(HeartbeatBody(identity: identity, snapshot: snapshot)))
-    }
-
-    private struct RegistrationBody: Encodable {
-        var identity: String
-        var fleet: String
-        var version: String
-        var scrapeTarget: String
-    }
-
-    private struct HeartbeatBody: Encodable {
-        var identity: String
-        var snapshot: BotSnapshot
-    }
-
-    private static func encode(_ value: some Encodable) -> [UInt8] {
-        let encoder = JSONEncoder()
-        encoder.keyEncodingStrategy = .convertToSnakeCase
-        return (try? encoder.encode(value)).map { Array($0) } ?? []
-    }
+    private func send(_ line: String) { _ = write(channel, line + "\n", line.utf8.count + 1) }
 }
