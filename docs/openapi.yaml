@@ -2127,6 +2127,7 @@ components:
             pending: {type: integer}
             down: {type: integer}
           additionalProperties: false
+        clusters_starting: {type: integer, description: Those of `states.down` that are starting or moving. Absent if there are none.}
         clusters_retired: {type: integer, description: They are not part of `states`.}
         shards_up: {type: integer, description: Discord shards of living clusters that are connected.}
         shards_total: {type: integer}
@@ -2162,6 +2163,7 @@ components:
           description: >-
             `unknown`: its node is dead or has left, and the bot may run on. Or its node was restarted, and has not heard it yet.
         down_reason: {$ref: "#/components/schemas/DownReason"}
+        phase: {$ref: "#/components/schemas/Phase"}
         retired: {type: boolean, description: "Whether it is down, and had given its shards back or was a spare."}
         since: {type: string, format: date-time, description: When it entered its status.}
         last_seen: {type: string, format: date-time}
@@ -2253,8 +2255,12 @@ components:
               - {type: [number, "null"]}
             items: false
         retired: {type: array, items: {type: string}, description: Identities of the retired clusters.}
+        phases: {type: object, additionalProperties: {$ref: "#/components/schemas/Phase"}, description: "By identity, for the clusters of `exec` that are not up."}
         suspect_homes: {type: array, items: {type: string}, description: Names of the nodes that are suspect.}
       unevaluatedProperties: false
+    Phase:
+      enum: [up, starting, moving, down, unknown, retired]
+      description: What a cluster of `exec` is doing. While it is starting or moving, its `status` is `down`.
     Program:
       type: object
       description: A cluster with what `start` or `exec --processes` reports about its program.
@@ -2267,8 +2273,12 @@ components:
         node: {type: string}
         shards: {type: array, items: {type: integer}}
         version: {type: string}
+        phase: {$ref: "#/components/schemas/Phase"}
+        moving_from: {type: string, description: The node that it has lost.}
+        moving_to: {type: string, description: Absent until a node is chosen.}
+        guilds: {type: integer}
         version_since: {type: string, format: date-time, description: Crashes and moves do not change it.}
-        memory_bytes: {type: integer, description: "Resident memory. Like the next three, only in `/v1/shards`, once it is measured."}
+        memory_bytes: {type: integer, description: "Resident memory. Like the next three, only in `/v1/shards` and `/v1/cluster`, once it is measured."}
         processors: {type: number, description: The processor seconds that it takes each second.}
         loop_delay_seconds: {type: number, description: How late its event loop was in the last 5 s. Needs an adapter.}
         events_per_second: {type: number, description: Gateway events. Needs an adapter.}
@@ -2299,6 +2309,7 @@ components:
         free_memory_bytes: {type: integer, description: File caches count as free.}
         usable_memory_bytes: {type: integer, description: What would be free without the bot.}
         processors: {type: number}
+        cannot_start: {const: true, description: Every start or trial of the program has failed there.}
         usable_processors: {type: number, description: What other programs leave to the bot.}
     ClusterPage:
       type: object
@@ -2351,6 +2362,8 @@ components:
               kind: {enum: [outage, shard, pool, node, cluster, voters]}
               at: {type: string, format: date-time, description: "For an outage, its start."}
               text: {type: string}
+              story: {type: string, description: "The text by cluster, which covers the events that name this one in `told_by`."}
+              told_by: {type: string, description: An event's id. Neither field appears with the parameter `shard`.}
               change: {type: string, description: For all but outages.}
               cause: {type: string, description: "This and the next three are for outages. docs/reference/history.md lists the causes."}
               state: {enum: [ongoing, over, end unknown]}
@@ -2549,6 +2562,18 @@ components:
               coordinator: {type: [string, "null"], description: The node that gives out the shards.}
               term: {type: [integer, "null"], description: Counts the coordinators.}
               clusters: {type: array, description: Also complete with `since`., items: {$ref: "#/components/schemas/Program"}}
+              deployed_version: {type: string, description: The version of most clusters. Absent during a deploy.}
+              standby_processes:
+                type: array
+                items:
+                  type: object
+                  required: [node, first_shard, last_shard, ready, trial]
+                  properties:
+                    node: {type: string}
+                    first_shard: {type: integer}
+                    last_shard: {type: integer}
+                    ready: {type: boolean}
+                    trial: {type: boolean, description: "It only tests its host, and never takes over."}
               hosts: {type: array, description: Absent if no host reports its load., items: {$ref: "#/components/schemas/HostLoad"}}
               shard_states:
                 type: array
@@ -2740,13 +2765,16 @@ components:
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync, hidden node,
               unreported, witness,
               shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares,
-              link, calls, load, memory, memory limit, balance]
+              link, calls, load, memory, memory limit, balance, versions, cannot start]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.
           severity:
             enum: [down, warning, notice]
             description: "`down`: bots do not run. `notice`: nothing is wrong."
+          action:
+            enum: [now, soon, wait, none]
+            description: "When the operator has to act. `wait`: Rollcall is repairing it."
           since: {type: [string, "null"], format: date-time, description: Null if no running node saw it begin.}
           what: {$ref: "#/components/schemas/Phrase"}
           why: {$ref: "#/components/schemas/Phrase"}
@@ -2814,6 +2842,7 @@ components:
           enum: [registered, up, down, moved, joined]
           description: "`moved` is to another node, `joined` to another fleet."
         down_reason: {$ref: "#/components/schemas/DownReason", description: Only with `down`.}
+        starting: {const: true, description: With the `down` of a cluster that has never been up.}
         retired: {const: true, description: Only with `down`.}
         from: {type: [string, "null"], description: "The former node or fleet, with `moved` and `joined`."}
         identity: {type: string}

@@ -23,6 +23,7 @@ NODE = "Sources/GossipCore/Node/"
 MEMBERSHIP = "Sources/Membership/"
 JUDGEMENT = "Sources/Operations/Judgement/"
 ACTIONS = "Sources/Operations/Actions/"
+INCIDENTS = "Sources/Operations/Incidents/"
 RUNNER = "Sources/ShardRunner/"
 
 MUTANTS = [
@@ -1216,8 +1217,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "prefersAHostThatFailedItsTrial",
         RUNNER + "Host/HostClusters.swift",
-        "needsTrial && proof.hasFailed",
-        "needsTrial && proof.isProven",
+        "needsTrial && proof.hasFailed,",
+        "needsTrial && proof.isProven,",
         "--shards --story rollouts --seed 3",
         "INV-16",
     ),
@@ -1586,8 +1587,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "placesByCountAlone",
         SHARDS + "Placement/Placement.swift",
-        "candidate.demerit / 2, candidate.fit,",
-        "candidate.demerit / 2, .easy,",
+        "* 3 + unfitness, candidate.fit,",
+        "* 3 + unfitness % 2, .easy,",
         "--shards --story load --seed 0",
         "INV-22",
     ),
@@ -1686,5 +1687,29 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "age < .zero",
         "--shards --story alone --seed 9",
         "INV-21",
+    ),
+    Mutant(
+        "ignoresVersions",
+        SHARDS + "Placement/Placement.swift",
+        "otherVersion == nil ? 0 : 1",
+        "otherVersion == nil ? 0 : 0",
+        "--shards --story incidents --seed 4",
+        "INV-17",
+    ),
+    Mutant(
+        "callsUnseenClustersDown",
+        MEMBERSHIP + "View/FleetPainter.swift",
+        "if !hasMajority, !entry.isDown",
+        "if hasMajority, entry.isDown",
+        "--shards --story incidents --seed 3",
+        "INV-17",
+    ),
+    Mutant(
+        "forgetsTheLostHost",
+        INCIDENTS + "Diagnosis.swift",
+        "[cluster.home, watch?.origin(of: cluster)]",
+        "[cluster.home, nil]",
+        "--shards --story incidents --seed 0",
+        "INV-17",
     ),
 ]

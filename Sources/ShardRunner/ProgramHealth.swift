@@ -60,6 +60,8 @@ package struct ProgramHealth {
     /// The `uptime` at which the program closed its channel.
     private var closedAt: Instant.Span?
     private var isBanned = false
+    /// Whether it has connected to the channel. Adapters do so once when they are attached, and say hello at the login.
+    var isAttached = false
     /// nil until the program has loaded, and for one that sends no `alive`.
     private var pulse: StandbyPulse?
 

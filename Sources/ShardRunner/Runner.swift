@@ -233,6 +233,7 @@ package struct Runner: Sendable {
         case .notification(let text): run.health?.onNotification(text)
         case .messages(let messages):
             for message in messages { run.take(message, &shards, at: now, &outbox) }
+        case .channelOpened: run.health?.isAttached = true
         case .channelEnded: run.health?.onChannelEnd()
         case .checked(let result): run.health?.onCheck(result)
         case .answer(let id, let answer):

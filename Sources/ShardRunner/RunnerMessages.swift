@@ -113,6 +113,8 @@ extension Runner {
         case messages([ChannelMessage])
         /// The process that had the channel has closed it.
         case channelEnded
+        /// It has connected to its channel, and hung up.
+        case channelOpened
         case checked(ProgramHealth.CheckResult)
         /// The program and all its processes have ended, or it could not be started.
         case exited(Int32)

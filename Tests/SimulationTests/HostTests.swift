@@ -196,6 +196,9 @@ struct HostTests {
         arguments: [0, 2, 3, 4, 5, 6, 7, 8, 9, 11, 21])
     func alone(seed: UInt64) { #expect(ProductStory.alone.perform(seed: seed).violation == nil) }
 
+    @Test("One incident is one story, twice in a row", arguments: IncidentScene.allCases.indices)
+    func incidents(seed: Int) { #expect(ProductStory.incidents.perform(seed: UInt64(seed)).violation == nil) }
+
     @Test("Placement and scaling follow the load", arguments: LoadScene.allCases.indices)
     func load(seed: Int) { #expect(ProductStory.load.perform(seed: UInt64(seed)).violation == nil) }
 

@@ -69,6 +69,7 @@ function attach(client, options = {}) {
     process.exit(1);
   });
 
+  program.announce();
   wrapLogin(client, async (token, login) => {
     program.open();
     program.onToken(token ?? client.token);

@@ -35,6 +35,11 @@ class Program extends EventEmitter {
     this.on("lease", (lease) => this.gate.renew(lease));
   }
 
+  /** An empty connection tells `exec` that a login is to come. `open` reports a broken channel. */
+  announce() {
+    connect(this.channel).on("error", () => {}).unref().end();
+  }
+
   /** Claims the shards, and sends signs of life for as long as the event loop runs. The process ends if it cannot have them. */
   open() {
     if (this.#socket) return;

@@ -37,8 +37,9 @@ package struct ProblemAnswer: Codable, Equatable {
     package var remedy: PhraseAnswer
     package var consequences: [PhraseAnswer] = []
     package var kind: String? = nil
+    var action: String? = nil
 
-    private enum CodingKeys: CodingKey { case severity, since, what, why, remedy, consequences, kind }
+    private enum CodingKeys: CodingKey { case severity, since, what, why, remedy, consequences, kind, action }
 
     /// An unknown start is null, as in the node's own answer.
     package func encode(to encoder: any Encoder) throws {
@@ -49,6 +50,7 @@ package struct ProblemAnswer: Codable, Equatable {
         try fields.encode(why, forKey: .why)
         try fields.encode(remedy, forKey: .remedy)
         try fields.encode(consequences, forKey: .consequences)
+        try fields.encodeIfPresent(action, forKey: .action)
     }
 }
 

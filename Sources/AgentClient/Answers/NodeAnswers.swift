@@ -100,6 +100,7 @@ package struct ClusterAnswer: Decodable {
     package var shards: [DiscordShardAnswer]? = nil
     var unreported: [String]? = nil
     var retired: Bool? = nil
+    var phase: String? = nil
 
     /// - Returns: nil if nobody reports the metric with this name.
     package func known<Value>(_ name: String, _ value: Value?) -> Value? {

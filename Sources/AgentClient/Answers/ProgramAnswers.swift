@@ -11,6 +11,8 @@ package struct ProgramAnswer: Decodable {
     package var name: String
     package var identity: String
     package var status: String
+    /// nil at a node of an earlier release.
+    var phase: String?
     package var node: String
     /// Empty unless `exec` runs it.
     package var shards: [Int]

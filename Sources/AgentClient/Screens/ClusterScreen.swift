@@ -16,7 +16,7 @@ package struct ClusterScreen {
     /// The state of a cluster, as on the page. The raw value is its rank when the worst come first.
     private enum State: Int {
         /// `unheard`: its node is suspect or gone, or was restarted.
-        case down, unheard, pending, up, retired
+        case down, unheard, starting, pending, up, retired
     }
 
     private struct Row {
@@ -43,6 +43,8 @@ package struct ClusterScreen {
 
     private static func state(of cluster: ClusterAnswer, _ suspects: Set<String>) -> State {
         if cluster.retired == true { return .retired }
+        if cluster.phase == "starting" || cluster.phase == "moving" { return .starting }
+        if cluster.phase == "unknown" { return .unheard }
         if cluster.status == "down" { return .down }
         if cluster.status == "unknown" { return .unheard }
         if cluster.number == nil { return .pending }
@@ -89,8 +91,12 @@ package struct ClusterScreen {
             let are = unheard == 1 ? "is" : "are"
             return TerminalText("\(unheard) of \(all)\(place) \(are) not heard.", .warning) + waiting
         }
-        return TerminalText(
-            active == 1 ? "The only cluster is up." : "All \(all)\(place) are up.", .good) + waiting
+        if case let starting = count(.starting), starting > 0 {
+            return TerminalText(
+                "\(starting) of \(all)\(place) \(starting == 1 ? "is" : "are") starting.", .warning) + waiting
+        }
+        return TerminalText(active == 1 ? "The only cluster is up." : "All \(all)\(place) are up.", .good)
+            + waiting
     }
 
     private func cells(_ row: Row) -> [TerminalText] {
@@ -99,6 +105,8 @@ package struct ClusterScreen {
         let (word, tone): (String, TerminalText.Tone) =
             switch row.state {
             case .down: ("down" + cause, .bad)
+            case .starting: (cluster.phase ?? "", .warning)
+            case .unheard where cluster.phase != nil: ("unknown", .warning)
             case .unheard:
                 (
                     cluster.status == "unknown" && cause.isEmpty ? "not known yet" : "not heard" + cause,

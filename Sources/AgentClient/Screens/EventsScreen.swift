@@ -6,6 +6,7 @@ package struct EventAnswer: Codable, Hashable {
     package var end, state, cause, change, application, node, identity: String?
     package var seconds: Double?
     package var shardId: Int?
+    package var story, toldBy: String?
 }
 
 /// The output of `events`. What happens to many shards together takes one line.
@@ -15,6 +16,11 @@ package enum EventsScreen {
     private static let groupSeconds = 10.0
 
     package static func screen(_ events: [EventAnswer]) -> Screen {
+        let events = events.filter { $0.toldBy == nil }.map { event in
+            var event = event
+            if let story = event.story { (event.text, event.shardId) = (story, nil) }
+            return event
+        }
         let rows = groups(of: events).flatMap { places -> [(place: Int, text: TerminalText)] in
             let group = places.map { events[$0] }
             let shards = Set(group.compactMap(\.shardId)).sorted()

@@ -20,7 +20,7 @@ package enum ProgramScreens {
             }
         ) { first, _ in first }
         for cluster in clusters {
-            let state = state(of: cluster, shards: cluster.shards.map { states[$0] })
+            let state = cluster.phase ?? state(of: cluster, shards: cluster.shards.map { states[$0] })
             table.add([
                 TerminalText(cluster.name, .strong), TerminalText(state, tone(state)),
                 TerminalText(ShardsScreen.ranges(of: cluster.shards)), TerminalText(cluster.node),
@@ -42,7 +42,7 @@ package enum ProgramScreens {
     /// - Parameter columns: the width of the window, at which a screen would cut long lines.
     package static func failure(_ answer: FailureAnswer, columns: Int?) -> Screen {
         let (cluster, moment) = (answer.cluster, Moment(generatedAt: answer.generatedAt))
-        let state = cluster.status == "unknown" ? "not heard" : cluster.status
+        let state = cluster.status == "unknown" ? "not heard" : cluster.phase ?? cluster.status
         var lines = [TerminalText("\(cluster.name) is \(state) at \(cluster.node).", tone(cluster.status))]
         guard !cluster.failures.isEmpty else {
             let scope = cluster.shards.isEmpty ? " Only `start` and `exec --processes` report failures." : ""

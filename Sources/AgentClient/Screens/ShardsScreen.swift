@@ -73,6 +73,15 @@ package struct ShardsScreen {
                         .warning))
                 continue
             }
+            if pool.hasMajority == false, !pool.clusters.isEmpty, selection.states == nil {
+                lines +=
+                    [
+                        TerminalText(
+                            "No majority of the voters: this node knows only its own clusters.", .bad),
+                        TerminalText(),
+                    ] + ProgramScreens.table(of: pool, moment)
+                continue
+            }
             lines += Self.head(pool, moment, namesFree: selection.states == nil)
             for block in blocks(of: pool, worstFirst: worstFirst) where !block.isEmpty {
                 lines += [TerminalText()] + block

@@ -87,6 +87,11 @@ package struct ProgramPlan: ExecPlan {
             .map { $0 + "/clusters-" + String(Shards.hash(key), radix: 36) }
     }
 
+    package var installedVersion: String {
+        let program = source.preview
+        return ProgramVersion.label(program.environment, directory: program.directory ?? ".")
+    }
+
     package func releaseMemory() { UnusedCode.release() }
 
     package func program(for launch: Host.Launch, named name: ProcessName) throws(Failure) -> ProgramSpec {

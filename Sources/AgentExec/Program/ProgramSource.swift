@@ -56,6 +56,13 @@ package final class ProgramSource: Sendable {
         return program
     }
 
+    /// What the next start is likely to run. Each reading through the unit's socket would start a service, so the last one counts.
+    var preview: ProgramSpec {
+        let (file, last) = state.withLock { $0 }
+        guard var file, (try? Stat(FilePath(file.path)))?.type == .regular else { return last }
+        return (try? given.program(with: file.variables(beside: given.environment))) ?? last
+    }
+
     /// What `exec` was started with.
     private struct Given {
         let command: [String]

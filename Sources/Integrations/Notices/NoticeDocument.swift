@@ -33,6 +33,7 @@ struct NoticeDocument: Encodable {
         var kind: String
         var subject: String
         var severity: String
+        var action: String
         var what: String
         var why: String
         var remedy: String
@@ -61,6 +62,7 @@ struct NoticeDocument: Encodable {
                 summary: shown(notice.secondsLasted == nil ? problem.what : problem.allClear),
                 kind: problem.kind.rawValue, subject: VisibleText.escape(problem.subject),
                 severity: problem.severity.rawValue,
+                action: (notice.secondsLasted == nil ? problem.action : .none).rawValue,
                 what: shown(problem.what), why: shown(problem.why), remedy: shown(problem.remedy),
                 consequences: problem.consequences.map(shown))
         }

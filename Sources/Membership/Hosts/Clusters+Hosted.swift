@@ -38,12 +38,15 @@ extension Clusters {
         }
         let known = shown(cluster.identity)
         let isHere = known.map { isHome($0) && !self[$0].entry.isIdle } ?? false
-        guard known != nil || hasRoom(at: moment.wall), cluster.state != .lost || isHere else { return }
+        guard known != nil || hasRoom(at: moment.wall), ![.lost, .alone].contains(cluster.state) || isHere
+        else { return }
         let former = known.map { self[$0].entry }
         // A new cluster waits as a retired one. Argus in its standby would make it an ordinary one, with an alarm if that fails.
         guard cluster.state != .standby || former?.block == nil else { return }
         let wasProven = cluster.state == .up || former?.block?.wasProven == true
-        let isDown = cluster.state != (wasProven ? .up : .unreported)
+        let isDown = cluster.state != (wasProven ? .up : .unreported) && cluster.state != .alone
+        // Without a lease it vouches for nothing anew: that write would overtake the entry of its successor.
+        let incarnation = cluster.state == .alone ? former?.block?.incarnation ?? incarnation : incarnation
         var entry =
             former
             ?? RegistrationEntry(
@@ -61,6 +64,7 @@ extension Clusters {
         if cluster.state != .up, cluster.adapter != .missing, let known = former?.block?.adapter {
             entry.block?.adapter = known
         }
+        entry.block?.isGivenUp = cluster.state == .lost
         entry.block?.startsWithAdapter = cluster.hasAdapter && !wasProven
         entry.block?.setVersion(of: cluster, after: former?.block, at: moment.wall)
         let isChange = entry != former || !isHere
@@ -115,7 +119,7 @@ extension ShardBlock {
         if let former { (version, versionSince) = (former.version, former.versionSince) }
         let runs =
             switch cluster.state {
-            case .up, .unreported: true
+            case .up, .unreported, .alone: true
             case .down: !cluster.version.isEmpty
             case .lost, .standby: false
             }

@@ -36,6 +36,7 @@ package struct HostMessage: Hashable, Sendable {
             switch request {
             case .claim(var claim):
                 if !offersShortLeases { claim.abilities.remove(.shortLease) }
+                if facts.version == nil || facts.version == claim.otherVersion { claim.otherVersion = nil }
                 if facts.needsSigns, !claim.hasSigns, claim.offer == nil { return nil }
                 return facts.grantsClusters && !isGreeting ? .claim(application, claim) : nil
             case .beat(let session, var report):
@@ -68,6 +69,8 @@ package struct HostedCluster: Hashable, Sendable {
         case unreported
         /// Another process has the shards still.
         case standby
+        /// It is up without a lease, so another host may run it too.
+        case alone
     }
 
     /// `exec` does not know `--namespace`.
@@ -85,7 +88,7 @@ package struct HostedCluster: Hashable, Sendable {
     package static let versionBytesMax = 64
     /// The id of the bot that its program logs in as; zero if that is unknown.
     package var bot: UInt64 = 0
-    /// Whether its program has said hello.
+    /// Whether its program has attached an adapter.
     package var hasAdapter = false
 
     package init(identity: String, fleet: String, shards: [Int], state: State, figures: [UInt8] = []) {

@@ -22,6 +22,8 @@ package struct HostFacts: Hashable, Sendable {
     package var isConnected = false
     /// Whether a rolling restart is under way.
     package var isRestarting = false
+    /// A tag of `FleetPicture.deployedVersion`. It stays at the node.
+    var version: UInt32?
     package var hasMajority = true
     /// Whether no other node can give out shards.
     package var isOnlyVoter = false
@@ -97,6 +99,7 @@ package struct HostFacts: Hashable, Sendable {
         let (own, voting) = (picture.status.own, picture.status.voting)
         (hasMajority, isRestarting) = (picture.status.hasMajority, pool?.restart != nil)
         isOnlyVoter = voting.voters.allSatisfy { $0 == own.id } && voting.quarrel == nil
+        version = pool.flatMap(picture.deployedVersion).map(Shards.tag)
         let terms = picture.settings.shardTerms
         mustStop = !terms.asksWitness && !terms.runsWithoutMajority
         needsSigns = Self.needsSigns(picture, id)

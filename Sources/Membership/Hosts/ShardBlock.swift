@@ -9,7 +9,9 @@ package struct ShardBlock: Hashable, Sendable {
     /// Whether a program has ever reported that they are connected.
     package var wasProven = false
     /// Whether its first program, which is still starting, has an adapter.
-    var startsWithAdapter = false
+    package var startsWithAdapter = false
+    /// Whether its home has lost it, and so does not know where it runs.
+    package var isGivenUp = false
     /// Of the last program that was up.
     package var adapter = AdapterKind.other
     /// Of its node, when `exec` last reported it.
@@ -42,7 +44,7 @@ package struct ShardBlock: Hashable, Sendable {
 }
 
 /// `application 8 | shards: count, then each, varint | proven 1 | kind of adapter 1 | incarnation 8 | bot 8 | version |
-/// its time varint | adapter 1`
+/// its time varint | adapter 1 | if given up: 1`
 extension ShardBlock {
     func write(to writer: inout PayloadWriter) {
         writer.word64(application.number)
@@ -54,6 +56,7 @@ extension ShardBlock {
         writer.text(version, max: HostedCluster.versionBytesMax)
         writer.varint(versionSince.milliseconds)
         writer.byte(startsWithAdapter ? 1 : 0)
+        if isGivenUp { writer.byte(1) }
     }
 
     init?(from reader: inout PayloadReader) {
@@ -69,5 +72,6 @@ extension ShardBlock {
         version = reader.text(max: HostedCluster.versionBytesMax) ?? ""
         versionSince = WallTime(milliseconds: reader.varint() ?? 0)
         startsWithAdapter = reader.flag() == true
+        isGivenUp = reader.flag() == true
     }
 }

@@ -29,11 +29,14 @@ extension ShardPool {
 }
 
 extension FleetPicture {
+    package func lastRestart(of application: ApplicationID) -> RestartOrder? {
+        let orders = members.compactMap { nodeNotices.notice(of: $0.record)?.restart }
+        return orders.filter { $0.application == application }.max { $0.serial < $1.serial }
+    }
+
     /// Whether the spares of an application were lost in its last rolling restart, and that began within an hour.
     package func hasLostSpares(of application: ApplicationID) -> Bool {
-        let orders = members.compactMap { nodeNotices.notice(of: $0.record)?.restart }
-        guard let last = orders.filter({ $0.application == application }).max(by: { $0.serial < $1.serial })
-        else { return false }
+        guard let last = lastRestart(of: application) else { return false }
         return last.state == .lostSpares
             && generatedAt.age(of: WallTime(milliseconds: last.serial)) < 3_600_000
     }

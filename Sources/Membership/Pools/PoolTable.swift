@@ -8,6 +8,7 @@ struct PoolTable: Sendable {
     /// By page.
     private var places: [Int: [PoolHealth.SparePlace]] = [:]
     private var loads: [Int: [NodeLoad]] = [:]
+    private var standbys: [Int: [StandbyPlace]] = [:]
     private var coordinator: NodeID?
     /// The shards that the coordinator has named so far, while it sends its whole table; nil at other times.
     private var told: Set<Int>?
@@ -15,7 +16,7 @@ struct PoolTable: Sendable {
     private var freedAt: WallTime?
 
     /// The coordinator begins to send its whole table.
-    mutating func begin() { (told, places, loads) = ([], [:], [:]) }
+    mutating func begin() { (told, places, loads, standbys) = ([], [:], [:], [:]) }
 
     /// The whole table has been sent. Shards that it did not name are free.
     mutating func complete() {
@@ -92,6 +93,9 @@ struct PoolTable: Sendable {
         case .loads(let page, let nodes):
             loads[page] = nodes
             return nil
+        case .standbys(let page, let more):
+            standbys[page] = more
+            return nil
         case .free(let shard):
             guard holdings.removeValue(forKey: shard) != nil else { return nil }
             freedAt = wall
@@ -129,6 +133,7 @@ struct PoolTable: Sendable {
         pool.nodeLoads = loads.sorted { $0.key < $1.key }.flatMap(\.value).filter {
             named.insert($0.node).inserted
         }
+        pool.standbyPlaces = standbys.sorted { $0.key < $1.key }.flatMap(\.value)
         pool.resize = summary?.resize
         pool.lastRelease = summary?.lastRelease
         pool.idleSince = summary?.idleSince

@@ -7,6 +7,7 @@ struct FleetPainter: Sendable {
     private var rows: [FleetPicture.Cluster?] = []
     /// `Roster.replacedClusters`.
     private var replaced: Set<Int> = []
+    private var hasMajority = true
 
     /// - Parameter version: that of the last picture.
     init(version: UInt64 = 0) { board = FleetBoard(version: version) }
@@ -38,6 +39,12 @@ struct FleetPainter: Sendable {
         replaced = indexes
     }
 
+    /// A node without a majority may be the one that is cut off, so it cannot call the clusters of dead nodes down.
+    mutating func setMajority(_ has: Bool, _ clusters: Clusters) {
+        guard exchange(&hasMajority, with: has) != has else { return }
+        for index in clusters.all where clusters[index].entry.block != nil { change(index, clusters[index]) }
+    }
+
     /// The fleets as they are now, and the rollup over all of them.
     mutating func paint(
         _ clusters: Clusters, _ reports: Reports
@@ -49,11 +56,13 @@ struct FleetPainter: Sendable {
         var global = Rollup()
         var isKnown = true
         for slot in board.fleets.indices where !board.fleets[slot].places.isEmpty {
-            let fleet = board.fleets[slot].painted { [replaced] index in
+            let fleet = board.fleets[slot].painted { [replaced, hasMajority] index in
                 let report = reports.report(of: clusters[index].identity)
                 let row =
                     rows[index]
-                    ?? Self.row(index, clusters, report, reports, isReplaced: replaced.contains(index))
+                    ?? Self.row(
+                        index, clusters, report, reports, isReplaced: replaced.contains(index),
+                        hasMajority: hasMajority)
                 rows[index] = row
                 let tally = PaintedFleet.Tally(
                     isUp: row.isUp, isInTotals: row.isInTotals, isNumbered: row.number != nil,
@@ -69,11 +78,17 @@ struct FleetPainter: Sendable {
     }
 
     private static func row(
-        _ index: Int, _ clusters: Clusters, _ report: ClusterReport?, _ reports: Reports, isReplaced: Bool
+        _ index: Int, _ clusters: Clusters, _ report: ClusterReport?, _ reports: Reports, isReplaced: Bool,
+        hasMajority: Bool
     ) -> FleetPicture.Cluster {
         let record = clusters[index]
         let entry = record.entry
-        let state = clusters.state(index)
+        var state = clusters.state(index)
+        if !hasMajority, !entry.isDown, clusters.homes.isGone(record.home),
+            case .down(.disconnected, let since) = state
+        {
+            state = .down(.nodeDead, since: since)
+        }
         let since =
             // If the home was gone before this node started, the last sign of life is the best that is known.
             if case .down(_, let since) = state { since ?? entry.lastSeen } else { entry.since }

@@ -30,6 +30,8 @@ package struct FleetPicture: Sendable {
     /// The feature level that the mesh has reached.
     package var meshLevel = FeatureLevel.current
     package var failures = FailureLog()
+    /// What the judge has found out about the clusters of `exec` that are not up, by identity.
+    package var phases: [String: ClusterPhase] = [:]
     /// The time by most clocks of the mesh, to the minute.
     package var commonTime: WallTime?
 

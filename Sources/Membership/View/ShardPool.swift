@@ -21,6 +21,7 @@ package struct ShardPool: Sendable {
     package var growsTo: Int?
     package var health = PoolHealth.unknown
     package var nodeLoads: [NodeLoad] = []
+    package var standbyPlaces: [StandbyPlace] = []
     package var source = Source.followed
     package var restart: Restart?
     /// Only the coordinator knows it.

@@ -57,6 +57,10 @@ package struct FleetEvent: Sendable {
         var state: ClusterState
         /// The last known state; nil for a new cluster.
         var previous: ClusterState?
+        /// Whether it is a cluster of `exec` that has yet to come up for the first time.
+        package var isFirstStart: Bool {
+            state.isUnproven && !state.isUp && !state.isRetired && previous?.isUp != true
+        }
     }
 
     /// As in `FleetPicture.Cluster`.
@@ -65,9 +69,11 @@ package struct FleetEvent: Sendable {
         var isUp: Bool
         var down: DownReason?
         var isRetired: Bool
+        var isUnproven: Bool
 
         init(_ row: FleetPicture.Cluster) {
             (since, isUp, down, isRetired) = (row.since, row.isUp, row.down, row.isRetired)
+            isUnproven = row.block?.wasProven == false
         }
     }
 

@@ -84,6 +84,22 @@ extension HistoryRecord {
         }
     }
 
+    /// An outage that stands for those of whole clusters.
+    /// - Parameter hosts: where their new processes run.
+    func story(of who: Affected, startedAt hosts: [String]) -> String {
+        let (subject, places) = (
+            "\(who.name.plain) \(who.verb("was", "were"))", Phrase.list(hosts.map { "\($0)" }).plain
+        )
+        if [.noBot, .starting].contains(OutageCause(rawValue: what)) {
+            return hosts.isEmpty
+                ? "\(subject) \(what == OutageCause.starting.rawValue ? "starting" : "without a process")"
+                : "\(subject) starting at \(places)"
+        }
+        let move = hosts.isEmpty || hosts == [node] ? "" : ". \(who.verb("It", "They")) moved to \(places)"
+        return
+            "\(subject) offline: \(cause(node.isEmpty ? "the program" : "the program at \(node)"))\(detail.isEmpty ? "" : " (\(detail))")\(move)"
+    }
+
     private func cause(_ bot: String) -> String {
         switch OutageCause(rawValue: what) {
         case .noBot: "it had no bot"

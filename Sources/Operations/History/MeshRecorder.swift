@@ -101,7 +101,7 @@ enum MeshRecorder {
 
     private static func event(of cluster: FleetEvent.ClusterNews, at time: WallTime) -> HistoryRecord? {
         let (state, previous) = (cluster.state, cluster.previous)
-        guard let change = change(to: state) else { return nil }
+        guard let change = change(to: state), !cluster.isFirstStart else { return nil }
         let former = previous.flatMap(Self.change)
         if change == .up {
             guard former != .up || previous?.since != state.since else { return nil }

@@ -48,7 +48,7 @@ enum ConnectionProblems {
         return Problem(
             .shardDisconnected, pool.name, .down, shards: Array(0..<(pool.size?.shards ?? 0)),
             "Discord refuses the bot\(PoolProblems.suffix(pool)) with close code \(Int(code.number)): \(cause)",
-            why: "A spare would be refused too, so no shard is moved, and retries are slowed down.",
+            why: "Another process would be refused too, so no shard is moved, and retries are slowed down.",
             remedy: remedy)
     }
 
@@ -58,20 +58,15 @@ enum ConnectionProblems {
         }
         guard !dark.isEmpty else { return nil }
         if dark.contains(where: { $0.closeCode?.isBan == true }) { return banned(dark, pool, evidence) }
+        if dark.allSatisfy(\.isOfCluster), let diagnosis = Diagnosis(pool, evidence) {
+            return diagnosis.disconnection(of: dark).problem(evidence)
+        }
         let codes = Set(dark.compactMap { $0.closeCode?.number }).sorted()
         let closed: Phrase = codes.isEmpty ? "" : " Close code: \(.list(codes.map { "\(Int($0))" }))."
         let state = dark.allSatisfy(\.isHung) ? "hung" : "disconnected from Discord"
         let seconds = Int(evidence.settings.moveAfter.seconds)
         let move: Phrase =
-            if seconds == 0 {
-                ""
-            } else if !dark.allSatisfy({ $0.isOfCluster && $0.report.hasGate }) {
-                " A spare takes over after \(seconds) s; start one if none is waiting."
-            } else if pool.health.standbys.count > 0 {
-                " A standby has started, and takes over if it answers on more shards."
-            } else {
-                " If a host has room, a standby is tried after \(seconds) s, and again after growing pauses."
-            }
+            seconds == 0 ? "" : " A spare takes over after \(seconds) s; start one if none is waiting."
         let isMass = pool.health.isMassFailure && !dark.allSatisfy(\.isHung)
         return Problem(
             .shardDisconnected, pool.name, .down, shards: dark.map(\.shard),
@@ -90,10 +85,10 @@ enum ConnectionProblems {
         let seconds = Int(evidence.settings.moveAfter.seconds)
         let move: Phrase =
             seconds == 0
-            ? "" : " A spare on another host takes over after \(seconds) s, unless most hosts are banned."
+            ? "" : " A process on another host takes over after \(seconds) s, unless most hosts are banned."
         return Problem(
             .shardDisconnected, pool.name, .down, shards: dark.map(\.shard),
-            "\(Evidence.shards(dark.map(\.shard), of: pool)) cannot answer: Discord's REST API has banned a host",
+            "\(evidence.affected(dark.map(\.shard), of: pool).name) cannot answer: Discord's REST API has banned a host",
             why:
                 "It refuses all requests from \(hosts), as after 10,000 answers of 401, 403 or 429 in ten minutes.",
             remedy:
@@ -122,9 +117,10 @@ enum ConnectionProblems {
             return evidence.age(of: max(turn, $0.darkSince ?? $0.since)) >= startSeconds
         }
         guard !stuck.isEmpty else { return nil }
+        let who = evidence.affected(stuck.map(\.shard), of: pool)
         return Problem(
             .shardStarting, pool.name, .down, shards: stuck.map(\.shard),
-            "\(Evidence.shards(stuck.map(\.shard), of: pool)) \(stuck.count == 1 ? "is" : "are") still starting",
+            "\(who.name) \(who.are) still starting",
             why: "The bot's turn to identify was over a minute ago.",
             remedy: "Read the bot's log at \(evidence.location(of: stuck)).")
     }
@@ -142,14 +138,17 @@ enum ConnectionProblems {
             !pool.holders.contains { $0.shard == loop.shard && [.connected, .held].contains($0.shardState) }
         }
         let application = pool.name == ShardApplication.defaultName ? "" : " --application \(pool.name)"
-        return Problem(
+        let who = evidence.affected(loops.map(\.shard), of: pool)
+        var problem = Problem(
             .crashLoop, pool.name, isDark ? .down : .warning, shards: loops.map(\.shard),
-            "\(Evidence.shards(loops.map(\.shard), of: pool)) \(loops.count == 1 ? "identifies" : "identify") again and again",
+            "\(who.name) \(who.verb("identifies", "identify")) again and again",
             why:
                 "The bot at \(evidence.names(of: loops.map(\.node))) crashes or is disconnected after each start. Its identifies are slowed down, to keep enough for the others.",
             remedy:
                 "Read the bot's log. Once it is repaired, end the wait with \(command: "member-agent restart --all\(application)")"
         )
+        if !who.clusters.isEmpty { problem.explains = [pool.name: Set(problem.shards)] }
+        return problem
     }
 
     private static func unreported(_ pool: ShardPool, _ evidence: Evidence) -> Problem? {

@@ -28,6 +28,7 @@ struct Evidence {
     /// What the judge remembers.
     var meshOnsets = OnsetLog()
     var watches: [ApplicationID: PoolWatch] = [:]
+    var phases: [String: ClusterPhase] = [:]
 
     init(_ picture: FleetPicture) {
         self.picture = picture
@@ -97,6 +98,11 @@ struct Evidence {
         picture.status.hasMajority && findings.pools[pool.application] ?? .present == .present
     }
 
+    func isDead(_ node: NodeID) -> Bool { deadNodes.contains(node) }
+    func clusters(of pool: ShardPool) -> [FleetPicture.Cluster] {
+        blocks.filter { $0.block?.application == pool.application }
+    }
+
     /// Whether the node of a bot is gone. The coordinator may say so some seconds later.
     func isLost(_ holder: ShardPool.Holder) -> Bool {
         holder.state == .lost || holder.state == .held && deadNodes.contains(holder.home)
@@ -123,26 +129,20 @@ struct Evidence {
     }
 
     /// What is not heard since a node is gone. These bots may run on.
-    func losses(of node: NodeID) -> [Phrase] {
+    /// - Parameter told: by application, the shards to leave out.
+    func losses(of node: NodeID, besides told: [String: Set<Int>] = [:]) -> [Phrase] {
         var losses = Self.byFleet(orphans[node] ?? []).map(Self.areUnheard)
         for pool in picture.pools {
-            let lost = pool.holders.filter { isLost($0) && $0.home == node }.map(\.shard)
+            let lost = pool.holders.filter {
+                isLost($0) && $0.home == node && told[pool.name]?.contains($0.shard) != true
+            }.map(\.shard)
             if !lost.isEmpty {
-                losses.append("\(Self.shards(lost, of: pool)) \(lost.count == 1 ? "is" : "are") not heard")
-                losses += clustersDown(with: lost, of: pool)
+                let who = affected(lost, of: pool)
+                let unheard: Phrase = who.clusters.isEmpty ? "not heard" : "\(shards: "not heard", of: pool)"
+                losses.append("\(who.name) \(who.are) \(unheard)")
             }
         }
         return losses
-    }
-
-    /// Names the clusters that are down, and have one of these shards.
-    func clustersDown(with shards: [Int], of pool: ShardPool) -> [Phrase] {
-        let shards = Set(shards)
-        let down = blocks.filter {
-            $0.down == .disconnected && $0.block?.application == pool.application
-                && !shards.isDisjoint(with: $0.block?.shards ?? [])
-        }
-        return Self.byFleet(down).map(Self.areDown)
     }
 
     /// `asia #3 is down`, `12 clusters of europe are down`.

@@ -59,7 +59,7 @@ enum Headline {
         let isFailing = problems.contains {
             $0.severity == .down
                 && ([.shardDisconnected, .shardStarting, .crashLoop, .identifies].contains($0.kind)
-                    || $0.kind == .botDown && tally.unheard == 0)
+                    || ($0.kind == .botDown || !$0.explains.isEmpty) && tally.unheard == 0)
         }
         if running == total, let pool = pools.first(where: { $0.resize != nil }), let resize = pool.resize {
             let subject: Phrase = pools.count == 1 ? "The bot" : "The pool of \(pool.name)"

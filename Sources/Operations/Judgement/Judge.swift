@@ -34,6 +34,7 @@ package struct Judge: Sendable {
         var assessment = Assessment(picture, judge(picture))
         if assessment.judgement != last { (last, revision) = (assessment.judgement, revision + 1) }
         assessment.picture.version += revision
+        assessment.picture.phases = assessment.judgement.phases
         assessment.testimony = testimony(of: picture)
         return assessment
     }
@@ -42,7 +43,7 @@ package struct Judge: Sendable {
         var evidence = Evidence(picture)
         look(at: &evidence)
         var judgement = Judgement()
-        judgement.margin = Margin(evidence)
+        (judgement.margin, judgement.phases) = (Margin(evidence), evidence.phases)
         // The reason may change, as when a restored voter is stopped.
         if judgement.margin.votingCount < judgement.margin.voters.count {
             mesh.note(MarginProblems.missingVoters.onsetKey)
@@ -74,6 +75,20 @@ package struct Judge: Sendable {
         let answer = Headline.of(evidence, judgement.problems, isStarting: isStarting, former: former)
         if picture.findings.knowsShards, !evidence.isHandover { lastAnswer = (answer, picture.now) }
         (judgement.bots, judgement.headline) = answer
+        judgement.implied = judgement.problems.filter { problem in
+            if problem.kind == .spares {
+                return judgement.problems.contains {
+                    $0.action == .now && $0.explains[problem.subject] != nil
+                }
+            }
+            return problem.kind == .botDown && !problem.shards.isEmpty
+                && problem.shards.allSatisfy { shard in
+                    judgement.problems.contains {
+                        $0.severity == .down && $0.explains[problem.subject]?.contains(shard) == true
+                    }
+                }
+        }
+        judgement.problems = judgement.problems.filter { !judgement.implied.contains($0) }
         return judgement
     }
 
@@ -94,6 +109,9 @@ package struct Judge: Sendable {
             }
         }
         (evidence.meshOnsets, evidence.watches) = (mesh, pools)
+        for pool in picture.pools {
+            evidence.phases.merge(Diagnosis(pool, evidence)?.phases ?? [:]) { first, _ in first }
+        }
     }
 
     /// Gives a problem its start.
@@ -154,7 +172,8 @@ package struct Judge: Sendable {
     private mutating func findPoolProblems(_ evidence: Evidence) -> [Problem] {
         for pool in evidence.picture.pools where evidence.isInView(pool) {
             let spares =
-                pools[pool.application]?.hasLostSpares == true ? [MarginProblems.lostSpares(of: pool)] : []
+                pools[pool.application]?.hasLostSpares == true
+                ? [MarginProblems.lostSpares(of: pool, evidence)] : []
             pools[pool.application]?.problems = PoolProblems.find(pool, evidence) + spares
         }
         return evidence.picture.pools.flatMap { pool in
@@ -178,7 +197,7 @@ extension Problem.Kind {
         // The coordinator misses a spare after 5 s.
         case .spares: .seconds(8)
         case .notKnown: .seconds(15)
-        case .balance, .memoryLimit: .seconds(15)
+        case .balance, .memoryLimit, .versions: .seconds(15)
         // Clusters that begin to lag together report that some seconds apart.
         case .load: .seconds(10)
         // A new mesh gets its level within seconds.

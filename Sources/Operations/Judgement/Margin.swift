@@ -43,6 +43,8 @@ package struct Margin: Hashable, Sendable {
         package var mayLoseHost: Bool?
         /// The node of the host that they could not replace.
         var irreplaceable: String?
+        /// By the name of each node with room, how many more clusters fit there; nil unless `exec --processes` runs the pool.
+        var room: [String: Int]?
     }
 
     package var voters: [Voter] = []
@@ -89,12 +91,26 @@ package struct Margin: Hashable, Sendable {
             return Pool(
                 application: pool.name, spares: pool.spares, places: places.sorted { $0.node < $1.node },
                 identifiesLeft: pool.budget?.left, mayLoseHost: load?.isComplete == true ? host == nil : nil,
-                irreplaceable: host.map { evidence.name(of: $0.figures.node).plain })
+                irreplaceable: host.map { evidence.name(of: $0.figures.node).plain },
+                room: Self.room(in: pool, evidence))
         }
         let works = evidence.picture.nodeNotices.values(of: evidence.living) {
             $0.notifies && ($0.host.webhookFailures.isEmpty || $0.host.hasOtherWebhook)
         }
         alertingNodes = zip(evidence.living, works).filter { $1 == true }.map(\.0.name).sorted()
+    }
+
+    private static func room(in pool: ShardPool, _ evidence: Evidence) -> [String: Int]? {
+        guard let size = evidence.clusters(of: pool).map(\.shardIDs.count).max(), size > 0 else { return nil }
+        let need = pool.holders.lazy.compactMap(\.report.need?.memory).reduce(1, max)
+        return pool.health.sparePlaces.reduce(into: [:]) { room, place in
+            let load = pool.nodeLoads.first { $0.node == place.node && $0.hosts == 1 }
+            let count = min(
+                place.count / size, load.map { $0.load.failingHosts > 0 ? 0 : $0.headroom / need } ?? .max)
+            if count > 0, !evidence.isDead(place.node) {
+                room[evidence.name(of: place.node).plain, default: 0] += count
+            }
+        }
     }
 
     /// Nodes that return from a partition, or hear nothing, accuse healthy ones. Those refute it within a round trip.
@@ -141,13 +157,13 @@ extension Margin {
         if votingCount * 2 <= voters.count,
             (votingCount + voters.count { $0.state == .catchingUp }) * 2 > voters.count
         {
-            return "No host with a voter may fail yet: \(Self.reasons(voters))"
+            return "Failover does not work yet: \(Self.reasons(voters))"
         }
         let tolerance: Phrase =
             votingCount * 2 <= voters.count
             ? "The majority is lost"
             : hostsThatMayFail == 0
-                ? "No host with a voter may fail"
+                ? "Failover stops working if \(votingCount < voters.count ? "another" : "one") host fails"
                 : pools.contains { $0.mayLoseHost == false }
                     ? "The majority outlasts the loss of \(.count(hostsThatMayFail, "host", "hosts"))"
                     : "\(.count(hostsThatMayFail, "host", "hosts")) may fail"
@@ -158,7 +174,7 @@ extension Margin {
         guard hostsThatMayFail == 0 else { return "\(tolerance): all \(voters.count) voters vote" }
         let cause: String =
             voters.count == 1 ? "there is one voter" : "the \(voters.count) voters share too few hosts"
-        return "\(tolerance): \(cause). With voters on three hosts, one may"
+        return "\(tolerance): \(cause). With voters on three hosts, it survives that"
     }
 
     private var regionsText: [Phrase] {
@@ -182,12 +198,18 @@ extension Margin {
     private static func text(_ pool: Pool) -> Phrase {
         let name = pool.application == ShardApplication.defaultName ? "" : " of \(pool.application)"
         let places: Phrase = pool.places.isEmpty ? "" : " at \(nodes(pool.places.map(\.node)))"
+        let room = pool.room.map { room -> Phrase in
+            guard !room.isEmpty else { return "No host has room for another cluster\(name)" }
+            return
+                "\(nodes(room.keys.sorted())) \(room.count == 1 ? "has" : "have") room for \(.count(room.values.reduce(0, +), "more cluster", "more clusters"))\(name)"
+        }
         let spares: Phrase =
             pool.spares == 0
             ? "No spare\(name) waits"
             : "\(.count(pool.spares, "spare\(name) waits", "spares\(name) wait"))\(places)"
-        guard let left = pool.identifiesLeft else { return spares }
-        return "\(spares), and \(.count(Int(clamping: left), "identify is", "identifies are")) left today"
+        guard let left = pool.identifiesLeft else { return room ?? spares }
+        return
+            "\(room ?? spares), and \(.count(Int(clamping: left), "identify is", "identifies are")) left today"
     }
 
     private static func nodes(_ names: [String]) -> Phrase { .list(names.map { "\(node: $0)" }) }

@@ -52,8 +52,16 @@ enum MarginProblems {
             remedy: "Start such a node again, or set the webhook on another one.")
     }
 
-    static func lostSpares(of pool: ShardPool) -> Problem {
-        Problem(
+    static func lostSpares(of pool: ShardPool, _ evidence: Evidence) -> Problem {
+        guard evidence.clusters(of: pool).isEmpty else {
+            return Problem(
+                .spares, pool.name, .warning,
+                "No host has room for another cluster\(PoolProblems.suffix(pool))",
+                why: "If a host fails now, its clusters stay down until it is back.",
+                remedy:
+                    "Add a host, or raise --processes. If you want no room, this warning ends after an hour.")
+        }
+        return Problem(
             .spares, pool.name, .warning, "The last spare\(PoolProblems.suffix(pool)) is gone",
             why: "If a bot fails now, its shards stay offline until it is back.",
             remedy: "Start another process of the bot. If you want no spare, this warning ends after an hour."

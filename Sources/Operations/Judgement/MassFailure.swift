@@ -27,7 +27,18 @@ enum MassFailure {
             since: problems.compactMap(\.since).min(),
             "\(problems.count) nodes are \(areDead ? "dead" : "suspect")",
             why: "\(.list(names.map { "\(node: $0)" })) do not answer: they are down, or cut off.",
-            remedy: "Look for what they share, such as a zone, a switch or a deploy.\(forget)",
-            consequences: problems.flatMap(\.consequences))
+            remedy: "Look for what they share, such as a zone, a switch or a deploy.\(forget)"
+        ).joining(problems)
+    }
+}
+
+extension Problem {
+    /// With all that follows from the problems that it replaces.
+    func joining(_ parts: [Problem]) -> Problem {
+        var whole = self
+        whole.consequences = parts.flatMap(\.consequences)
+        whole.isBeingRepaired = severity == .down && !parts.contains { $0.action == .now }
+        for part in parts { whole.explains.merge(part.explains) { $0.union($1) } }
+        return whole
     }
 }

@@ -51,9 +51,18 @@ enum NodeProblems {
                     why: "No shard ran there.",
                     remedy: "If it is gone for good: \(command: Phrase.command("forget", [name]))")
             }
+            // Then the missing majority is the whole story of `exec`'s clusters.
+            if !evidence.picture.status.hasMajority, !evidence.blocks.isEmpty,
+                evidence.orphans[member.record.id] == nil
+            {
+                return nil
+            }
             // Without a majority this node may be the one that is cut off. Then nobody should remove others.
             guard !losses.isEmpty || evidence.picture.status.hasMajority && !evidence.isReplaced(member)
             else { return nil }
+            if !evidence.blocks.isEmpty, evidence.picture.status.hasMajority {
+                return loss(of: member, evidence)
+            }
             return Problem(
                 .nodeDead, name, losses.isEmpty ? .warning : .down, since: since,
                 "Node \(node: name) is dead",
@@ -82,6 +91,23 @@ enum NodeProblems {
                 why: "Its bots wait for it.",
                 remedy: "Start it again, or point its bots at another node.", consequences: losses)
         }
+    }
+
+    /// A host of `exec`, which may have had other bots too.
+    private static func loss(of member: Member, _ evidence: Evidence) -> Problem {
+        let impacts = evidence.picture.pools.flatMap {
+            Diagnosis($0, evidence)?.impacts(ofLosing: member.record.id) ?? []
+        }
+        var problem = Incident(cause: .hostLost(member.record), impacts: impacts).problem(evidence)
+        problem.since = member.sinceWall
+        let others = evidence.losses(of: member.record.id, besides: problem.explains)
+        if !others.isEmpty {
+            (problem.severity, problem.isBeingRepaired) = (.down, false)
+            problem.consequences += others
+            problem.remedy =
+                "Start the host and its bots, or check its network. If it is gone for good: \(command: Phrase.command("forget", [member.record.name]))"
+        }
+        return problem
     }
 
     /// Clusters at nodes that nobody knows any more.

@@ -70,8 +70,8 @@ extension Phrase: ExpressibleByStringInterpolation {
         package mutating func appendInterpolation(command: String) { phrase.append(.command(command)) }
         package mutating func appendInterpolation(node: String) { phrase.append(.node(node)) }
         package mutating func appendInterpolation(fleet: String) { phrase.append(.fleet(fleet)) }
-        package mutating func appendInterpolation(cluster: FleetPicture.Cluster) {
-            phrase.append(.cluster(identity: cluster.identity, name: cluster.name))
+        package mutating func appendInterpolation(cluster: FleetPicture.Cluster, as name: String? = nil) {
+            phrase.append(.cluster(identity: cluster.identity, name: name ?? cluster.name))
         }
         package mutating func appendInterpolation(shards text: String, of pool: ShardPool) {
             phrase.append(.shards(application: pool.name, text: text))

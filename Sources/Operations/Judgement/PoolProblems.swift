@@ -11,13 +11,16 @@ enum PoolProblems {
         let missing = pool.health.fatalCode == nil ? bots(pool, size, evidence) : []
         let outages = (connections + missing).map { problem in
             var problem = problem
-            problem.consequences += evidence.clustersDown(with: problem.shards, of: pool)
+
             if let advice = evidence.lastFailure(on: problem.shards, of: pool) {
                 problem.remedy = "\(problem.remedy) \(advice)"
             }
             return problem
         }
-        return outages + limits(pool, size) + droppedExtras(pool) + LoadProblems.find(pool, evidence)
+        let programs = (Diagnosis(pool, evidence)?.faultsOfPrograms ?? []).map { $0.problem(evidence) }.filter
+        { new in !outages.contains { $0.kind == new.kind } }
+        return outages + programs + limits(pool, size) + droppedExtras(pool)
+            + LoadProblems.find(pool, evidence)
     }
 
     private static func droppedExtras(_ pool: ShardPool) -> [Problem] {
@@ -79,6 +82,10 @@ enum PoolProblems {
         let free = missing.count
         let failed = pool.holders.filter { evidence.isRestarting($0, in: pool) }
         guard pool.wasUsed, !silent.isEmpty || free > 0 || !failed.isEmpty else { return [] }
+        let offline = (failed + silent).map(\.shard) + missing
+        if let diagnosis = Diagnosis(pool, evidence) {
+            return [diagnosis.outage(of: offline).problem(evidence)]
+        }
         let drained = free == 0 ? [] : evidence.drainedNodes
         let undo: Phrase =
             drained.isEmpty
@@ -105,7 +112,6 @@ enum PoolProblems {
                         """)
             ]
         }
-        let offline = (failed + silent).map(\.shard) + missing
         let count = offline.count
         var what: [Phrase] = []
         if !failed.isEmpty {
@@ -212,25 +218,23 @@ enum PoolProblems {
         }
         guard let next = pool.wishedShards, next > size.shards else { return setting(pool, size) }
         let growsItself = pool.growsTo.map { next <= $0 } ?? false
-        if !pool.nodeLoads.isEmpty {
-            let room: Phrase =
-                pool.load.shortage(growingFrom: size.shards, to: next, isLive: true).map {
-                    "First add a host: \(StepCheck.words(for: $0)). "
-                } ?? ""
-            return problem(
-                .warning, "\(shards: "The pool", of: pool) should grow from \(size.shards) to \(next) shards",
-                reasonToGrow(pool, size),
+        let command = "member-agent resize \(pool.name) \(next)"
+        let byItself = "It grows by itself after ten minutes, or at the next --grow-hours."
+        let remedy: Phrase
+        if pool.nodeLoads.isEmpty {
+            let start = "Start \(next - size.shards) more bots"
+            remedy =
                 growsItself
-                    ? "\(room)It grows by itself after ten minutes, or at the next --grow-hours."
-                    : "\(room)Run \(command: "member-agent resize \(pool.name) \(next) --live")")
+                ? "\(byItself) \(start), or let an autoscaler do it."
+                : "\(start), then run \(command: command)"
+        } else {
+            let shortage = pool.load.shortage(growingFrom: size.shards, to: next, isLive: true)
+            let room: Phrase = shortage.map { "First add a host: \(StepCheck.words(for: $0)). " } ?? ""
+            remedy = growsItself ? "\(room)\(byItself)" : "\(room)Run \(command: command + " --live")"
         }
         return problem(
             .warning, "\(shards: "The pool", of: pool) should grow from \(size.shards) to \(next) shards",
-            reasonToGrow(pool, size),
-            growsItself
-                ? "It grows by itself after ten minutes, or at the next --grow-hours. Start \(next - size.shards) more bots, or let an autoscaler do it."
-                : "Start \(next - size.shards) more bots, then run \(command: "member-agent resize \(pool.name) \(next)")"
-        )
+            reasonToGrow(pool, size), remedy)
     }
 
     private static func reasonToGrow(_ pool: ShardPool, _ size: PoolSize) -> Phrase {
@@ -323,11 +327,13 @@ extension Evidence {
         for pool in pools {
             let shards = pool.size?.shards ?? 0
             tally.total += shards
+            let unproven = Set(darkBlocks(of: pool).filter(\.startsWithAdapter).flatMap(\.shards))
             for holder in pool.holders where holder.shard < shards && holder.state != .grace {
                 switch isLost(holder) ? .silent : holder.shardState {
                 case .free: break
                 case .starting: tally.starting += 1
                 case .connected: tally.running += 1
+                case .held where unproven.contains(holder.shard): tally.starting += 1
                 case .held: (tally.running, tally.held) = (tally.running + 1, tally.held + 1)
                 case .silent where !holder.isHung: tally.unheard += 1
                 case .disconnected, .silent: tally.disconnected += 1

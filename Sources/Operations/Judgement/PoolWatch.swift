@@ -8,6 +8,7 @@ struct PoolWatch: Sendable {
     /// As of the last look at which the pool was in view. A problem does not end because the coordinator is out of reach.
     var problems: [Problem] = []
     private(set) var hasLostSpares = false
+    private(set) var clusters = ClusterWatch()
     /// Where each shard ran last, to say where to look for a bot that is gone.
     private var homes: [Int: NodeID] = [:]
     private var term: (number: UInt64?, since: Instant)?
@@ -38,6 +39,7 @@ struct PoolWatch: Sendable {
         // At a first look the term may be new, too. The voters tell which outages are older.
         if term?.number != pool.term || !log.isCurrent(at: now) { term = (pool.term, now) }
         log.begin(at: now, isInView: true, evidence.findings.testimonies)
+        clusters.look(at: pool, evidence, &log)
         let isNewTerm = term.map { now - $0.since < Self.retrySpan } ?? false
         let reported = Set(evidence.blocks.isEmpty ? [] : problems.flatMap(\.shards))
         // A program that says nothing ends no outage of a cluster that has reported before.

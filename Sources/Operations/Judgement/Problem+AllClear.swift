@@ -69,6 +69,8 @@ extension Problem {
         case .memory: "No host\(ofPool) is short of memory any more"
         case .memoryLimit: "No cluster\(ofPool) is stuck above --max-memory any more"
         case .balance: "The hosts\(ofPool) no longer wait for a rebalance"
+        case .versions: "The clusters\(ofPool) no longer differ in their version outside a deploy"
+        case .cannotStart: "No host is known to fail at every start of the bot\(ofPool) any more"
         case .unreported: "The programs\(ofPool) report their connections"
         case .extra: "The extra data of shards\(ofPool) is no longer dropped"
         case .botToken: "Discord no longer refuses the bot token\(ofPool)"

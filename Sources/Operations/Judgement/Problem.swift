@@ -82,6 +82,16 @@ package struct Problem: Hashable, Sendable {
         case memory
         case memoryLimit = "memory limit"
         case balance
+        case versions
+        case cannotStart = "cannot start"
+    }
+
+    /// Whether the operator has to act. The raw values are those of `/v1/overview`.
+    package enum Action: String, Sendable {
+        case none
+        /// Rollcall is repairing it.
+        case wait
+        case soon, now
     }
 
     /// Names a problem while it lasts, whatever becomes of it.
@@ -109,6 +119,13 @@ package struct Problem: Hashable, Sendable {
     package var remedy: Phrase
     /// What else is wrong because of it.
     package var consequences: [Phrase] = []
+    var isBeingRepaired = false
+    /// By application: the shards whose outage is part of this story.
+    var explains: [String: Set<Int>] = [:]
+
+    package var action: Action {
+        isBeingRepaired ? .wait : severity == .down ? .now : severity == .warning ? .soon : .none
+    }
 
     package init(
         _ kind: Kind, _ subject: String = "", _ severity: Severity, since: WallTime? = nil,
@@ -145,6 +162,9 @@ package struct Judgement: Hashable, Sendable {
     package var headline: Phrase = ""
     /// The worst ones first.
     package var problems: [Problem] = []
+    /// Those that another one tells already. Only the metrics list them.
+    package var implied: [Problem] = []
+    var phases: [String: ClusterPhase] = [:]
     package var margin = Margin()
     /// Whether this node lacks the news to tell whether the bots run, and no problem says so yet. That lasts 15 s at most.
     package var isPending = false
@@ -157,7 +177,7 @@ package struct Judgement: Hashable, Sendable {
     /// Those that concern a shard pool, also by what they do to it.
     package func problems(of pool: ShardPool) -> [Problem] {
         problems.filter { problem in
-            problem.subject == pool.name && problem.kind.isOfPool
+            problem.subject == pool.name && problem.kind.isOfPool || problem.explains[pool.name] != nil
                 || problem.consequences.contains { $0.names(shardsOf: pool.name) }
         }
     }
@@ -184,7 +204,7 @@ extension Problem.Kind {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
             .crashLoop, .botToken, .extra, .spares, .unreported, .witness, .load, .memory, .memoryLimit,
-            .balance:
+            .balance, .versions, .cannotStart:
             true
         default: false
         }

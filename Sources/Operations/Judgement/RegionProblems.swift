@@ -36,8 +36,8 @@ enum RegionProblems {
             why: "\(.list(names.map { "\(node: $0)" })) do not answer: they are down, or cut off.",
             remedy: """
                 Check that site and its network. If it is gone for good: \(command: Phrase.command("forget", names))
-                """,
-            consequences: problems.flatMap(\.consequences))
+                """
+        ).joining(problems)
     }
 
     /// One problem for each pair of regions, whichever side reports it.

@@ -112,6 +112,9 @@ package struct ProblemWatch {
 
     /// Whether a problem may be missing only because it is part of another, or this node has no majority to judge it.
     private func isHidden(_ entry: Known, in assessment: Assessment) -> Bool {
+        if entry.told != nil, assessment.judgement.implied.contains(where: { $0.key == entry.problem.key }) {
+            return true
+        }
         let picture = assessment.picture
         let isStillDead =
             entry.problem.kind == .nodeDead

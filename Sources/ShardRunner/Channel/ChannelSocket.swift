@@ -58,6 +58,9 @@ package final class ChannelSocket {
             + (connections.count < Self.connectionsMax && !isOutOfFiles ? [listener] : [])
     }
 
+    /// Whether a connection has ended without a hello, and was not for calls.
+    private(set) var wasOpened = false
+
     /// Whether lines wait to be read or written, although `descriptors` may have no input.
     var hasBacklog: Bool {
         isOutOfFiles || connections.contains { $0.isSpent || !$0.reader.wantsBytes || !$0.unsent.isEmpty }
@@ -94,6 +97,7 @@ package final class ChannelSocket {
         let hasEnded = connections.contains { $0.isOwner && $0.isClosed }
         let forCalls = connections.filter(\.isForCalls).map(\.descriptor)
         for connection in connections where connection.isClosed && !connection.isForCalls {
+            wasOpened = wasOpened || !connection.isOwner
             close(connection.descriptor)
         }
         connections.removeAll(where: \.isClosed)

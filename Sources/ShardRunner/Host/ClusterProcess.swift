@@ -47,6 +47,8 @@ struct ClusterProcess: Sendable {
     /// Whether it has the right to its events.
     var holdsCluster: Bool { told.map { $0.state != .lost && $0.state != .standby } ?? false }
     var isDown: Bool { told?.state == .down || told?.state == .lost }
+    /// Whether its adapter waits for the login.
+    private var isAttached: Bool { program.runner.run?.health.map { $0.isAttached && $0.isSilent } == true }
     private var isUp: Bool { told?.state == .up || told?.state == .unreported }
 
     /// Tells the node of a change at once, and otherwise along with the beats.
@@ -61,7 +63,7 @@ struct ClusterProcess: Sendable {
         let hasFigures = program.metrics?.figures != nil
         let isChange = told?.state != state || state == .up && told?.hasFigures != hasFigures
         // Other hosts start their programs ahead of their turns as soon as they hear of an adapter.
-        let hasAdapter = state == .down && program.runner.held.hasGate
+        let hasAdapter = state == .down && (program.runner.held.hasGate || isAttached)
         guard
             exchange(&toldOfAdapter, with: hasAdapter) != hasAdapter || isChange
                 || holdsCluster && now >= min(due.state, due.figures)
@@ -71,7 +73,7 @@ struct ClusterProcess: Sendable {
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
         cluster.hasAdapter = hasAdapter
         cluster.adapter =
-            (state == .up || isMute) && !program.runner.held.hasGate
+            (state == .up || isMute) && !program.runner.held.hasGate && !isAttached
             ? .missing : program.runner.held.hasSigns ? .withSigns : .other
         (cluster.version, cluster.bot) = (
             program.metrics == nil ? "" : program.spec.version,
@@ -89,6 +91,9 @@ struct ClusterProcess: Sendable {
         let held = program.runner.held
         if program.runner.state.hasSwitched { return nil }
         if held.standsBy { return .standby }
+        if !held.isLost, held.warrant.reason(at: now) == .alone, !held.shards.contains(where: \.hasGivenWay) {
+            return connection(at: now) == .up ? .alone : told == nil ? nil : connection(at: now)
+        }
         if held.isLost || !held.warrant.isExclusive(at: now) { return told == nil ? nil : .lost }
         return connection(at: now)
     }
@@ -98,6 +103,7 @@ struct ClusterProcess: Sendable {
         let held = program.runner.held
         if held.shards.allSatisfy({ $0.health == .connected }) { return .up }
         return held.shards.allSatisfy { $0.health == nil } && now - run.startedAt >= Self.trustSpan
+            && !isAttached
             ? .unreported : .down
     }
 

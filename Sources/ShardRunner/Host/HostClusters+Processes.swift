@@ -78,7 +78,7 @@ extension HostClusters {
                 hasAdapter && (record?.wasSilent != true || record?.isMute != true && silentStarts.areAllowed)
         }
         processes[place].program.common.isRoomComing = !ending.isEmpty
-        processes[place].program.common.hostLoad = gauge.load
+        processes[place].program.common.hostLoad = hostLoad
         fallbacks.prepare(&processes[place].program)
         processes[place].program.handle(input, at: now, &outbox)
         proof.observe(&processes[place].program, at: now, &outbox)

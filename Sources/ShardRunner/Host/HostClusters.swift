@@ -38,6 +38,8 @@ struct HostClusters: Sendable {
     var fleet: String?
     private var factsDueAt = Instant.zero
     private var hasToldName = false
+    /// `ClusterClaim.otherVersion`.
+    private var version: UInt32?
     /// The indexes whose programs have ended with 0. Each costs the room for one process.
     var finished: Set<Int> = []
     /// The sessions of ended programs that no coordinator has taken back yet.
@@ -63,6 +65,12 @@ struct HostClusters: Sendable {
     var isLoading: Bool {
         processes.indices.contains { processes[$0].program.metrics?.gauge.load.freshMemory == 0 }
     }
+    var hostLoad: HostLoad? {
+        var load = gauge.load
+        load?.failingHosts = restarts.hasOnlyFailed || needsTrial && proof.hasFailed ? 1 : 0
+        return load
+    }
+
     var isCalm: Bool { restless.isEmpty }
 
     var readiness: HostReadiness {
@@ -100,6 +108,9 @@ struct HostClusters: Sendable {
         case .usage(let id, let usage):
             if let place = place(of: id) { processes[place].program.measure(usage, at: now, &outbox) }
             return
+        case .installed(let label):
+            // In a scheduler's rollout, the hosts with the other version are those that stay.
+            return version = label.isEmpty || settings.isProbed ? nil : Shards.tag(label)
         case .machine(let reading):
             return gauge.take(
                 reading, processes.compactMap(\.program.metrics?.gauge),
@@ -285,7 +296,7 @@ struct HostClusters: Sendable {
         claim.wantsTrial = needsTrial && processes.isEmpty && proof.wantsTrial(at: now)
         (claim.hasFailedTrial, claim.ownTurns) = (needsTrial && proof.hasFailed, intake.ownTurns)
         (claim.hasAdapter, claim.hasSigns) = (hasAdapter, hasSigns ?? hasAdapter)
-        claim.hostLoad = gauge.load
+        (claim.hostLoad, claim.otherVersion) = (hostLoad, version)
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],

@@ -52,6 +52,8 @@ extension Host {
         case usage(ProcessID, ProcessTable.Usage)
         /// Follows the usage of all programs, and the exit of one.
         case machine(MachineReading)
+        /// The version that the next start would have.
+        case installed(version: String)
         /// Precedes `Runner.Input.started`, with the values of its `ProgramSpec`.
         case launched(ProcessID, version: String, bot: UInt64)
         /// Precedes `Runner.Input.exited`.

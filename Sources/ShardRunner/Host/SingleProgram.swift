@@ -23,7 +23,7 @@ struct SingleProgram: Sendable {
         case .tick:
             program.handle(.tick, at: now, &outbox)
             if !program.runner.hasEnded { report(at: now, &outbox) }
-        case .launched, .lastLines, .machine: break
+        case .launched, .lastLines, .machine, .installed: break
         case .end, .leave: program.handle(.end, at: now, &outbox)
         case .signal(let number): program.handle(.signal(number), at: now, &outbox)
         case .program(_, let input): program.handle(input, at: now, &outbox)

@@ -8,6 +8,8 @@ package protocol ExecPlan: Sendable {
     var environment: [String: String] { get }
     var check: HealthCheck.Target? { get }
     var node: any NodeLink { get }
+    /// `ProgramSpec.version` of the next start.
+    var installedVersion: String { get }
     /// Of the `HoldingsFile`; nil if there is no place for it.
     var holdingsPath: String? { get }
     /// Is called at each tick; nil without `--ready-http`.

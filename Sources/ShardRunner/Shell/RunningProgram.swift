@@ -84,7 +84,7 @@ final class RunningProgram {
             inputs = socket.receive().map { .notification($0) }
         }
         // A program that floods its socket is heard once a tick.
-        let hasNotified = !inputs.isEmpty
+        let (hasNotified, wasOpened) = (!inputs.isEmpty, channel?.wasOpened)
         for _ in 0..<(isLast ? Self.lastReads : 1) {
             guard let (messages, hasEnded, forCalls) = channel?.poll(ready: ready, isLast: isLast) else {
                 break
@@ -93,6 +93,7 @@ final class RunningProgram {
             if !messages.isEmpty { inputs.append(.messages(messages)) }
             if hasEnded { inputs.append(.channelEnded) }
         }
+        if channel?.wasOpened != wasOpened { inputs.append(.channelOpened) }
         program.bot = channel?.owner
         descriptors =
             [isEnding ? nil : program.socket, hasNotified ? nil : socket?.descriptor].compactMap(\.self)

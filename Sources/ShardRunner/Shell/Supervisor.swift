@@ -134,7 +134,9 @@ package final class Supervisor {
     }
 
     private func readMachine() {
-        if settings.limit != nil, let reading = MachineReading() { handle(.machine(reading)) }
+        guard settings.limit != nil else { return }
+        if let reading = MachineReading() { handle(.machine(reading)) }
+        handle(.installed(version: plan.installedVersion))
     }
 
     private func checkFiles(at now: Instant) {

@@ -29,6 +29,8 @@ package struct ClusterClaim: Hashable, Sendable {
     /// `SessionReport.ownTurns` of the clusters that it has lost since its last claim was answered.
     package var ownTurns = 0
     package var hostLoad: HostLoad?
+    /// A tag of the version on its disk. Its node clears it unless the pool runs another version.
+    package var otherVersion: UInt32?
     /// nil unless it wants only the cluster of a process that stands aside.
     package var offer: ClusterOffer?
 
@@ -83,18 +85,19 @@ package struct ClusterGrant: Hashable, Sendable {
 }
 
 /// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | flags 1 | own turns varint |
-/// host's load | offer`
-/// The flags are 1 wants a trial, 2 has failed one, 4 has an adapter, and 8 has signs.
+/// host's load | version 4 | offer`
+/// The flags are 1 wants a trial, 2 has failed one, 4 has an adapter, 8 has signs, and 16 has a version.
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
         writer.word64(host)
         for number in [size, room, load, min(laterRoom, PoolSize.shardsMax)] { writer.varint(UInt64(number)) }
         writer.byte(abilities.rawValue)
         writer.shards(Array(avoided.prefix(Self.avoidedMax)))
-        let flags = [wantsTrial, hasFailedTrial, hasAdapter, hasSigns]
+        let flags = [wantsTrial, hasFailedTrial, hasAdapter, hasSigns, otherVersion != nil]
         writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
         writer.varint(UInt64(ownTurns))
         HostLoad.write(hostLoad, to: &writer)
+        if let otherVersion { writer.word32(otherVersion) }
         offer?.write(to: &writer)
     }
 
@@ -111,6 +114,7 @@ extension ClusterClaim {
         (laterRoom, wantsTrial, hasFailedTrial) = (Int(later), flags & 1 != 0, flags & 2 != 0)
         ownTurns = Int(reader.varint(max: UInt64(UInt32.max)) ?? 0)
         hostLoad = HostLoad(from: &reader)
+        if flags & 16 != 0 { otherVersion = reader.word32() }
         (hasAdapter, hasSigns, offer) = (flags & 4 != 0, flags & 8 != 0, ClusterOffer(from: &reader))
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }

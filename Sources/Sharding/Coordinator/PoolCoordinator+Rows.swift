@@ -8,6 +8,7 @@ extension PoolCoordinator {
         if all {
             changed.formUnion(
                 [ShardRow.poolKey] + ShardRow.loadKeys(for: nodeLoads.count)
+                    + ShardRow.standbyKeys(for: standbyPlaces.count)
                     + (0..<leases.reach).filter { leases[$0] != nil })
         }
         if changed.contains(ShardRow.poolKey) {
@@ -21,6 +22,11 @@ extension PoolCoordinator {
 
     /// The present row of a shard, or of the pool.
     func row(_ key: Int, _ record: PoolRecord?, at moment: Moment) -> ShardRow {
+        if case let page = ShardRow.standbyKey - key, page >= 0 {
+            return .standbys(
+                page: page,
+                Array(standbyPlaces.dropFirst(page * StandbyPlace.pageSize).prefix(StandbyPlace.pageSize)))
+        }
         if case let page = ShardRow.loadKey - key, page >= 0 {
             return .loads(
                 page: page, Array(nodeLoads.dropFirst(page * NodeLoad.pageSize).prefix(NodeLoad.pageSize)))

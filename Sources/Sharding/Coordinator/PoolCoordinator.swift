@@ -64,6 +64,7 @@ struct PoolCoordinator: Sendable {
     var ledger = LoadLedger()
     /// As of the last review.
     var nodeLoads: [NodeLoad] = []
+    var standbyPlaces: [StandbyPlace] = []
     var recycling = Recycling()
     /// Nothing is granted before this.
     let grantsFrom: Instant
@@ -215,6 +216,7 @@ struct PoolCoordinator: Sendable {
                 moveAfter: conditions.moveAfter, at: now)
             if supervisor.health != former { changed.insert(ShardRow.poolKey) }
             reviewLoad(at: now)
+            reviewStandbyPlaces()
             repair(failing, at: now)
             recycle(at: now)
             countGuilds(at: now)

@@ -9,11 +9,18 @@ package enum ShardRow: Hashable, Sendable {
     case places(page: Int, [PoolHealth.SparePlace])
     /// Pages count from 0.
     case loads(page: Int, [NodeLoad])
+    case standbys(page: Int, [StandbyPlace])
 
     /// The key of the row about the pool itself.
     static let poolKey = -1
     /// That of the first page of loads, below those of all places.
     static let loadKey = -2 - PoolSize.shardsMax
+
+    static let standbyKey = loadKey - PoolSize.shardsMax
+
+    static func standbyKeys(for count: Int) -> [Int] {
+        stride(from: 0, to: count, by: StandbyPlace.pageSize).map { standbyKey - $0 / StandbyPlace.pageSize }
+    }
 
     static func loadKeys(for nodes: Int) -> [Int] {
         stride(from: 0, to: nodes, by: NodeLoad.pageSize).map { loadKey - $0 / NodeLoad.pageSize }
@@ -26,6 +33,7 @@ package enum ShardRow: Hashable, Sendable {
         case .free(let shard): shard
         case .places(let page, _): Self.poolKey - page
         case .loads(let page, _): Self.loadKey - page
+        case .standbys(let page, _): Self.standbyKey - page
         }
     }
 }
@@ -111,6 +119,7 @@ package struct ShardHolding: Hashable, Sendable {
 /// 3 free   shard varint
 /// 4 places page, count varint | each: node 16, spares and room varint
 /// 5 loads  page, count varint | each
+/// 6 standbys, likewise
 /// ```
 /// The sender's clock lets the receiver translate the other times to its own clock.
 extension ShardRow {
@@ -160,6 +169,10 @@ extension ShardRow {
             writer.byte(5)
             writer.varint(UInt64(page))
             writer.list(nodes) { $1.write(to: &$0) }
+        case .standbys(let page, let places):
+            writer.byte(6)
+            writer.varint(UInt64(page))
+            writer.list(places) { $1.write(to: &$0) }
         case .free(let shard):
             writer.byte(3)
             writer.varint(UInt64(shard))
@@ -226,6 +239,11 @@ extension ShardRow {
                 let nodes = reader.list(max: NodeLoad.pageSize, { NodeLoad(from: &$0) })
             else { return nil }
             self = .loads(page: Int(page), nodes)
+        case 6:
+            guard let page = reader.varint(max: UInt64(PoolSize.shardsMax)),
+                let places = reader.list(max: StandbyPlace.pageSize, { StandbyPlace(from: &$0) })
+            else { return nil }
+            self = .standbys(page: Int(page), places)
         default: return nil
         }
     }

@@ -35,6 +35,8 @@ package struct HostLoad: Hashable, Sendable {
     package var usableProcessor = 0
     /// By its flags and its limit of open files.
     package var processesMax = 0
+    /// 1 if the program has only ever failed there. A node has the sum of its hosts.
+    package var failingHosts = 0
 
     package init() {}
 
@@ -48,12 +50,6 @@ package struct ClusterNeed: Hashable, Sendable {
     /// The part of it that does not depend on the guilds.
     var bareMemory = 0
     package var processor = 0
-
-    static func + (one: Self, other: Self) -> Self {
-        Self(
-            memory: one.memory + other.memory, bareMemory: one.bareMemory + other.bareMemory,
-            processor: one.processor + other.processor)
-    }
 
     /// With this many times the guilds.
     func scaled(by factor: Double) -> ClusterNeed {
@@ -113,7 +109,10 @@ extension ClusterLoad: LoadFigures {
 
 extension HostLoad: LoadFigures {
     static var fields: [WritableKeyPath<Self, Int>] {
-        [\.memory, \.freeMemory, \.usableMemory, \.processor, \.usableProcessor, \.processesMax]
+        [
+            \.memory, \.freeMemory, \.usableMemory, \.processor, \.usableProcessor, \.processesMax,
+            \.failingHosts,
+        ]
     }
 }
 

@@ -89,9 +89,10 @@ package enum Placement {
             let load = spare.claim.map { claim in min(claim.load, leased.map { $0[claim.host] ?? 0 } ?? .max)
             }
             let suspicion = suspects.lastIndex(of: spare.place.instance) ?? -1
-            // A host on which the program cannot answer is worse than a full one, and that is worse than one above its even share.
+            let unfitness = !candidate.fit.isEnough ? 2 : spare.claim?.otherVersion == nil ? 0 : 1
+            // From the worst: the program cannot answer there, the host is full, has another version, or is above its even share.
             return (
-                suspicion * 4 + candidate.demerit / 2, candidate.fit,
+                (suspicion * 4 + candidate.demerit / 2) * 3 + unfitness, candidate.fit,
                 spare.place.instance == home ? -1 : candidate.demerit, failedAt.own, failedAt.atNode,
                 load ?? .max
             )

@@ -21,14 +21,18 @@ enum ClusterDocument {
             json.field("node", picture.status.own.name)
             json.freshness(picture.freshness)
             json.key("cluster")
-            FleetsDocument.cluster(cluster, homes, picture.status.pendingReason, &json)
+            FleetsDocument.cluster(cluster, homes, picture.lastBeats, picture, &json)
             json.field("from_prometheus", metrics: cluster.sources.prometheus)
             json.field("home_state", home?.state.label)
             json.field("home_http", home?.http?.description)
             json.field("has_majority", picture.status.hasMajority)
             if cluster.block != nil {
                 json.key("program")
-                json.object { $0.program(of: cluster, in: picture) }
+                json.object { json in
+                    json.program(of: cluster, in: picture)
+                    let pool = picture.pools.first { $0.application == cluster.block?.application }
+                    if let load = pool?.clusterLoads[cluster.identity] { json.fields(of: load) }
+                }
                 json.field("may_read_output", mayReadOutput)
             }
             json.key("pool_shards")

@@ -9,19 +9,24 @@ struct ClusterStates {
     /// Up, without a number.
     var pending = 0
     var down = 0
+    /// Those of `down` that are starting or moving.
+    var starting = 0
     /// Not part of the total.
     var retired = 0
     /// Discord shards of the clusters that are part of the totals.
     var shardsUp = 0
     var shardsTotal = 0
 
-    mutating func count(_ cluster: FleetPicture.Cluster, suspects: Set<NodeID>) {
+    mutating func count(
+        _ cluster: FleetPicture.Cluster, suspects: Set<NodeID>, phases: [String: ClusterPhase]
+    ) {
         switch cluster.down {
         case _ where cluster.isRetired:
             retired += 1
             return
         case .missedBeats, .disconnected:
             down += 1
+            if phases[cluster.identity]?.isComing == true { starting += 1 }
             return
         case .nodeDead, .left:
             suspect += 1
@@ -46,6 +51,7 @@ struct ClusterStates {
         ClusterStates(
             up: left.up + right.up, suspect: left.suspect + right.suspect,
             pending: left.pending + right.pending, down: left.down + right.down,
+            starting: left.starting + right.starting,
             retired: left.retired + right.retired,
             shardsUp: left.shardsUp + right.shardsUp, shardsTotal: left.shardsTotal + right.shardsTotal)
     }
@@ -67,6 +73,7 @@ extension JSONWriter {
             json.field("down", states.down)
         }
         field("clusters_retired", states.retired)
+        if states.starting > 0 { field("clusters_starting", states.starting) }
         field("shards_up", states.shardsUp)
         field("shards_total", states.shardsTotal)
     }

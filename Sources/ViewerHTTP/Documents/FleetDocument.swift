@@ -15,7 +15,7 @@ enum FleetDocument {
         let known = since.flatMap { $0 >= ages.reshapedIn && $0 <= picture.version ? $0 : nil }
         let suspects = picture.suspects
         var states = ClusterStates()
-        for cluster in fleet.clusters { states.count(cluster, suspects: suspects) }
+        for cluster in fleet.clusters { states.count(cluster, suspects: suspects, phases: picture.phases) }
         var document = JSONWriter(capacity: 8_192 + (known == nil ? fleet.clusters.count * 224 : 0))
         document.object { json in
             json.field("generated_at", picture.generatedAt)
@@ -56,6 +56,15 @@ enum FleetDocument {
         json.key("retired")
         json.array { json in
             for cluster in fleet.clusters where cluster.isRetired { json.string(cluster.identity) }
+        }
+        if fleet.clusters.contains(where: { $0.block != nil }) {
+            json.key("phases")
+            json.object { json in
+                for cluster in fleet.clusters where cluster.block != nil && !cluster.isUp {
+                    json.key(text: cluster.identity)
+                    json.string(picture.phase(of: cluster).label)
+                }
+            }
         }
         // Not in the rows: a suspect node changes the state of many clusters, but must not change their rows.
         json.key("suspect_homes")

@@ -6,6 +6,7 @@ enum FleetsDocument {
     static func render(_ picture: FleetPicture) -> JSONWriter {
         let homes = Dictionary(
             picture.members.map { ($0.record.id, $0.record.name) }, uniquingKeysWith: { first, _ in first })
+        let beats = picture.lastBeats
         var document = JSONWriter(capacity: ViewDocument.capacity(for: picture) * 3 / 2)
         document.object { json in
             json.field("generated_at", picture.generatedAt)
@@ -28,7 +29,7 @@ enum FleetsDocument {
                         json.key("clusters")
                         json.array { json in
                             for cluster in fleet.clusters {
-                                self.cluster(cluster, homes, picture.status.pendingReason, &json)
+                                self.cluster(cluster, homes, beats, picture, &json)
                             }
                         }
                     }
@@ -49,21 +50,23 @@ enum FleetsDocument {
     }
 
     static func cluster(
-        _ cluster: FleetPicture.Cluster, _ homes: [NodeID: String], _ reason: PendingReason,
+        _ cluster: FleetPicture.Cluster, _ homes: [NodeID: String], _ beats: [String: WallTime],
+        _ picture: FleetPicture,
         _ json: inout JSONWriter
     ) {
         json.object { json in
             json.key("number")
             if let number = cluster.number { json.number(number.value) } else { json.null() }
             json.field("pending", cluster.number == nil)
-            json.field("pending_reason", cluster.number == nil ? reason.label : nil)
+            json.field("pending_reason", cluster.number == nil ? picture.status.pendingReason.label : nil)
             json.field("identity", cluster.identity)
             json.field("fleet", cluster.fleet)
             json.field("status", cluster.status)
             json.field("down_reason", cluster.down?.label)
             json.field("retired", cluster.isRetired)
+            if cluster.block != nil { json.field("phase", picture.phase(of: cluster).label) }
             json.field("since", cluster.since)
-            json.field("last_seen", cluster.lastSeen)
+            json.field("last_seen", max(cluster.lastSeen, beats[cluster.identity] ?? cluster.lastSeen))
             json.field("home", homes[cluster.home])
             json.field("home_id", cluster.home.description)
             json.field("version", cluster.version)

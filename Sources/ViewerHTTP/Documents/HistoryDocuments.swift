@@ -58,17 +58,17 @@ struct HistoryQuery: Sendable {
 enum HistoryDocument {
     private typealias Item = (record: HistoryRecord, state: PoolHistory.Outage.State?, position: UInt64)
 
-    /// - Parameter fleets: have the names of the clusters.
+    /// - Parameter picture: has the names of the clusters.
     static func render(
-        _ book: Logbook, isComplete: Bool, _ query: HistoryQuery, _ fleets: [FleetPicture.Fleet]
+        _ book: Logbook, isComplete: Bool, _ query: HistoryQuery, _ picture: FleetPicture
     ) -> JSONWriter {
         var names: [String: String] = [:]
-        for cluster in fleets.lazy.flatMap(\.clusters) { names[cluster.identity] = cluster.name }
+        for cluster in picture.fleets.lazy.flatMap(\.clusters) { names[cluster.identity] = cluster.name }
         // Another node's clock may be ahead of the present, but what lies days ahead would stay the newest event for ever.
         let until =
             query.window.upperBound >= query.now.milliseconds
             ? query.window.upperBound + HistoryQuery.dayMilliseconds : query.window.upperBound
-        var items: [Item] = book.entries(after: query.after).filter { $0.record.kind.eventLabel != nil }
+        var items: [Item] = book.entries().filter { $0.record.kind.eventLabel != nil }
             .map { ($0.record, nil, $0.position) }
         for name in PoolHistory.applications(in: book) {
             items += PoolHistory(name, in: book, at: query.now).outages(withGapsOf: book).map {
@@ -76,7 +76,7 @@ enum HistoryDocument {
             }
         }
         items = items.filter { item in
-            item.position > query.after && item.record.lastAt.milliseconds >= query.window.lowerBound
+            item.record.lastAt.milliseconds >= query.window.lowerBound
                 && item.record.start.milliseconds <= until
                 && query.shard.map { $0 == item.record.shard } ?? true
                 && query.application.map { $0 == item.record.application } ?? true
@@ -87,6 +87,10 @@ enum HistoryDocument {
                 $1.record.start, $1.record.kind.rawValue, $1.record.id
             )
         }
+        let hasNews = items.contains { $0.position > query.after }
+        let roles =
+            query.shard == nil && hasNews ? ClusterStories(items.map(\.record), in: picture).roles : [:]
+        items.removeAll { $0.position <= query.after }
         var document = JSONWriter(capacity: 256 + 320 * min(items.count, query.limit))
         document.object { json in
             json.field("generated_at", query.now)
@@ -95,13 +99,17 @@ enum HistoryDocument {
             json.field("omitted", max(0, items.count - query.limit))
             json.key("events")
             json.array { json in
-                for item in items.suffix(query.limit) { json.object { write(item, names, &$0) } }
+                for item in items.suffix(query.limit) {
+                    json.object { write(item, roles[item.record.id], names, &$0) }
+                }
             }
         }
         return document
     }
 
-    private static func write(_ item: Item, _ names: [String: String], _ json: inout JSONWriter) {
+    private static func write(
+        _ item: Item, _ role: ClusterStories.Role?, _ names: [String: String], _ json: inout JSONWriter
+    ) {
         let record = item.record
         json.field("id", String(record.id, radix: 16))
         json.field("kind", record.kind.eventLabel ?? "outage")
@@ -120,6 +128,11 @@ enum HistoryDocument {
         if !record.node.isEmpty { json.field("node", record.node) }
         if !record.cluster.isEmpty { json.field("identity", record.cluster) }
         json.field("text", record.sentence(calling: names[record.cluster] ?? record.cluster))
+        switch role {
+        case .tells(let story): json.field("story", story)
+        case .toldBy(let id): json.field("told_by", String(id, radix: 16))
+        case nil: break
+        }
     }
 }
 

@@ -69,6 +69,7 @@ extension JSONWriter {
                     json.field("kind", problem.kind.rawValue)
                     json.field("subject", problem.subject)
                     json.field("severity", problem.severity.rawValue)
+                    json.field("action", problem.action.rawValue)
                     json.key("since")
                     if let since = problem.since { json.time(since) } else { json.null() }
                     json.key("what")

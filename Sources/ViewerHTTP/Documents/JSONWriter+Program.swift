@@ -1,5 +1,7 @@
 import GossipCore
 import Membership
+import Operations
+import Sharding
 
 /// The versions and failures of the programs that `exec` runs.
 extension JSONWriter {
@@ -11,6 +13,8 @@ extension JSONWriter {
             !$0.isRetired || pool.resize != nil && picture.failures[$0.identity].first?.wasStandby == true
         }
         guard !clusters.isEmpty else { return }
+        if let version = picture.deployedVersion(of: pool) { field("deployed_version", version) }
+        standbys(of: pool, in: picture)
         let loads = pool.clusterLoads
         key("clusters")
         array { json in
@@ -23,6 +27,22 @@ extension JSONWriter {
         }
     }
 
+    private mutating func standbys(of pool: ShardPool, in picture: FleetPicture) {
+        guard !pool.standbyPlaces.isEmpty else { return }
+        key("standby_processes")
+        array { json in
+            for place in pool.standbyPlaces {
+                json.object { json in
+                    json.field("node", picture.name(of: place.node))
+                    json.field("first_shard", place.shards.lowerBound)
+                    json.field("last_shard", place.shards.upperBound)
+                    json.field("ready", place.isReady)
+                    json.field("trial", place.isTrial)
+                }
+            }
+        }
+    }
+
     mutating func program(
         of cluster: FleetPicture.Cluster, in picture: FleetPicture, failures limit: Int = failuresMax
     ) {
@@ -30,6 +50,12 @@ extension JSONWriter {
         field("identity", cluster.identity)
         field("status", cluster.isRetired ? "retired" : cluster.status)
         field("node", picture.name(of: cluster.home))
+        field("phase", picture.phase(of: cluster).label)
+        if case .moving(let origin, let target) = picture.phase(of: cluster) {
+            field("moving_from", picture.name(of: origin))
+            if let target { field("moving_to", picture.name(of: target)) }
+        }
+        if let guilds = cluster.guildCount { field("guilds", guilds) }
         key("shards")
         array { json in
             for shard in cluster.block?.shards ?? [] { json.number(shard) }

@@ -64,6 +64,7 @@ extension JSONWriter {
                 json.object { json in
                     json.field("node", picture.name(of: host.figures.node))
                     json.field("clusters", host.clusters.count)
+                    if host.figures.load.failingHosts > 0 { json.field("cannot_start", true) }
                     json.fields(hostFigures, of: host)
                 }
             }

@@ -20,7 +20,7 @@ enum NodeMetrics {
         for state in MemberState.shown {
             text.sample("rollcall_members", [("state", state.label), mesh], picture.count(of: state))
         }
-        problems(assessment.judgement.problems, at: status.own.name, &text)
+        problems(assessment.judgement.problems + assessment.judgement.implied, at: status.own.name, &text)
         clusters(picture.fleets, &text)
         text.family(
             "rollcall_has_majority", .gauge, "Whether this node can reach a majority of the voters.")

@@ -27,7 +27,9 @@ enum OverviewDocument {
             json.array { json in
                 for fleet in picture.fleets {
                     var states = ClusterStates()
-                    for cluster in fleet.clusters { states.count(cluster, suspects: suspects) }
+                    for cluster in fleet.clusters {
+                        states.count(cluster, suspects: suspects, phases: picture.phases)
+                    }
                     all = all + states
                     json.object { json in
                         json.field("name", fleet.name)

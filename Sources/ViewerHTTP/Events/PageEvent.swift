@@ -56,6 +56,7 @@ extension JSONWriter {
                 json.field("incarnation", UInt32(clamping: member.incarnation.number))
             case .cluster(let cluster, let change):
                 json.clusterChange(change)
+                if case .down = change, cluster.isFirstStart { json.field("starting", true) }
                 json.about(cluster)
             case .number(let cluster):
                 json.about(cluster)

@@ -28,7 +28,7 @@ extension Responder {
                 let document =
                     isTimeline
                     ? AvailabilityDocument.render(book, isComplete: isComplete, present)
-                    : HistoryDocument.render(book, isComplete: isComplete, present, service.picture.fleets)
+                    : HistoryDocument.render(book, isComplete: isComplete, present, service.picture)
                 return .json(document, coding, more: more)
             } catch {
                 return .failure(.badRequest, error.text, path: call.target.path)

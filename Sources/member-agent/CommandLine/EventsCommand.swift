@@ -69,7 +69,8 @@ struct EventsCommand: AsyncParsableCommand {
         while true {
             // An event may come again with an earlier time, from another observer.
             let news = answer.events.filter {
-                printed.updateValue([$0.state, $0.text], forKey: $0.id) != [$0.state, $0.text]
+                (json || $0.toldBy == nil)
+                    && printed.updateValue([$0.state, $0.text], forKey: $0.id) != [$0.state, $0.text]
             }
             if !news.isEmpty {
                 StandardOutput.write(

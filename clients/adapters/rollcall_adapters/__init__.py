@@ -41,7 +41,8 @@ def attach(bot: Bot) -> Bot:
     for base in type(bot).__mro__:
         if adapter := _ADAPTERS.get(f"{base.__module__}.{base.__name__}"):
             require_supported(base.__module__.partition(".")[0])
-            adapter(bot, base, Program(_peers))
+            adapter(bot, base, program := Program(_peers))
+            program.announce()
             _is_attached = True
             return bot
     given = f"the class {bot.__name__}" if isinstance(bot, type) else f"an object of type {type(bot).__name__}"

@@ -98,6 +98,11 @@ class Program:
                              "Use the library's auto-sharded class, or `member-agent exec` without --shards.")
         return self.shard_ids[0]
 
+    def announce(self) -> None:
+        """An empty connection tells `exec` that a login is to come. `open` reports a broken channel."""
+        with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as connection:
+            connection.connect(self._environment["ROLLCALL_CHANNEL"])
+
     def open(self) -> None:
         """Claims the shards. Then sends signs of life and figures for as long as the current event loop runs."""
         if self._socket is None:

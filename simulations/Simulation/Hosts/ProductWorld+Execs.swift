@@ -61,6 +61,8 @@ extension ProductWorld {
             if let due = hosted.execs[host].host?.nextTick, due <= mesh.monotonic(at: host),
                 milliseconds >= hosted.execs[host].pausedUntil
             {
+                let version = (hosted.execs[host].code ?? hosted.code).version
+                if !version.isEmpty { hand(.installed(version: version), to: host) }
                 hand(.tick, to: host)
             }
         }

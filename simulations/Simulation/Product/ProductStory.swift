@@ -35,6 +35,8 @@ enum ProductStory: String, CaseIterable {
     case lastingFaults
     /// `AloneScene`.
     case alone
+    /// `IncidentScene`.
+    case incidents
     /// Hosts that are full, busy or empty, and programs that leak or lag.
     case load
     /// All of that, for seven days.
@@ -79,6 +81,7 @@ enum ProductStory: String, CaseIterable {
             case .resumes: ResumeScene.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .alone: AloneScene.run(seed: seed, sink: sink)
+            case .incidents: IncidentScene.run(seed: seed, sink: sink)
             case .load: LoadScene.run(seed: seed, sink: sink)
             case .week: WeekRun.run(seed: seed, sink: sink)
             case .outages: OutagesRun.run(seed: seed, sink: sink)

@@ -1,0 +1,50 @@
+import GossipCore
+package import Membership
+import Sharding
+
+/// What the judge remembers of a pool's clusters from before their outages.
+struct ClusterWatch: Sendable {
+    private struct Memory: Sendable {
+        var home: NodeID
+        var guilds: Int?
+        var isStarting = false
+    }
+
+    private var clusters: [String: Memory] = [:]
+    /// The shortest time from a grant to the first connection. Longer ones include a wait for a turn.
+    private(set) var startSeconds: Double?
+
+    /// Where it was last up.
+    func origin(of cluster: FleetPicture.Cluster) -> NodeID? { clusters[cluster.identity]?.home }
+    func guilds(of cluster: FleetPicture.Cluster) -> Int? { clusters[cluster.identity]?.guilds }
+
+    /// - Parameter log: passes the origins on to nodes that have not watched.
+    mutating func look(at pool: ShardPool, _ evidence: Evidence, _ log: inout OnsetLog) {
+        let former = exchange(&clusters, with: [:])
+        for cluster in evidence.clusters(of: pool) {
+            var memory = former[cluster.identity] ?? Memory(home: cluster.home)
+            if cluster.isUp || memory.guilds == nil, let guilds = cluster.guildCount {
+                memory.guilds = guilds
+            }
+            if cluster.isUp || evidence.isDead(cluster.home) { memory.home = cluster.home }
+            if !cluster.isUp {
+                let key = Shards.hash("origin/" + cluster.identity)
+                if !evidence.isDead(memory.home) { memory.home = log.current(key)?.node ?? memory.home }
+                if evidence.isDead(memory.home) { log.note(key, node: memory.home) }
+            }
+            if !cluster.isUp || memory.isStarting {
+                let first = pool.holders.first { $0.shard == cluster.block?.shards.first }
+                if let first, memory.isStarting, first.shardState == .connected {
+                    startSeconds = min(startSeconds ?? .infinity, evidence.age(of: first.since))
+                }
+                memory.isStarting = first?.shardState == .starting
+            }
+            clusters[cluster.identity] = memory
+        }
+    }
+}
+
+extension FleetPicture.Cluster {
+    /// nil unless its program has reported some.
+    package var guildCount: Int? { metrics.flatMap { $0.guilds > 0 ? Int(min($0.guilds, 1e12)) : nil } }
+}

@@ -1,0 +1,56 @@
+import GossipCore
+import Membership
+
+/// One fault of a bot under `exec --processes`, as facts. `Diagnosis` finds them, and `Incident+Words` tells them.
+struct Incident {
+    enum Cause {
+        case hostLost(MemberRecord)
+        /// Its program has ended. `count` is the number of its failures in the last minutes.
+        case failed(ClusterFailure, count: Int)
+        /// Its `exec` does not report, or has not brought it back.
+        case offline(lastAt: [NodeID])
+        case hung(at: [NodeID])
+        case disconnected(at: [NodeID], closeCodes: [Int], isEverywhere: Bool)
+        case noLogin(at: [NodeID])
+        case otherVersions([String], at: [NodeID], deployed: String)
+        /// The affected clusters still run their former processes.
+        case halfDeployed
+        case cannotStart(at: [NodeID], (cluster: FleetPicture.Cluster, failure: ClusterFailure)?)
+    }
+
+    /// What Rollcall does for some shards.
+    enum Response {
+        /// `to` is empty until hosts are chosen.
+        case moves(to: [NodeID], secondsLeft: Int)
+        case restarts
+        case startsStandby(at: [NodeID])
+        case willTryStandby
+        case lacksRoom(processes: Int)
+        case nothing
+    }
+
+    struct Impact {
+        var pool: ShardPool
+        var shards: [Int]
+        var response: Response
+    }
+
+    var cause: Cause
+    /// Only a lost host has none, or several.
+    var impacts: [Impact]
+
+    var action: Problem.Action {
+        switch cause {
+        case .otherVersions, .halfDeployed, .cannotStart: return .soon
+        case .failed(_, let count) where count > 1: return .now
+        default: break
+        }
+        let isRepaired = impacts.allSatisfy {
+            switch $0.response {
+            case .moves, .restarts, .startsStandby, .willTryStandby: true
+            case .lacksRoom, .nothing: false
+            }
+        }
+        return impacts.isEmpty ? .soon : isRepaired ? .wait : .now
+    }
+}
