@@ -96,6 +96,21 @@ static const unsigned char incidents_js[] = {
 static const unsigned char incident_list_js[] = {
 #embed "page/incident-list.js"
 };
+static const unsigned char hosts_css[] = {
+#embed "page/hosts.css"
+};
+static const unsigned char phases_js[] = {
+#embed "page/phases.js"
+};
+static const unsigned char placement_js[] = {
+#embed "page/placement.js"
+};
+static const unsigned char hosts_js[] = {
+#embed "page/hosts.js"
+};
+static const unsigned char process_js[] = {
+#embed "page/process.js"
+};
 
 #define HTML "text/html; charset=utf-8"
 #define CSS "text/css; charset=utf-8"
@@ -135,6 +150,11 @@ static const ViewerAsset assets[] = {
     FILE("timeline.js", SCRIPT, timeline_js),
     FILE("incidents.js", SCRIPT, incidents_js),
     FILE("incident-list.js", SCRIPT, incident_list_js),
+    FILE("hosts.css", CSS, hosts_css),
+    FILE("phases.js", SCRIPT, phases_js),
+    FILE("placement.js", SCRIPT, placement_js),
+    FILE("hosts.js", SCRIPT, hosts_js),
+    FILE("process.js", SCRIPT, process_js),
 };
 
 const ViewerAsset *viewer_assets(size_t *count) {

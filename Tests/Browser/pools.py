@@ -76,7 +76,7 @@ def problem(text: str, *more: Any, severity: str = "down", why: str = "", remedy
     """A problem with the shards, whose text is a link followed by `more`."""
     link = {"text": text, "is": "shards", "application": "default"}
     return {"kind": "bot down", "subject": text, "severity": severity, "since": in_hours(-0.01), "what": [link, *more],
-            "why": [why], "remedy": [remedy], "consequences": []}
+            "why": [why], "remedy": [remedy], "consequences": [], "action": "now"}
 
 
 class Pools:

@@ -12,6 +12,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 from crowd import Bot, Crowd
+from demo_pictures import demo
 from mesh import Mesh
 from night import play
 from pages import CHROMIUM, View
@@ -169,13 +170,13 @@ def running(fleets: dict[str, int], history: float, *, every: int):
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--into", type=Path, required=True)
-    parser.add_argument("--only", choices=["small", "large", "night"])
+    parser.add_argument("--only", choices=["demo", "small", "large", "night"])
     parser.add_argument("--history", type=float, default=60, help="seconds of beats before the pictures")
     chosen = parser.parse_args()
     chosen.into.mkdir(parents=True, exist_ok=True)
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=["--no-sandbox"])
-        for name, tell in {"small": small, "large": large, "night": night}.items():
+        for name, tell in {"demo": demo, "small": small, "large": large, "night": night}.items():
             if chosen.only in (None, name):
                 tell(browser, chosen.into, chosen.history)
         browser.close()

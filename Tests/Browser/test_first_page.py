@@ -77,6 +77,6 @@ def test_the_margin_of_a_real_mesh_follows_the_loss_of_a_voter(new_mesh, open_vi
     margin = open_view(mesh.nodes[0]).page.locator(".margin li")
     # The nodes have one IP address, so they are one host.
     expect(margin).to_contain_text(
-        ["No host with a voter may fail: the 3 voters share too few hosts.", "No node sends alerts."])
+        ["Failover stops working if one host fails: the 3 voters share too few hosts.", "No node sends alerts."])
     mesh.nodes[2].kill()
     expect(margin.first).to_contain_text(f"2 of 3 voters can vote, since {mesh.nodes[2].name} is off.")

@@ -74,6 +74,10 @@ STORIES = {
     "a large deploy": (
         [event(0, "restart began"), *(it for n in range(2400) for it in (outage(n, n, "restart"), grant(n + 1, n)))],
         ["2,400 shards were offline"]),
+    "a story by cluster": (
+        [outage(0, 0, "node down") | {"story": "asia #1 was offline"}, outage(1, 1, "node down") | {"told_by": "0"},
+         event(2, "dead"), grant(3, 0) | {"told_by": "0"}],
+        ["a dead. asia #1 was offline. Over after 5 s.2 events"]),
     "markup in a name": ([event(0, "dead", "<b>x</b>"), event(5, "back", "<b>x</b>")], ["<b>x</b> dead, and answered"]),
 }
 

@@ -160,9 +160,10 @@ def test_a_lost_majority_is_shown_with_missing_voters_and_pending_clusters(new_m
     view.page.get_by_role("link", name="asia (no number yet)").first.click()
     view.sees("It has no number yet: no majority of the voters can be reached.")
     view.follow("Network")
+    expect(view.heading).to_have_text("This node cannot reach 2 of 3 nodes.")
     view.sees("1 of 3 voters alive: new clusters get no number")
     others[0].start()
-    view.sees(re.compile("^2 of 3 voters alive, no voter's host may fail$"))
+    view.sees(re.compile("^2 of 3 voters alive: failover stops working if a voter's host fails$"))
 
 
 @pytest.mark.long

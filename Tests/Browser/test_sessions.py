@@ -61,7 +61,7 @@ def test_each_shard_links_to_the_cluster_or_node_of_its_session(pooled, open_vie
     cell(view, 0).click()
     expect(view.page.locator(".leases li")).to_have_count(4)
     view.follow("Fleets")
-    view.sees("5 of 6 shards have a bot")
+    view.sees("1 shard has no bot")
     expect(view.page.locator(".problems > li")).to_contain_text(" has no bot", timeout=40_000)
 
 

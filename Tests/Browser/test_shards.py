@@ -70,10 +70,10 @@ def test_problems_are_shown_with_what_to_do(calm, open_view, troubled):
     troubled.pools[0].problems = [problem("10 of 40 shards", " have no bot", why="They are offline.", remedy="Start 10 bots.")]
     view = open_view(calm.nodes[0], "#/shards", before=troubled.stand_in)
     shown = view.page.locator(".problems > li")
-    expect(shown).to_have_text(re.compile(r"10 of 40 shards have no bot since [\d:]+ \(\d+ s\).*They are offline\. Start 10 bots\."))
+    expect(shown).to_have_text(re.compile(r"10 of 40 shards have no bot since [\d:]+ \(\d+ s\).*They are offline\.Act now Start 10 bots\."))
     view = open_view(calm.nodes[0], before=troubled.stand_in)
     expect(shown).to_have_count(1)
-    view.sees("27 of 40 shards have a bot")
+    view.sees("11 shards have no bot, 2 shards are not heard")
     view.follow("10 of 40 shards")
     view.expect_place("#/shards/default")
     assert view.accessibility() == []

@@ -4,9 +4,11 @@ import { chart, pointsOf } from "./charts.js";
 import * as places from "./places.js";
 import { badge, event, fleetLink, graded, named, numbered, sign, since, until } from "./parts.js";
 import { shardStates } from "./pools.js";
-import { failureSection, versionOf } from "./programs.js";
+import { problemList } from "./problems.js";
+import { processSection } from "./process.js";
+import { failureSection } from "./programs.js";
 import { h } from "./tree.js";
-import { count, latency, metrics, onlyReported, plural } from "./words.js";
+import { count, latency, managedMetrics, metrics, onlyReported, plural, shardRange } from "./words.js";
 
 // Why a cluster has no number yet, by the node's `pending_reason`.
 const reasonsToWait = {
@@ -25,6 +27,7 @@ export function clusterPage(feed) {
     return [h("h1", {}, identity), h("p", {}, "This node knows no cluster with this identity. ", h("a", { href: places.everywhere }, "See all fleets"), ".")];
   }
   if (known === null || known.cluster.identity !== identity) return null;
+  if (known.program) return managedPage(feed);
   const { cluster } = known;
   // The last values of a cluster that is down, or whose node is gone, are old.
   const isDown = cluster.down_reason !== null;
@@ -35,18 +38,40 @@ export function clusterPage(feed) {
     h("section", { class: `health ${state}` },
       h("h1", {}, h("span", { class: "name" }, numbered(cluster)), " ", badge(state, cluster.status === "unknown" && !isDown ? "not known yet" : undefined)),
       h("p", { class: "sentence" }, summary(known, state))),
-    failureSection(known, feed.failure),
-    h("section", { "aria-labelledby": "figures", class: isDown ? "stale-figures" : null },
-      h("h2", { id: "figures" }, isDown ? ["Last known values, from ", since(Date.parse(cluster.last_seen))] : "Metrics"),
-      isDown ? h("p", { class: "quiet" }, "Not included in the totals.") : null,
-      tiles(onlyReported(cluster.metrics, cluster.unreported), known.history, isDown)),
+    figures(known, metrics, isDown),
     h("section", { "aria-labelledby": "shards" },
       h("h2", { id: "shards" }, shardsTitle(cluster, isDown)), shards(cluster, isDown), leases(known.pool_shards, cluster)),
-    h("div", { class: "columns" },
-      h("section", { "aria-labelledby": "history" }, h("h2", { id: "history" }, "Events"), history(known)),
-      h("section", { "aria-labelledby": "identity" }, h("h2", { id: "identity" }, "Details"), facts(known))),
+    eventsAndDetails(known),
   ];
 }
+
+/** @type {(feed: import("./feed.js").Feed) => object[]} The page of a cluster that `exec --processes` runs. */
+function managedPage({ cluster: known, overview, failure }) {
+  const { cluster, program } = known;
+  const problems = (overview?.problems ?? []).filter((it) => [it.what, it.why, ...it.consequences].flat().some((part) => part.identity === cluster.identity));
+  const shown = managedMetrics(onlyReported(cluster.metrics, cluster.unreported));
+  const doShardsDiffer = new Set(cluster.shards.map((it) => it.status)).size > 1;
+  const isOld = program.phase === "unknown" || program.phase === "moving";
+  return [
+    processSection(known),
+    problems.length > 0 && h("section", { key: "wrong", "aria-label": "Problems", class: "map-section" }, problemList(problems)),
+    doShardsDiffer && h("section", { key: "shards", "aria-labelledby": "shards" }, h("h2", { id: "shards" }, shardsTitle(cluster, isOld)), shards(cluster, isOld)),
+    failureSection(known, failure),
+    shown.length > 0 && program.phase !== "starting" && figures(known, shown, program.phase !== "up"),
+    eventsAndDetails({ ...known, events: known.events.filter((it) => it.kind !== "shard") }),
+  ];
+}
+
+/** @type {(known: object, shown: object[], isDown: boolean) => object} */
+const figures = ({ cluster, history: columns }, shown, isDown) => h("section", { key: "figures", "aria-labelledby": "figures", class: isDown ? "stale-figures" : null },
+  h("h2", { id: "figures" }, isDown ? ["Last known values, from ", since(Date.parse(cluster.last_seen))] : "Metrics"),
+  isDown ? h("p", { class: "quiet" }, "Not included in the totals.") : null,
+  tiles(shown, onlyReported(cluster.metrics, cluster.unreported), columns, isDown));
+
+/** @type {(known: object) => object} */
+const eventsAndDetails = (known) => h("div", { class: "columns" },
+  h("section", { "aria-labelledby": "history" }, h("h2", { id: "history" }, "Events"), history(known)),
+  h("section", { "aria-labelledby": "identity" }, h("h2", { id: "identity" }, "Details"), facts(known)));
 
 function summary(known, state) {
   const { cluster } = known;
@@ -69,8 +94,8 @@ function summary(known, state) {
   return ["Up for ", since(at, { bare: true }), ". Last seen ", since(Date.parse(cluster.last_seen)), ` at ${home}.`];
 }
 
-function tiles(values, columns, isOver) {
-  return h("dl", { class: "cards tall" }, metrics.map((metric) => h("div", { class: "card", key: metric.key },
+function tiles(shown, values, columns, isOver) {
+  return h("dl", { class: "cards tall" }, shown.map((metric) => h("div", { class: "card", key: metric.key },
     h("dt", {}, metric.name, metric.note ? h("small", {}, metric.note) : null),
     h("dd", {}, h("b", { class: "value" }, isOver ? metric.tell(values[metric.key]) : graded(metric.key, values[metric.key], metric.tell)),
       values[metric.key] === undefined ? h("p", { class: "chart-empty" }, "Unknown.")
@@ -127,7 +152,7 @@ function source({ cluster, from_prometheus: scraped = [] }) {
 }
 
 function facts(known) {
-  const { cluster } = known;
+  const { cluster, program } = known;
   const entry = (name, ...value) => h("div", { key: name }, h("dt", {}, name), h("dd", {}, value));
   const home = cluster.home ?? cluster.home_id;
   return h("dl", { class: "facts-list" },
@@ -136,9 +161,11 @@ function facts(known) {
     entry("Number", cluster.number === null ? "none yet" : `#${cluster.number}`),
     entry("Node", h("a", { href: places.network }, home), known.home_state && known.home_state !== "alive" ? ` (${known.home_state})` : ""),
     known.home_http ? entry("View of that node", h("a", { href: places.elsewhere(known.home_http), rel: "noreferrer" }, known.home_http)) : null,
-    entry("Version", versionOf(known.program) || cluster.version || "unknown"),
-    entry("Source of the values", source(known)),
-    entry("Scrape target", cluster.scrape_target || "unknown"),
-    entry(cluster.status === "up" ? "Up since" : "Down since", since(Date.parse(cluster.since))),
+    program?.shards.length > 0 && entry("Runs", h("a", { href: places.shardsAt(known.pool_shards[0]?.application, { find: cluster.identity }) },
+      shardRange(program.shards[0], program.shards.at(-1)))),
+    !program && entry("Version", cluster.version || "unknown"),
+    (!program || known.from_prometheus?.length > 0) && entry("Source of the values", source(known)),
+    (!program || Boolean(cluster.scrape_target)) && entry("Scrape target", cluster.scrape_target || "unknown"),
+    !program && entry(cluster.status === "up" ? "Up since" : "Down since", since(Date.parse(cluster.since))),
     entry("Last seen", since(Date.parse(cluster.last_seen))));
 }

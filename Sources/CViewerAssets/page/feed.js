@@ -2,7 +2,8 @@
 // something changed, or every few seconds if there is no stream.
 
 import { historyQueries } from "./history.js";
-import { mergedPools } from "./pools.js";
+import { isManaged } from "./phases.js";
+import { isInUse, mergedPools } from "./pools.js";
 import { guildIn } from "./programs.js";
 import { learnClock } from "./words.js";
 
@@ -10,6 +11,8 @@ import { learnClock } from "./words.js";
 const answerTimeout = 8000;
 const slowPause = 5000; // Between two requests, if only figures changed.
 const fastPause = 400; // Between two requests, if there was a new event.
+const hostsPause = 2000; // The picture of the hosts takes up to three requests, and a node allows 120 a minute.
+const membersPause = 15000; // Between two requests for the members, while no node changes its state.
 const silenceMax = 12000; // After this silence the stream is dead: it sends something every five seconds.
 const streamPause = 15000; // Before a broken stream is opened again, while requests work.
 const lostPause = 2000; // Between two tries while the node does not answer.
@@ -20,6 +23,7 @@ const pausePerRecord = 6; // A long history is loaded less often: 5,000 records,
 export class Feed {
   overview = null;
   action = null; // The action that this node leads, or its last one.
+  placement = null; // { members, pools } for the picture of the hosts, if `exec --processes` runs a bot.
   fleet = null;
   cluster = null;
   failure = null; // The last lines of that cluster's latest failure.
@@ -39,6 +43,7 @@ export class Feed {
   #newestEvent = null;
   #cursor = null;
   #overviewAt = 0;
+  #members = null;
   #askedAt = 0;
   #timer = null;
   #dueAt = Infinity;
@@ -87,7 +92,9 @@ export class Feed {
       this.#newestEvent = hint.newest_event;
       this.#cursor = hint.cursor;
       this.#hear();
-      if (isNews || this.lost) this.#soon(fastPause);
+      if (this.lost) this.#soon(fastPause);
+      else if (this.#showsHosts() && (isNews || isChanged && this.#isInMotion())) this.#soon(hostsPause);
+      else if (isNews) this.#soon(fastPause);
       // The traffic of a node changes without a hint.
       else if (isChanged || ["network", "history"].includes(this.place.page)) this.#soon(slowPause);
     });
@@ -169,6 +176,13 @@ export class Feed {
 
   #isHidden() { return document.hidden && this.overview !== null; }
 
+  #showsHosts() { return this.place.page === "global" && this.placement !== null; }
+
+  // Standbys and moves advance without an event.
+  #isInMotion() {
+    return this.overview.global.clusters_starting > 0 || this.placement.pools.some((it) => it.restart_led_by || it.standby_processes);
+  }
+
   // An action advances without a hint.
   #showsOwnProgress() { return this.place.page === "global" && this.action?.state === "running"; }
 
@@ -176,7 +190,7 @@ export class Feed {
     if (this.#isHidden()) return this.#askOverview();
     const place = this.place;
     const wanted = [];
-    if (place.page === "global") wanted.push(this.#askOverview().then(() => this.#askAction()));
+    if (place.page === "global") wanted.push(this.#askOverview().then(() => Promise.all([this.#askAction(), this.#askPlacement()])));
     // Other pages need the overview for the tab's title.
     else if (Date.now() - this.#overviewAt >= slowPause) wanted.push(this.#askOverview());
     if (place.page === "fleet") wanted.push(this.#askFleet(place));
@@ -199,6 +213,21 @@ export class Feed {
   async #askAction() {
     const { actions = [], node } = this.overview;
     this.action = actions.some((it) => it.node === node) ? await get("v1/action", true) : null;
+  }
+
+  async #askPlacement() {
+    const { pools: summaries, cursor } = this.overview;
+    // With the newest cursor, the answer leaves out the rows of the shards.
+    const pools = summaries.some(isInUse) ? (await get(`v1/shards?${new URLSearchParams({ since: cursor })}`)).applications.filter(isManaged) : [];
+    this.placement = pools.length === 0 ? null : { pools, members: await this.#askMembers() };
+  }
+
+  async #askMembers() {
+    const states = JSON.stringify(this.overview.members);
+    if (this.#members?.states !== states || Date.now() - this.#members.at >= membersPause) {
+      this.#members = { states, at: Date.now(), list: await get("v1/members") };
+    }
+    return this.#members.list;
   }
 
   async #askFleet(place) {

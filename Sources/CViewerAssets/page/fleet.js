@@ -2,6 +2,7 @@
 
 import * as places from "./places.js";
 import { bar, cards, cell, clusterLink, graded, legend, named, sentence, sign, since, stateWords, table, worst } from "./parts.js";
+import { clusterTally, phaseSigns } from "./phases.js";
 import { h } from "./tree.js";
 import { causeOf, count, latency, onlyReported, percent, plural, rate, short } from "./words.js";
 
@@ -28,8 +29,9 @@ const shows = {
   "": { name: "All", test: () => true },
   down: { name: "Down", test: (it) => it.state === "down" },
   suspect: { name: "Not heard", test: (it) => it.state === "suspect" },
+  starting: { name: "Starting or moving", test: (it) => it.phase === "starting" || it.phase === "moving" },
   pending: { name: "Pending", test: (it) => it.number === null && it.state !== "down" && it.state !== "retired" },
-  shards: { name: "Shards missing", test: (it) => it.state !== "down" && it.state !== "retired" && it.shards_up < it.shards_total },
+  shards: { name: "Shards missing", test: (it) => !it.phase && it.state !== "down" && it.state !== "retired" && it.shards_up < it.shards_total },
   retired: { name: "Retired", test: (it) => it.state === "retired" },
 };
 
@@ -48,7 +50,9 @@ export function fleetPage(feed, again) {
   if (limitOf !== name) [limitOf, isWhole] = [name, false];
   const suspects = new Set(fleet.suspect_homes);
   const retired = new Set(fleet.retired);
-  const all = fleet.clusters.map((it) => withState(it, fleet.name, suspects, retired));
+  const phases = new Map(Object.entries(fleet.phases ?? {}));
+  const { states, words } = clusterTally(fleet, [...phases.values()]);
+  const all = fleet.clusters.map((it) => withState(it, fleet.name, suspects, retired, phases.get(it.identity)));
   const show = shows[options.show] ?? shows[""];
   const wanted = (options.find ?? "").toLowerCase();
   const found = all.filter((it) => show.test(it) && (wanted === "" || isFound(it, wanted)));
@@ -56,12 +60,12 @@ export function fleetPage(feed, again) {
   const sort = { key, isDown: options.order === "down" };
   const shown = sorted(found, sort).slice(0, isWhole ? Infinity : rowsAtOnce(all));
   return [
-    h("section", { class: `health ${worst(fleet.states)}` },
-      h("h1", {}, named(fleet.name), " ", h("span", { class: "rest" }, retired.size === all.length ? "All clusters are retired." : sentence(fleet.states))),
-      bar(fleet.states),
-      h("div", { class: "below" }, legend(fleet.states), h("ul", { class: "facts" },
+    h("section", { class: `health ${worst(states)}` },
+      h("h1", {}, named(fleet.name), " ", h("span", { class: "rest" }, retired.size === all.length ? "All clusters are retired." : sentence({ states, words }))),
+      bar(states, { words }),
+      h("div", { class: "below" }, legend(states, { words }), h("ul", { class: "facts" },
         h("li", {}, sign(fleet.shards_up < fleet.shards_total ? "suspect" : "up"),
-          `${count(fleet.shards_up)} of ${plural(fleet.shards_total, "shard", "shards")} connected`)))),
+          `${count(fleet.shards_up)} of ${plural(fleet.shards_total, "shard", "shards")} connected${states.up + retired.size < all.length ? " in the clusters that are up" : ""}`)))),
     h("section", { "aria-label": "Map of the clusters", class: "map-section" }, map(all)),
     h("details", { class: "rollup", open: all.length < 50 || null },
       h("summary", {}, "Totals of the clusters that are up"), cards(onlyReported(fleet.rollup, fleet.unreported), fleet.trend)),
@@ -79,11 +83,13 @@ export function fleetPage(feed, again) {
 }
 
 // Sets the state of a cluster. If it changed, its row must be drawn again.
-function withState(cluster, fleet, suspects, retired) {
-  const state = retired.has(cluster.identity) ? "retired"
+function withState(cluster, fleet, suspects, retired, phase) {
+  const state = phase ? phaseSigns[phase] : retired.has(cluster.identity) ? "retired"
     : cluster.status === "down" ? "down" : cluster.status === "unknown" || suspects.has(cluster.home) ? "suspect"
     : cluster.number === null ? "pending" : "up";
-  if (cluster.state !== state) {
+  if (cluster.state !== state || cluster.phase !== phase) {
+    cluster.phase = phase;
+    cluster.drawnCell = null;
     cluster.state = state;
     cluster.fleet = fleet;
     drawn.delete(cluster.identity);
@@ -142,7 +148,7 @@ function map(clusters) {
   return h("div", { class: clusters.length > 120 ? "map small" : "map", "aria-hidden": "true" }, clusters.slice(0, 5000).map((it) => {
     const known = it.drawnCell;
     if (known?.state === it.state) return known.cell;
-    const words = `${it.number === null ? it.identity : `#${it.number}`}: ${stateWords[it.state]}`;
+    const words = `${it.number === null ? it.identity : `#${it.number}`}: ${it.phase ?? stateWords[it.state]}`;
     const cell = h("a", { key: it.identity, class: it.state, href: places.clusterAt(it.identity), title: words, tabindex: "-1" },
       clusters.length > 120 ? null : String(it.number ?? "?"));
     it.drawnCell = { state: it.state, cell };
@@ -168,7 +174,7 @@ function describe(it) {
   const grade = (key, tell) => (isDown ? tell(it[key]) : graded(key, it[key], tell));
   return h("tr", { key: it.identity, class: it.state },
     h("th", { scope: "row" }, clusterLink(it)),
-    cell(columns[1], h("span", { class: `told ${it.state}` }, sign(it.state), it.state === "retired" ? "retired" : isDown ? [stateWords[it.state], h("span", { class: "roomy-only" }, `: ${causeOf(it.down_reason)}`)]
+    cell(columns[1], h("span", { class: `told ${it.state}` }, sign(it.state), it.phase ? it.phase : it.state === "retired" ? "retired" : isDown ? [stateWords[it.state], h("span", { class: "roomy-only" }, `: ${causeOf(it.down_reason)}`)]
       : it.status === "unknown" ? "not known yet" : stateWords[it.state])),
     cell(columns[2], h("span", { class: "identity" }, named(it.identity))),
     cell(columns[3], reported(short(it.guilds))),

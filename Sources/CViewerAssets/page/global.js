@@ -1,12 +1,15 @@
 // The start page: the overall state, the problems, and the fleets.
 
 import { actionSection } from "./actions.js";
-import { bar, cards, cell, condensed, event, fleetLink, graded, legend, sign, stateWords, table, total, worst } from "./parts.js";
+import { hostSection } from "./hosts.js";
+import { bar, cards, cell, condensed, event, fleetLink, graded, legend, sign, table, total, worst } from "./parts.js";
+import { clusterTally } from "./phases.js";
+import { clustersOf } from "./placement.js";
 import * as places from "./places.js";
 import { asStates, countsOf, wordsOf } from "./pools.js";
 import { phrase, problemList } from "./problems.js";
 import { h } from "./tree.js";
-import { count, latency, onlyReported, percent, plural, rate, short } from "./words.js";
+import { count, latency, managedMetrics, metrics, onlyReported, percent, plural, rate, short } from "./words.js";
 
 const columns = [
   { key: "name", name: "Fleet", sort: (it) => it.name },
@@ -33,53 +36,77 @@ const healthOf = { down: "down", unknown: "suspect" };
 export function globalPage(feed, again) {
   const overview = feed.overview;
   if (overview === null) return null;
-  const { states } = overview.global;
+  const { placement } = feed;
+  const managed = new Set(placement?.pools.map((it) => it.name));
+  const clusters = placement?.pools.flatMap(clustersOf) ?? [];
+  const phases = [...new Set(clusters.map((it) => it.phase))];
+  const ofClusters = clusterTally(overview.global, phases);
+  const { states } = ofClusters;
   const { problems } = overview;
   const hasClusters = total(states) > 0;
   const actions = actionSection(overview, feed.action);
-  if (overview.bots === "none" && overview.pools.every(isUnused)) return emptyPage(overview, actions);
+  if (overview.bots === "none" && !placement && overview.pools.every(isUnused)) return emptyPage(overview, actions);
   const pools = overview.pools.filter((it) => it.total_shards !== null);
-  const tally = headlineTally(overview, pools);
+  const unmanaged = pools.filter((it) => !managed.has(it.name));
+  // The headline counts the shards of the pools. The clusters report theirs later, which would give a second figure.
+  const showsReportedShards = !placement && !pools.some((it) => it.was_used);
+  // Under a headline that counts shards, a bare "4 up" would read as shards.
+  if (!showsReportedShards) ofClusters.words.up = states.up === 1 ? "cluster up" : "clusters up";
+  const tally = headlineTally(overview, ofClusters, unmanaged, showsReportedShards);
+  const shownMetrics = placement ? managedMetrics(totals(overview.global)) : showsReportedShards ? metrics : metrics.filter((it) => it.key !== "shards_up");
+  const events = condensed(byCluster(overview.events, managed, clusters));
   // The totals of the clusters do not cover a bot that only takes shards.
-  const showsPools = pools.length > (hasClusters && !overview.global.unreported?.includes("guilds") ? 1 : 0);
+  const showsPools = pools.length > (placement || hasClusters && !overview.global.unreported?.includes("guilds") ? 1 : 0);
   // With keys, because some sections are not always there.
   return [
     h("section", { key: "health", class: `health ${healthOf[overview.bots] ?? worst(states)}` },
       h("h1", {}, phrase(overview.headline), "."),
       tally ? bar(tally.states, { words: tally.words }) : null,
-      h("div", { class: "below" }, tally ? legend(tally.states, { words: tally.words }) : null, facts(overview)),
-      margin(overview)),
+      h("div", { class: "below" }, tally ? legend(tally.states, { words: tally.words }) : null, !placement && facts(overview)),
+      !placement && margin(overview)),
     actions,
     (problems.length > 0 || !actions) && h("section", { key: "wrong", "aria-labelledby": "wrong" },
       h("h2", { id: "wrong" }, problems.length === 0 ? "No problems" : "Problems"),
       problems.length === 0
         ? h("p", { class: "quiet" }, "Nothing needs you.")
         : problemList(problems)),
+    placement && hostSection(placement, overview),
+    placement && h("div", { key: "margin" }, margin(overview)),
     showsPools && h("section", { key: "pools", "aria-labelledby": "pools" },
       h("h2", { id: "pools" }, plural(pools.length, "Application", "Applications")),
-      poolTable(pools, overview)),
-    hasClusters && h("section", { key: "together", "aria-labelledby": "together" },
+      poolTable(pools, overview, managed)),
+    hasClusters && shownMetrics.length > 0 && h("section", { key: "together", "aria-labelledby": "together" },
       h("h2", { id: "together" }, "Totals of the clusters that are up"),
-      cards(totals(overview.global), overview.global.trend)),
+      cards(totals(overview.global), overview.global.trend, shownMetrics)),
     hasClusters && h("section", { key: "fleets", "aria-labelledby": "fleets" },
       h("h2", { id: "fleets" }, plural(overview.fleets.length, "Fleet", "Fleets")),
-      fleets(overview.fleets, again)),
+      fleets(overview.fleets, phases, showsReportedShards, again)),
     h("section", { key: "lately", "aria-labelledby": "lately" },
       h("h2", { id: "lately" }, "Recent events"),
-      overview.events.length === 0
-        ? h("p", { class: "quiet" }, "No events since this node started.")
-        : h("ul", { class: "events" }, condensed(overview.events).map((it) => event(it))),
+      events.length === 0
+        ? h("p", { class: "quiet" }, overview.events.length === 0 ? "No events since this node started." : "See the history.")
+        : h("ul", { class: "events" }, events.map((it) => event(it))),
       h("p", { class: "pages" }, h("a", { href: places.historyAt() }, "The last 30 days"))),
   ].filter(Boolean);
 }
 
+/**
+ * Leaves out the events that only repeat the start or stop of a cluster under `exec --processes`.
+ * @type {(events: object[], applications: Set<string>, clusters: object[]) => object[]}
+ */
+function byCluster(events, applications, clusters) {
+  const identities = new Set(clusters.map((it) => it.identity));
+  return events.filter((it) => (it.kind === "shard" ? !applications.has(it.application)
+    : !identities.has(it.identity) || it.kind !== "number" && it.change !== "registered"));
+}
+
 // What the bar under the headline counts: the clusters, the shards of the pools, or the shards that clusters report,
 // whichever is worst off. Clusters can be up while no shard runs, so under "down" there is never a bar that is all green.
-function headlineTally(overview, pools) {
-  const { states, shards_up: up, shards_total: all } = overview.global;
+function headlineTally(overview, ofClusters, pools, showsReportedShards) {
+  const { shards_up: up, shards_total: all } = overview.global;
   const ofPools = poolTally(pools.filter((it) => it.was_used), overview);
   const reported = { states: { up, suspect: 0, pending: 0, down: all - up }, words: { up: "connected", down: "disconnected" } };
-  const [first] = [{ states, words: stateWords }, ...[ofPools, reported].map(aboutShards)]
+  const [first] = [ofClusters, aboutShards(showsReportedShards ? reported : ofPools)]
     .filter((it) => total(it.states) > 0)
     .sort((one, other) => (overview.bots === "up" ? 0 : shareUp(one) - shareUp(other)));
   return first === undefined || overview.bots === "down" && shareUp(first) === 1 ? null : first;
@@ -111,15 +138,15 @@ function margin(overview) {
     h("ul", { "aria-labelledby": "margin" }, summary.map((it, index) => h("li", { key: index }, phrase(it), "."))));
 }
 
-function poolTable(pools, overview) {
-  return table("Applications", poolColumns, pools.map((pool) => {
-    const { states, words } = poolTally([pool], overview);
+function poolTable(pools, overview, managed) {
+  const hasSpares = pools.some((it) => !managed.has(it.name));
+  return table("Applications", poolColumns.filter((it) => hasSpares || it.key !== "spares"), pools.map((pool) => {
     return h("tr", { key: pool.name },
       h("th", { scope: "row" }, h("a", { href: places.shardsAt(pool.name) }, pool.name)),
-      cell(poolColumns[1], h("div", { class: "health-cell" }, bar(states, { slim: true, words }), h("span", {}, inWords(states, words)))),
+      cell(poolColumns[1], healthCell(poolTally([pool], overview))),
       cell(poolColumns[2], short(pool.guilds)),
       cell(poolColumns[3], graded("latency_seconds", pool.latency_seconds, latency)),
-      cell(poolColumns[4], count(pool.spares)));
+      hasSpares && cell(poolColumns[4], count(managed.has(pool.name) ? null : pool.spares)));
   }));
 }
 
@@ -141,13 +168,19 @@ function shards({ pools, global, has_majority: isKnown }) {
       `${count(global.shards_up)} of ${plural(global.shards_total, "shard", "shards")} connected`);
   }
   const [held, all] = sized.reduce(([held, all], it) => [held + it.counts.held, all + it.total_shards], [0, 0]);
+  // A shard with a bot need not be running, so this counts the others, and leaves the running ones to the headline.
+  const lost = sized.reduce((sum, it) => sum + it.counts.lost, 0);
+  const vacant = all - held - lost;
+  const gaps = [
+    vacant > 0 && `${plural(vacant, "shard has", "shards have")} no bot`, lost > 0 && `${plural(lost, "shard is", "shards are")} not heard`,
+  ].filter(Boolean);
   return h("li", { key: "shards" }, sign(!isKnown ? "suspect" : held === 0 ? "down" : held < all ? "suspect" : "up"),
     h("a", { href: places.shards }, isKnown
-      ? `${count(held)} of ${plural(all, "shard", "shards")} ${held === 1 || all === 1 ? "has" : "have"} a bot`
+      ? gaps.join(", ") || "every shard has a bot"
       : all === 1 ? "not known whether the shard has a bot" : `not known which of ${plural(all, "shard", "shards")} have a bot`));
 }
 
-function fleets(list, again) {
+function fleets(list, phases, showsShards, again) {
   const column = columns.find((it) => it.key === sort.key);
   const rank = (one, other) => {
     const [left, right] = [column.sort(one), column.sort(other)];
@@ -158,10 +191,10 @@ function fleets(list, again) {
     sort = { key, isDown: sort.key === key ? !sort.isDown : key !== "name" };
     again();
   };
-  return table("Fleets", columns, sorted.map((fleet) => h("tr", { key: fleet.name },
+  return table("Fleets", columns.filter((it) => showsShards || it.key !== "shards"), sorted.map((fleet) => h("tr", { key: fleet.name },
     h("th", { scope: "row" }, fleetLink(fleet.name)),
-    cell(columns[1], h("div", { class: "health-cell" }, bar(fleet.states, { slim: true }), h("span", {}, inWords(fleet.states)))),
-    cell(columns[2], fleet.shards_up === fleet.shards_total ? count(fleet.shards_up) : `${count(fleet.shards_up)} of ${count(fleet.shards_total)}`),
+    cell(columns[1], healthCell(clusterTally(fleet, phases))),
+    showsShards && cell(columns[2], fleet.shards_up === fleet.shards_total ? count(fleet.shards_up) : `${count(fleet.shards_up)} of ${count(fleet.shards_total)}`),
     cell(columns[3], short(totals(fleet).guilds)),
     cell(columns[4], ofLiving(fleet, graded("latency_seconds", totals(fleet).latency_seconds, latency))),
     cell(columns[5], ofLiving(fleet, rate(totals(fleet).interactions_rate))),
@@ -173,7 +206,10 @@ const totals = (group) => onlyReported(group.rollup, group.unreported);
 // A dash if all clusters are down: then there is no latency, which is not the same as 0 ms.
 const ofLiving = ({ states }, text) => (states.down === total(states) ? "\u2013" : text);
 
-function inWords(states, words = stateWords) {
+/** @type {(tally: { states: object, words: object }) => object} */
+const healthCell = ({ states, words }) => h("div", { class: "health-cell" }, bar(states, { slim: true, words }), h("span", {}, inWords(states, words)));
+
+function inWords(states, words) {
   const all = total(states);
   const rest = ["down", "suspect", "pending"].filter((state) => states[state] > 0)
     .map((state) => h("span", { class: `told ${state}`, key: state }, sign(state), `${count(states[state])} ${words[state]}`));

@@ -46,8 +46,9 @@ const signs = {
   stopped: "pending", drained: "pending", retired: "pending", "restart cancelled": "pending",
 };
 
-function signOf({ kind, change, cause, state, seconds }) {
+function signOf({ kind, change, cause, state, seconds, story }) {
   if (kind !== "outage") return signs[change] ?? "up";
+  if (story && cause === "starting") return "pending";
   return plannedCauses.includes(cause) && state === "over" && seconds < 20 ? "pending" : "down";
 }
 
@@ -70,6 +71,7 @@ function title({ records, outages, last }) {
   const events = records.filter((it) => ["node", "pool"].includes(it.kind) || it.change?.endsWith("majority"));
   if (outages.length === 0) return course(events.length > 0 ? events : records);
   if (events.length > 0) return `${course(events)}. ${offline(outages)}`;
+  if (outages.every((it) => it.story)) return offline(outages);
   // The node's own words name the process and the close code.
   const reasons = distinct(outages, (it) => it.text.split(" was offline: ").slice(1).join(" was offline: "));
   const isShared = reasons.length === 1 && (!/\bit\b/.test(reasons[0]) || distinct(outages, (it) => it.shard_id).length === 1);
@@ -83,6 +85,7 @@ function course(events) {
   const [first, last] = [events[0], events.at(-1)];
   const alike = events.filter((it) => it.change === first.change);
   const subjects = distinct(alike, (it) => it.shard_id ?? it.identity ?? it.node).length;
+  if (subjects > 1 && first.story) return `${count(subjects)} clusters got a new process`;
   if (subjects > 1 && severalWords[first.change]) return `${count(subjects)} ${severalWords[first.change]}`;
   if (["changed", "granted"].includes(first.change)) return last.text;
   const beginning = `${first.text}${alike.length > 1 ? ` (${count(alike.length)} times)` : ""}`;
@@ -92,6 +95,10 @@ function course(events) {
 }
 
 function offline(outages) {
+  if (outages.every((it) => it.story)) {
+    const [first, ...others] = distinct(outages, (it) => it.story);
+    return outages.length === 1 ? first : `${first} (${others.length === 0 ? `${count(outages.length)} times` : `and ${count(outages.length - 1)} more like it`})`;
+  }
   const number = distinct(outages, (it) => `${it.shard_id} ${it.application}`).length;
   const pools = distinct(outages, (it) => it.application);
   const shards = number > shardsNamedMax || pools.length > 1 ? `${count(number)} shards`

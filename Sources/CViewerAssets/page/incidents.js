@@ -13,9 +13,13 @@ export const plannedCauses = ["restart", "evacuation", "resize"];
 const shardOf = (record) => `${record.shard_id} ${record.application}`;
 const isConsequence = ({ kind, change }) => kind === "shard" || kind === "cluster" || change === "changed";
 
-// Takes records oldest first. Returns { records, outages, start }, newest first; each record is in exactly one.
+// Takes records oldest first. Returns { records, outages, start }, newest first; each record is in exactly one,
+// unless the story of another covers it.
 export function incidentsOf(events) {
-  const records = events.map((it) => ({ ...it, from: Date.parse(it.at), to: Date.parse(it.at) + (it.seconds ?? 0) * 1000 }));
+  // The record that tells a story may be beyond the limit of the answer.
+  const ids = new Set(events.map((it) => it.id));
+  const records = events.filter((it) => !ids.has(it.told_by))
+    .map((it) => ({ ...it, text: it.story ?? it.text, from: Date.parse(it.at), to: Date.parse(it.at) + (it.seconds ?? 0) * 1000 }));
   blameNodes(records);
   const causes = byTopic(records.filter((it) => !isConsequence(it)));
   const incidents = [...causes, ...byTopic(attach(records.filter(isConsequence), causes))];

@@ -38,7 +38,7 @@ export function networkPage(feed) {
   const sorted = [...members].sort((one, other) => rank(one) - rank(other) || (one.name < other.name ? -1 : 1));
   return [
     h("section", { class: `health ${state}` },
-      h("h1", {}, sentence(alive, suspect, dead)),
+      h("h1", {}, dead > 0 && !status.has_majority ? `This node cannot reach ${count(dead + suspect)} of ${count(alive + suspect + dead)} nodes.` : sentence(alive, suspect, dead)),
       h("div", { class: "below" }, facts(status, members))),
     h("section", { "aria-labelledby": "nodes" },
       h("h2", { id: "nodes" }, `Nodes, as seen by ${status.name}`),
@@ -63,8 +63,9 @@ function voters(status, members) {
   }
   const here = members.filter((it) => it.voter && it.state === "alive").length;
   const alive = `${count(here)} of ${plural(status.voters.length, "voter", "voters")} alive`;
-  const spare = status.hosts_that_may_fail ? plural(status.hosts_that_may_fail, "host", "hosts") : "no voter's host";
-  return status.has_majority ? `${alive}, ${spare} may fail` : `${alive}: new clusters get no number`;
+  const margin = status.hosts_that_may_fail ? `failover survives the loss of ${plural(status.hosts_that_may_fail, "host", "hosts")}`
+    : "failover stops working if a voter's host fails";
+  return `${alive}: ${status.has_majority ? margin : "new clusters get no number"}`;
 }
 
 function facts(status, members) {

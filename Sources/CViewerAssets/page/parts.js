@@ -76,10 +76,10 @@ export function legend(states, { words = stateWords } = {}) {
     .map((state) => h("li", { key: state }, sign(state), h("b", {}, count(states[state])), ` ${words[state]}`)));
 }
 
-// The nine metrics of a rollup, each with a chart.
-export function cards(rollup, trend, { more = [] } = {}) {
-  const all = [...more, ...metrics.map((metric) => ({ ...metric, value: rollup[metric.key] }))];
-  return h("dl", { class: "cards" }, all.map((metric) => h("div", { class: "card", key: metric.key },
+// The metrics of a rollup, each with a chart.
+export function cards(rollup, trend, shown = metrics) {
+  const all = shown.map((metric) => ({ ...metric, value: rollup[metric.key] }));
+  return h("dl", { class: shown === metrics ? "cards" : "cards few" }, all.map((metric) => h("div", { class: "card", key: metric.key },
     h("dt", { title: metric.note ? `${metric.name}: ${metric.note}` : null }, metric.name),
     h("dd", {},
       // The rate limits of many clusters add up, so only those of a single one can be high.
@@ -156,7 +156,8 @@ function happened(it, withCluster) {
     registered: ["up", `registered at ${it.home ?? "an unknown node"}`],
     up: ["up", "came up"],
     // If only its node is gone, the bot may run.
-    down: it.retired ? ["retired", "retired"] : ["missed beats", "not connected"].includes(it.down_reason) ? ["down", `went down: ${causeOf(it.down_reason)}`] : ["suspect", `is not heard: ${causeOf(it.down_reason)}`],
+    down: it.retired ? ["retired", "retired"] : it.starting ? ["pending", "began to start"]
+      : ["missed beats", "not connected"].includes(it.down_reason) ? ["down", `went down: ${causeOf(it.down_reason)}`] : ["suspect", `is not heard: ${causeOf(it.down_reason)}`],
     moved: ["pending", `moved from ${from} to ${it.home ?? "an unknown node"}`],
     joined: ["pending", `moved here from fleet ${from}`],
   }[it.change] ?? ["pending", it.change];
@@ -181,7 +182,7 @@ function ofShard(it, withCluster) {
   return [sign(state), link, it.application === "default" ? "" : ` of ${it.application}`, words];
 }
 
-export function sentence(states) {
+export function sentence({ states, words }) {
   const all = total(states);
   const clusters = (number) => plural(number, "cluster", "clusters");
   if (all === 0) return "No cluster has registered yet.";
@@ -189,8 +190,9 @@ export function sentence(states) {
     return `${count(states.down)} of ${clusters(all)} ${states.down === 1 ? "is" : "are"} down.`;
   }
   if (states.suspect > 0) {
-    return `${clusters(states.suspect)} of ${count(all)} ${states.suspect === 1 ? "is" : "are"} not heard.`;
+    return `${clusters(states.suspect)} of ${count(all)} ${states.suspect === 1 ? "is" : "are"} ${words.suspect}.`;
   }
+  if (words.pending !== stateWords.pending) return `${count(states.pending)} of ${clusters(all)} ${states.pending === 1 ? "is" : "are"} ${words.pending}.`;
   return all === 1 ? "The only cluster is up." : `All ${clusters(all)} are up.`;
 }
 

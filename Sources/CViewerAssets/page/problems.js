@@ -7,6 +7,8 @@ import { h } from "./tree.js";
 // For each severity the sign of a cluster's state.
 const signs = { down: "down", warning: "suspect", notice: "pending" };
 
+const actionWords = { now: "Act now", soon: "Act soon", wait: "Wait: Rollcall is repairing this", none: "No action needed" };
+
 const links = {
   node: (it) => places.nodeAt(it.text),
   fleet: (it) => places.fleetAt(it.text),
@@ -25,6 +27,7 @@ export function problemList(problems) {
     sign(signs[it.severity]),
     h("div", {},
       h("p", { class: "what" }, h("b", {}, phrase(it.what)), it.since ? [" since ", since(Date.parse(it.since), { clock: true })] : null),
-      h("p", { class: "why" }, phrase(it.why), " ", h("span", { class: "next" }, phrase(it.remedy))),
-      it.consequences.length === 0 ? null : h("ul", { class: "consequences" }, it.consequences.map((line, index) => h("li", { key: index }, phrase(line))))))));
+      h("p", { class: "why" }, phrase(it.why)),
+      it.consequences.length === 0 ? null : h("ul", { class: "consequences" }, it.consequences.map((line, index) => h("li", { key: index }, phrase(line)))),
+      h("p", { class: "next" }, h("b", { class: `verdict ${it.action}` }, actionWords[it.action]), " ", phrase(it.remedy))))));
 }

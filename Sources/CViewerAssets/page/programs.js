@@ -1,6 +1,7 @@
 // The programs that `exec` runs: their versions, their failures, and which of them has a guild.
 
 import { cell, named, sign, since, table } from "./parts.js";
+import { phaseLabel } from "./phases.js";
 import * as places from "./places.js";
 import { h } from "./tree.js";
 
@@ -9,15 +10,15 @@ const link = (cluster, ...text) => h("a", { href: places.clusterAt(cluster.ident
 const reason = (failure) => `${failure.standby ? "standby, " : ""}${failure.reason}`;
 const heads = (...names) => names.map((name) => ({ key: name, name }));
 
-export const versionOf = (it) => it?.version && [named(it.version), " for ", since(Date.parse(it.version_since), { bare: true })];
+const versionOf = (it) => it?.version && [named(it.version), " for ", since(Date.parse(it.version_since), { bare: true })];
 
 export function clusterTable(clusters) {
-  const columns = heads("Cluster", "State", "Node", "Version", "Last failure");
+  const columns = heads("Cluster", "State", "Host", "Version", "Last failure");
   return clusters.length > 0 && h("section", { key: "programs", "aria-labelledby": "programs" },
     h("h2", { id: "programs" }, "Clusters"),
     table("Versions and failures", columns, clusters.map((it) => h("tr", { key: it.identity },
       h("th", { scope: "row" }, link(it, it.name)),
-      cell(columns[1], h("span", { class: `told ${signs[it.status]}` }, sign(signs[it.status]), it.status)),
+      cell(columns[1], phaseLabel(it.phase)),
       cell(columns[2], it.node),
       cell(columns[3], versionOf(it) ?? "\u2013"),
       cell(columns[4], it.failures.length === 0 ? "\u2013" : [link(it, reason(it.failures[0])), ", ", since(Date.parse(it.failures[0].at))])))));
@@ -26,7 +27,7 @@ export function clusterTable(clusters) {
 // `answer` is that of `v1/failure`, or null while there is none.
 export function failureSection({ program, may_read_output: mayRead }, answer) {
   if (!program?.failures.length) return null;
-  const columns = heads("When", "Reason", "Node", "Version");
+  const columns = heads("When", "Reason", "Host", "Version");
   return h("section", { key: "failures", "aria-labelledby": "failures" },
     h("h2", { id: "failures" }, "Failures"),
     table("Latest failures", columns, program.failures.map((it) => h("tr", {},

@@ -3,6 +3,7 @@
 import { goTo, grid, looked, ranges } from "./grid.js";
 import * as places from "./places.js";
 import { bar, cell, legend, named, numbered, sign, since, table, until } from "./parts.js";
+import { isManaged } from "./phases.js";
 import { asStates, isInUse, shardStates, wordsOf } from "./pools.js";
 import { problemList } from "./problems.js";
 import { clusterTable, guildIn, guildLine } from "./programs.js";
@@ -74,7 +75,7 @@ function onePool(feed, pool, again) {
   const found = wanted === "" ? null : entries.filter((it) => (guild ? it.shard === guild.shard_id : isFound(it, wanted)));
   const foundShards = found && new Set(found.map((it) => it.shard));
   const listed = (found ?? entries).filter((it) => show === "" || it.state === show);
-  const isUnused = pool.counts.free === pool.total_shards;
+  const isUnused = !isManaged(pool) && pool.counts.free === pool.total_shards;
   // With keys, because some sections are not always there.
   return [
     h("section", { key: "health", class: `health ${worst(pool)}` },
@@ -134,10 +135,10 @@ function details(it, pool) {
   const [state, word] = [shardStates[it.state].sign, wordFor(it)];
   const isLeased = it.state !== "grace" && it.state !== "lost";
   const time = it.until === null ? null : [isLeased ? ", lease ends in " : ", free in ", until(it.until),
-    isLeased ? " without another beat" : it.state === "lost" ? " unless its bot beats again" : ""];
+    isLeased ? " without another beat" : it.state === "lost" ? " unless its process beats again" : ""];
   const isOutside = pool.total_shards !== null && it.shard >= pool.total_shards;
   return [sign(state), h("b", {}, `Shard ${it.shard}`), ` ${word}`, isOutside ? ", beyond the end of the pool" : "",
-    it.state === "free" ? ": the next bot that connects gets the lowest free one" : it.holder === null && it.identity === null ? "" : `${isLeased && it.state !== "held" ? ", held" : ""} by ${holderName(it)}`,
+    it.state === "free" ? (isManaged(pool) ? ": no process runs it" : ": the next bot that connects gets the lowest free one") : it.holder === null && it.identity === null ? "" : `${isLeased && it.state !== "held" ? ", held" : ""} by ${holderName(it)}`,
     it.identity === null || it.holder === null ? "" : ` at ${it.holder}`, Number.isFinite(it.since) ? [" for ", since(it.since, { bare: true })] : null, time,
     it.guilds === null ? "" : `, ${plural(it.guilds, "guild", "guilds")}`, it.latency === null ? "" : `, ${latency(it.latency)}`];
 }

@@ -1,6 +1,7 @@
 // The title and the icon of the browser's tab.
 
 import { worst } from "./parts.js";
+import { clusterTally } from "./phases.js";
 import { countsOf } from "./pools.js";
 import { count, plural } from "./words.js";
 
@@ -17,7 +18,8 @@ export function markTab(feed) {
 }
 
 // The node decides whether the bot is down, so the short gaps of a deploy do not show.
-function condition({ bots, pools, has_majority: hasMajority, global: { states } }) {
+function condition({ bots, pools, has_majority: hasMajority, global }) {
+  const { states } = clusterTally(global);
   if (!hasMajority) return [bots === "down" ? "down" : "suspect", "no majority"];
   const counts = pools.filter((it) => it.was_used && !it.is_stale).map(countsOf);
   const shards = (...names) => counts.flatMap((it) => names.map((name) => it[name] ?? 0)).reduce((sum, it) => sum + it, 0);

@@ -35,6 +35,12 @@ export function bytes(value) {
   return `${whole.format(value)} B`;
 }
 
+/** @type {(bytes: number) => string} In powers of 1,024, like `--max-memory`. */
+export const memory = (value) => (value >= 2 ** 30 ? `${Number((value / 2 ** 30).toFixed(1))} GiB` : `${whole.format(value / 2 ** 20)} MiB`);
+
+/** @type {(first: number, last: number) => string} */
+export const shardRange = (first, last) => (first === last ? `Shard ${first}` : `Shards ${first}\u2013${last}`);
+
 // At most two units: "3 h 12 min".
 export function duration(seconds) {
   const left = Math.max(0, Math.floor(seconds));
@@ -64,9 +70,16 @@ export const metrics = [
   { key: "uptime_seconds", name: "Uptime", tell: known(duration), note: "longest", steady: true },
 ];
 
+/**
+ * The metrics worth a chart under `exec --processes`, where a cluster's phase already tells its shards and its uptime.
+ * @type {(values: Record<string, number>) => object[]}
+ */
+export const managedMetrics = (values) => metrics.filter(({ key }) => key in values && key !== "shards_up" && key !== "uptime_seconds");
+
 // From the first value on, a metric is high; from the second on, very high.
 export const limits = {
   latency_seconds: [0.3, 1], error_rate: [0.01, 0.05], duration_p95_seconds: [1, 3], ratelimits_rate: [0.1, 1],
+  loop_delay_seconds: [0.5, 3],
 };
 
 // The time at the node, since the browser's clock may be wrong. Each answer has the node's time, but is a little late:

@@ -1,0 +1,39 @@
+// The phases of the clusters that `exec --processes` runs, and how they count among the states of all clusters.
+
+import { sign, stateWords } from "./parts.js";
+import { h } from "./tree.js";
+
+/**
+ * @typedef {"up" | "starting" | "moving" | "down" | "unknown" | "retired"} Phase
+ * @typedef {{ up: number, suspect: number, pending: number, down: number }} States
+ */
+
+/** @type {Record<Phase, string>} */
+export const phaseSigns = { up: "up", starting: "pending", moving: "pending", down: "down", unknown: "suspect", retired: "retired" };
+
+/** @type {(phase: Phase) => object} */
+export const phaseLabel = (phase) => h("span", { class: `told ${phaseSigns[phase]}` }, sign(phaseSigns[phase]), phase);
+
+/**
+ * Whether `exec --processes` runs this application of `v1/shards`.
+ * @type {(pool: { clusters?: object[], hosts?: object[] }) => boolean}
+ */
+export const isManaged = (pool) => pool.clusters !== undefined || pool.hosts !== undefined;
+
+/**
+ * The clusters of a fleet or of the mesh by sign, with a word for each. The node counts starting and moving ones as down.
+ * @param {{ states: States, clusters_starting?: number }} group
+ * @param {Phase[]} phases Those that occur, as far as the page knows them.
+ * @returns {{ states: States, words: Record<string, string> }}
+ */
+export function clusterTally({ states, clusters_starting: starting = 0 }, phases = []) {
+  const coming = ["starting", "moving"].filter((it) => phases.includes(it)).join(" or ") || "starting";
+  return {
+    states: { ...states, pending: states.pending + starting, down: states.down - starting },
+    words: {
+      ...stateWords,
+      ...(starting > 0 && { pending: states.pending > 0 ? `pending or ${coming}` : coming }),
+      ...(phases.includes("unknown") && { suspect: "unknown" }),
+    },
+  };
+}
