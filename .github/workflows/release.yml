@@ -9,7 +9,11 @@ permissions:
 jobs:
   release:
     timeout-minutes: 360
-    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     container:
       image: swift:6.3.1-bookworm
       # The tests create network namespaces, and need an init process to reap orphans.
@@ -30,7 +34,7 @@ jobs:
           SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.sha }}
       - uses: actions/upload-artifact@v5
         with:
-          name: release
+          name: release-${{ runner.arch }}
           path: |
             .build/packages
             .build/site
@@ -39,6 +43,6 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v5
         with:
-          name: test-logs
+          name: test-logs-${{ runner.arch }}
           path: .build/test-logs
           include-hidden-files: true

@@ -208,7 +208,7 @@ def test_a_purge_leaves_nothing(booted):
     assert left == ""
 
 
-def test_the_tarball_needs_only_glibc(booted, package):
+def test_the_tarball_runs_as_a_service(booted, package):
     """The same Debian, without the libraries that the package brought."""
     booted.run("apt-get", "autoremove", "--purge", "--yes")
     run("tar", "--extract", "--strip-components=1", "--one-top-level=tarball", f"--file={package('-linux-*.tar.gz')}",

@@ -2,9 +2,10 @@
 # .env and node_modules in .dockerignore, and run `docker build --tag bot .`. See docs/operating/containers.md.
 FROM rollcall:0.7.0 AS rollcall
 
-# member-agent needs glibc 2.35 or newer, so it does not run on Alpine.
+# member-agent is static, so the base image can also be Alpine.
 FROM node:22-bookworm-slim
 COPY --from=rollcall /usr/bin/member-agent /usr/bin/
+COPY --from=rollcall /usr/share/doc/rollcall /usr/share/doc/rollcall
 # The witness asks Discord over HTTPS, and cannot use the root certificates inside Node.js.
 COPY --from=rollcall /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 # The same path as on a host, so a package.json that names the adapter works too.

@@ -2,9 +2,10 @@
 # .env in .dockerignore, and run `docker build --tag bot .`. See docs/operating/containers.md.
 FROM rollcall:0.7.0 AS rollcall
 
-# member-agent needs glibc 2.35 or newer, so it does not run on Alpine.
+# member-agent is static, so the base image can also be Alpine.
 FROM python:3.13-slim-bookworm
 COPY --from=rollcall /usr/bin/member-agent /usr/bin/
+COPY --from=rollcall /usr/share/doc/rollcall /usr/share/doc/rollcall
 COPY --from=rollcall /usr/share/rollcall/adapters/python /opt/rollcall-adapter
 WORKDIR /bot
 COPY requirements.txt ./
