@@ -1,4 +1,4 @@
-"""Measures Rollcall beside serf: a mass start, crashes, returns and idle cost.
+"""Measures Rollcall beside serf: a mass start, crashes, returns, idle cost and memory.
 
     benchmarks/run crash [--agent PATH] [--nodes N] [--rounds N] [--only-start]
 
@@ -9,10 +9,11 @@ Method
 - start: all processes are started at once. The time ends when every node's interface has listed all nodes as alive. The
   processor time is that of all processes until then.
 - idle: processor time and IP bytes on the loopback interface in 10 s, after the mesh has settled.
+- memory: the mean of all nodes after that. The proportional size divides shared pages, such as code, among the nodes.
 - crash: a random node is killed (SIGKILL), until all others list it as dead. Three seconds later it is started again, until
   all list it as alive, and until it lists them too. This happens twice in a round.
 - A node is asked once all logs tell of the change. All times include asking each node once, about 0.1 s for 100.
-- registration: the mesh of Rollcall grows by half. Eight bots register, a second apart, at random nodes. The row has the IP
+- registration: before the crashes, eight bots register, a second apart, at random nodes of Rollcall. The row has the IP
   bytes beyond the idle ones, for each node and registration.
 """
 
@@ -33,6 +34,7 @@ from tempfile import TemporaryDirectory
 from meshes import Mesh, Rollcall, Serf, wait_until
 
 IDLE_SECONDS = 10
+PAUSE_SECONDS = 3
 REGISTRATIONS = 8
 ROWS = {
     "lone": "a lone node starts: processor time, ms",
@@ -43,7 +45,9 @@ ROWS = {
     "return both": "the same, until it also lists all, s",
     "idle cost": "idle: processor time of a node, ms/s",
     "idle bytes": "idle: bytes to a node, per second",
-    "registration": "bytes to each of {grown} nodes for one registration",
+    "Rss": "idle: resident memory of a node, MiB",
+    "Pss": "idle: proportional memory of a node, MiB",
+    "registration": "bytes to each node for one registration",
 }
 Figures = dict[str, list[float]]
 
@@ -79,14 +83,11 @@ def crash_and_return(mesh: Mesh, figures: Figures) -> None:
         if row == "return":
             mesh.ask_until([victim], len(mesh.nodes))
             figures["return both"].append(time.monotonic() - begin)
-        time.sleep(3)
+        else:
+            time.sleep(PAUSE_SECONDS)
 
 
-def registration_bytes(mesh: Rollcall) -> float:
-    mesh.add(len(mesh.nodes) // 2)
-    mesh.wait_until_all_list_all()
-    settle(mesh)
-    _, idle_bytes = idle(mesh)
+def registration_bytes(mesh: Rollcall, idle_bytes: float) -> float:
     received, begin = received_bytes(), time.monotonic()
     for i in range(REGISTRATIONS):
         mesh.ask(random.choice(mesh.nodes), "POST", "/fleet/register", {"identity": f"bot-cluster-{i}", "fleet": "asia"})
@@ -115,10 +116,13 @@ def measure(mesh: Mesh, count: int, figures: Figures, *, only_start: bool) -> No
     cost, received = idle(mesh)
     figures["idle cost"].append(cost * 1e3)
     figures["idle bytes"].append(received)
-    for _ in range(2):
-        crash_and_return(mesh, figures)
+    for field in ("Rss", "Pss"):
+        figures[field].append(statistics.mean(node.memory_mib(field) for node in mesh.nodes))
     if isinstance(mesh, Rollcall):
-        figures["registration"].append(registration_bytes(mesh))
+        figures["registration"].append(registration_bytes(mesh, received))
+    crash_and_return(mesh, figures)
+    time.sleep(PAUSE_SECONDS)
+    crash_and_return(mesh, figures)
 
 
 def text(figure: float) -> str:
@@ -151,7 +155,7 @@ def main() -> None:
         own = statistics.median(figures[Rollcall][row])
         other = statistics.median(figures[Serf][row]) if figures[Serf][row] else None
         cells = ("", text(own), "") if other is None else (text(other), text(own), f"{own / other:.2f}")
-        print(f"| {title.format(grown=arguments.nodes * 3 // 2)} | {' | '.join(cells)} |")
+        print(f"| {title} | {' | '.join(cells)} |")
 
 
 if __name__ == "__main__":

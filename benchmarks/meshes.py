@@ -41,6 +41,11 @@ class Node:
         assert self.process is not None
         return time.clock_gettime(~self.process.pid << 3 | 2)
 
+    def memory_mib(self, field: str) -> float:
+        """A field of smaps_rollup in proc(5), such as Rss."""
+        assert self.process is not None
+        return int(Path(f"/proc/{self.process.pid}/smaps_rollup").read_text().partition(f"\n{field}:")[2].split()[0]) / 1024
+
 
 class Mesh(ABC):
     """Nodes of one program on this machine, each with its own address. All join the first one."""
@@ -84,8 +89,9 @@ class Mesh(ABC):
 
     def wait_until_all_list_all(self) -> None:
         # Asking costs the nodes time, so the logs say when that is worth it.
-        joined = re.compile(self.says_alive.encode())
-        wait_for_each(self.nodes, lambda node: len(joined.findall(node.log.read_bytes())) >= len(self.nodes) - 1)
+        # Names count, not lines: serf logs its own join too, and a member may be logged twice.
+        joined = re.compile(rf"{self.says_alive}.*?(node-\d+)")
+        wait_for_each(self.nodes, lambda node: len({node.name, *joined.findall(node.log.read_text())}) == len(self.nodes))
         self.ask_until(self.nodes, len(self.nodes))
 
     def wait_until_known(self, victim: Node, since: dict[str, int], *, is_alive: bool) -> None:
