@@ -12,9 +12,9 @@ from playwright.sync_api import Browser, Page, expect
 from planes import agent_binary, clean_environment
 from waiting import eventually
 
-SHARDS_EACH, GUILDS_EACH, ARGUS_CLUSTERS = 2, 2000, 1
+SHARDS_EACH, ARGUS_CLUSTERS = 2, 1
 READ_FIGURES = """() => Object.fromEntries(Object.entries({
-    headline: "h1", bar: ".health .legend b", tiles: ".tile.up b", totals: ".card .value",
+    headline: "h1", bar: ".health .legend b", tiles: ".tile.up .note", totals: ".card .value",
     fleets: "[aria-label=Fleets] .health-cell", guilds: "[aria-label=Fleets] td:nth-child(3)",
 }).map(([name, selector]) => [name, [...document.querySelectorAll(selector)].map((it) => it.textContent)]))"""
 
@@ -31,7 +31,7 @@ def take(page: Page, file: Path, clusters_up: int) -> None:
         assert len(shown["tiles"]) == clusters_up, shown
         assert number(shown["headline"][0]) == clusters_up * SHARDS_EACH, shown
         assert number(shown["bar"][0]) == sum(map(number, shown["fleets"])) == clusters_up + ARGUS_CLUSTERS, shown
-        assert number(shown["totals"][0]) == sum(map(number, shown["guilds"])) == clusters_up * GUILDS_EACH, shown
+        assert number(shown["totals"][0]) == sum(map(number, shown["guilds"])) == sum(map(number, shown["tiles"])), shown
         picture = page.screenshot(animations="disabled")
         assert page.evaluate(READ_FIGURES) == shown, "the page changed meanwhile"
         file.write_bytes(picture)
@@ -45,8 +45,8 @@ def demo(browser: Browser, into: Path, history: float) -> None:
           subprocess.Popen(command, stdin=subprocess.PIPE, stdout=output, bufsize=0, env=clean_environment()) as process):
         try:
             said = Path(output.name).read_text
-            eventually("the demo runs", lambda: "press a key" in said(), within=120)
-            page = browser.new_page(viewport={"width": 1280, "height": 900}, locale="en-GB")
+            eventually("the demo runs", lambda: "Ctrl-C ends the demo" in said(), within=120)
+            page = browser.new_page(viewport={"width": 1280, "height": 960}, locale="en-GB")
             page.goto(re.findall(r"http://\S+", said())[0])
             page.wait_for_timeout(history * 1000)
             expect(page.locator(".tile", has_text="MiB")).to_have_count(6)

@@ -118,7 +118,8 @@ def test_a_failed_deploy_and_its_crash_loop_lead_to_the_traceback(mesh: Mesh, tm
 
 @pytest.mark.long
 def test_a_crash_while_no_node_ran_is_in_the_history(mesh: Mesh, tmp_path: Path) -> None:
-    said(mesh.nodes[0], "Shard 1 went to", "events")
+    said(mesh.nodes[0], "Shard 1 went to", "events", "--shard=1")
+    crashed, spared = (f"asia #{mesh.nodes[0].numbers()[f'shard-{shard}'][1]}" for shard in range(2))
     for node in reversed(mesh.nodes):
         node.terminate()
     (tmp_path / "broken").touch()
@@ -127,6 +128,6 @@ def test_a_crash_while_no_node_ran_is_in_the_history(mesh: Mesh, tmp_path: Path)
     time.sleep(21)
     mesh.launch()
     said(mesh.nodes[1], "at node-0 failed: signal SIGKILL", "events")
-    assert "Shard 1 was offline: no node" not in said(mesh.nodes[1], "Shard 0 was offline: no node ran", "events")
+    assert f"{spared} was offline: no node" not in said(mesh.nodes[1], f"{crashed} was offline: no node ran", "events")
     mesh.nodes[0].kill()
     said(mesh.nodes[1], "(?s)SIGKILL.*Node node-0 got the last lines, but does not answer", "shards", "--why", "shard-0")

@@ -65,7 +65,7 @@ def test_a_start_and_what_a_cut_off_node_cannot_see_are_not_down(calm, open_view
 
 @pytest.mark.long
 def test_a_problem_says_whether_to_act_after_its_consequences(calm, open_view):
-    labels = {"now": "Act now", "soon": "Act soon", "wait": "Wait: Rollcall is repairing this", "none": "No action needed"}
+    labels = {"now": "Act now", "soon": "Act soon", "wait": "Wait: Rollcall is repairing this", "none": "Not urgent"}
     topology = Topology(1, 1)
     topology.pools[0].problems = [
         problem(action, why="Cause.", remedy="Remedy.") | {"action": action, "consequences": [["Effect."]]}

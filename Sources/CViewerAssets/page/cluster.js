@@ -57,7 +57,7 @@ function managedPage({ cluster: known, overview, failure }) {
     problems.length > 0 && h("section", { key: "wrong", "aria-label": "Problems", class: "map-section" }, problemList(problems)),
     doShardsDiffer && h("section", { key: "shards", "aria-labelledby": "shards" }, h("h2", { id: "shards" }, shardsTitle(cluster, isOld)), shards(cluster, isOld)),
     failureSection(known, failure),
-    shown.length > 0 && program.phase !== "starting" && figures(known, shown, program.phase !== "up"),
+    shown.length > 0 && !["starting", "moving"].includes(program.phase) && figures(known, shown, program.phase !== "up"),
     eventsAndDetails({ ...known, events: known.events.filter((it) => it.kind !== "shard") }),
   ];
 }
@@ -159,8 +159,8 @@ function facts(known) {
     entry("Identity", h("span", { class: "identity" }, named(cluster.identity))),
     entry("Fleet", fleetLink(cluster.fleet)),
     entry("Number", cluster.number === null ? "none yet" : `#${cluster.number}`),
-    entry("Node", h("a", { href: places.network }, home), known.home_state && known.home_state !== "alive" ? ` (${known.home_state})` : ""),
-    known.home_http ? entry("View of that node", h("a", { href: places.elsewhere(known.home_http), rel: "noreferrer" }, known.home_http)) : null,
+    !program && entry("Node", h("a", { href: places.network }, home), known.home_state && known.home_state !== "alive" ? ` (${known.home_state})` : ""),
+    known.home_http ? entry(program ? "View of its host" : "View of that node", h("a", { href: places.elsewhere(known.home_http), rel: "noreferrer" }, known.home_http)) : null,
     program?.shards.length > 0 && entry("Runs", h("a", { href: places.shardsAt(known.pool_shards[0]?.application, { find: cluster.identity }) },
       shardRange(program.shards[0], program.shards.at(-1)))),
     !program && entry("Version", cluster.version || "unknown"),

@@ -64,7 +64,7 @@ export function fleetPage(feed, again) {
       h("h1", {}, named(fleet.name), " ", h("span", { class: "rest" }, retired.size === all.length ? "All clusters are retired." : sentence({ states, words }))),
       bar(states, { words }),
       h("div", { class: "below" }, legend(states, { words }), h("ul", { class: "facts" },
-        h("li", {}, sign(fleet.shards_up < fleet.shards_total ? "suspect" : "up"),
+        fleet.shards_total > 0 && h("li", {}, sign(fleet.shards_up < fleet.shards_total ? "suspect" : "up"),
           `${count(fleet.shards_up)} of ${plural(fleet.shards_total, "shard", "shards")} connected${states.up + retired.size < all.length ? " in the clusters that are up" : ""}`)))),
     h("section", { "aria-label": "Map of the clusters", class: "map-section" }, map(all)),
     h("details", { class: "rollup", open: all.length < 50 || null },

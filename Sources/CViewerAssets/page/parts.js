@@ -147,7 +147,7 @@ function happened(it, withCluster) {
   if (it.kind === "member") {
     const state = { alive: "up", suspect: "suspect", dead: "down", left: "pending", forgotten: "pending" }[it.state];
     const words = it.state === "alive" && it.previous === "suspect" ? "answers again" : {
-      alive: it.previous === "alive" ? "confirmed that it is alive" : "is alive", suspect: "is suspect", dead: "is dead",
+      alive: it.previous === "alive" ? "confirmed that it is alive" : "is alive", suspect: "is slow to answer", dead: "stopped answering",
       left: "left", forgotten: "was forgotten",
     }[it.state];
     return [sign(state), h("a", { href: places.network }, it.name), ` ${words}`];
@@ -156,7 +156,7 @@ function happened(it, withCluster) {
     registered: ["up", `registered at ${it.home ?? "an unknown node"}`],
     up: ["up", "came up"],
     // If only its node is gone, the bot may run.
-    down: it.retired ? ["retired", "retired"] : it.starting ? ["pending", "began to start"]
+    down: it.retired ? ["retired", "retired"] : it.starting ? ["pending", "was started"]
       : ["missed beats", "not connected"].includes(it.down_reason) ? ["down", `went down: ${causeOf(it.down_reason)}`] : ["suspect", `is not heard: ${causeOf(it.down_reason)}`],
     moved: ["pending", `moved from ${from} to ${it.home ?? "an unknown node"}`],
     joined: ["pending", `moved here from fleet ${from}`],

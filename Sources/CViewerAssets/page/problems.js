@@ -7,7 +7,7 @@ import { h } from "./tree.js";
 // For each severity the sign of a cluster's state.
 const signs = { down: "down", warning: "suspect", notice: "pending" };
 
-const actionWords = { now: "Act now", soon: "Act soon", wait: "Wait: Rollcall is repairing this", none: "No action needed" };
+const actionWords = { now: "Act now", soon: "Act soon", wait: "Wait: Rollcall is repairing this", none: "Not urgent" };
 
 const links = {
   node: (it) => places.nodeAt(it.text),
@@ -26,7 +26,7 @@ export function problemList(problems) {
   return h("ul", { class: "problems" }, problems.map((it) => h("li", { key: `${it.kind} ${it.subject}`, class: signs[it.severity] },
     sign(signs[it.severity]),
     h("div", {},
-      h("p", { class: "what" }, h("b", {}, phrase(it.what)), it.since ? [" since ", since(Date.parse(it.since), { clock: true })] : null),
+      h("p", { class: "what" }, h("b", {}, phrase(it.what)), it.since ? h("span", { class: "quiet" }, " since ", since(Date.parse(it.since), { clock: true })) : null),
       h("p", { class: "why" }, phrase(it.why)),
       it.consequences.length === 0 ? null : h("ul", { class: "consequences" }, it.consequences.map((line, index) => h("li", { key: index }, phrase(line)))),
       h("p", { class: "next" }, h("b", { class: `verdict ${it.action}` }, actionWords[it.action]), " ", phrase(it.remedy))))));

@@ -110,7 +110,7 @@ export const dayAndTime = (time) => dated.format(time);
 export const hourAndZone = (time) => zoned.format(time);
 
 // Why a cluster is down, in words, by the node's `down_reason`.
-const causes = { "missed beats": "no heartbeat", left: "node left" };
+const causes = { "missed beats": "no heartbeat", "node dead": "node not answering", left: "node left" };
 export const causeOf = (reason) => causes[reason] ?? reason;
 
 export function ago(time) {
