@@ -8,6 +8,7 @@ Method
 - lone: the processor time of a node with a new state, until its interface first answers. This happens five times in a round.
 - start: all processes are started at once. The time ends when every node's interface has listed all nodes as alive. The
   processor time is that of all processes until then.
+- settled: 8 s later. Rollcall has then also chosen its voters, and spread the announcements that it postpones in a mass start.
 - idle: processor time and IP bytes on the loopback interface in 10 s, after the mesh has settled.
 - memory: the mean of all nodes after that. The proportional size divides shared pages, such as code, among the nodes.
 - crash: a random node is killed (SIGKILL), until all others list it as dead. Three seconds later it is started again, until
@@ -40,6 +41,7 @@ ROWS = {
     "lone": "a lone node starts: processor time, ms",
     "start": "all start at once, until all list all, s",
     "start cost": "processor time for that, s",
+    "settling cost": "processor time until the mesh has settled, s",
     "crash": "a crash, until all list it, s",
     "return": "back after a crash, until all list it, s",
     "return both": "the same, until it also lists all, s",
@@ -113,6 +115,7 @@ def measure(mesh: Mesh, count: int, figures: Figures, *, only_start: bool) -> No
     if only_start:
         return
     settle(mesh)
+    figures["settling cost"].append(mesh.processor_seconds())
     cost, received = idle(mesh)
     figures["idle cost"].append(cost * 1e3)
     figures["idle bytes"].append(received)

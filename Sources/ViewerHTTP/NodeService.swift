@@ -35,6 +35,10 @@ package protocol NodeService: Sendable {
     func gatherMetrics(for subject: HistorySubject?) async
     /// The newest picture and its judgement, without waiting for the gossip loop.
     var assessment: Assessment { get }
+    /// Whether members have changed since that picture. A busy node paints seldom, unless a reader asks.
+    var lacksMembers: Bool { get }
+    /// Calls `done` on any thread, once there is a new picture.
+    func paint(then done: @escaping @Sendable () -> Void)
     /// Where the changes between its assessments are recorded. A server reads it once.
     var chronicle: Chronicle { get }
     /// Calls `wake` once, on any thread, when there may be a newer picture. It replaces an earlier `wake`.
@@ -56,6 +60,10 @@ extension NodeService {
     package func waitForImport() async -> Bool { true }
 
     package var isImporting: Bool { false }
+
+    package var lacksMembers: Bool { false }
+
+    package func paint(then done: @escaping @Sendable () -> Void) { done() }
 
     package func testWebhooks() async -> [WebhookTest] { [] }
 }

@@ -51,6 +51,10 @@ enum Variables {
         if name.contains("_SERVICE_") || name.contains("_PORT_") { return nil }
         let upper = name.uppercased()
         let isOurs = upper.hasPrefix("ROLLCALL_")
+        // Most variables of an environment are unrelated, and comparing spellings is slow.
+        guard isInFile || ["ROL", "CAL", "ARG", "FLEET"].contains(where: { upper.contains($0) }) else {
+            return nil
+        }
         if let meant = Spelling.nearest(to: upper, among: read.sorted()),
             isInFile || meant.hasPrefix("ROLLCALL_") || meant.hasPrefix("ARGUS_FLEET_")
         {

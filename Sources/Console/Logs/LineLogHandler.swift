@@ -1,6 +1,7 @@
-import FoundationEssentials
+import GossipRuntime
 import Logging
 import Membership
+import ViewerHTTP
 
 /// Writes each log message as one line, as text or as JSON.
 struct LineLogHandler: LogHandler {
@@ -24,10 +25,10 @@ struct LineLogHandler: LogHandler {
     func log(event: LogEvent) {
         var all = metadata
         if let provided = metadataProvider?.get() { all.merge(provided) { $1 } }
-        if let own = event.metadata { all.merge(own) { $1 } }
+        if let own = event.metadata { all = all.isEmpty ? own : all.merging(own) { $1 } }
         if let error = event.error { all["error"] = "\(error)" }
-        let pairs = all.sorted { $0.key < $1.key }.map { ($0.key, $0.value.description) }
-        let time = Date().formatted(.iso8601)
+        let pairs = all.map { ($0.key, $0.value.description) }.sorted { $0.0 < $1.0 }
+        let time = Timestamp(Clocks.wall()).toTheSecond
         switch format {
         case .text:
             let details = pairs.map { " \($0)=\(Self.value($1))" }.joined()
@@ -51,6 +52,9 @@ struct LineLogHandler: LogHandler {
     /// In quotes where it could pass for more than one value, since it may be a name from outside.
     private static func value(_ text: String) -> String {
         let text = TerminalText.printable(text)
-        return text.isEmpty || text.utf8.contains { " =\"".utf8.contains($0) } ? JSONText.quoted(text) : text
+        return text.isEmpty
+            || text.utf8.contains {
+                $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "=") || $0 == UInt8(ascii: "\"")
+            } ? JSONText.quoted(text) : text
     }
 }

@@ -7,6 +7,7 @@ import Synchronization
 /// full are dropped and counted.
 final class LogQueue: Sendable {
     private struct State {
+        var lines: [String] = []
         var bytes = 0
         var dropped = 0
         /// Dropped lines that the log has not mentioned yet.
@@ -36,13 +37,18 @@ final class LogQueue: Sendable {
     var droppedLines: Int { state.withLock { $0.dropped } }
 
     func append(_ line: String) {
-        let hasRoom = state.withLock { state in
-            guard state.bytes + line.utf8.count <= bytesMax else { return false }
+        let place = state.withLock { state -> Int? in
+            guard state.bytes + line.utf8.count <= bytesMax else { return nil }
             state.bytes += line.utf8.count
-            return true
+            state.lines.append(line)
+            return state.lines.count
         }
-        guard hasRoom else { return countDrop() }
-        thread.async(group: waiting) { self.deliver(line) }
+        guard let place else { return countDrop() }
+        // Waking the thread costs more than a line, so those of a burst share that.
+        guard place == 1 else { return }
+        thread.async(group: waiting) {
+            for line in self.state.withLock({ exchange(&$0.lines, with: []) }) { self.deliver(line) }
+        }
     }
 
     /// Waits until the queue is empty, or the time is over.

@@ -20,14 +20,20 @@ extension Node {
     /// The bytes that a full datagram takes from the quota.
     private static let packetBytesMax = Limits.datagramBytesMax + Limits.packetOverheadBytes
 
+    /// In a rush, fewer and fuller datagrams carry the joins.
+    private var roundPause: Instant.Span { configuration.timing.gossipPeriod * (isInRush ? 2 : 1) }
+
+    /// Whether many nodes are joining (`Rush`).
+    package var isInRush: Bool { rush.isOn(at: now) }
+
     /// Queues an update. It leaves at once if the last round was at least a gossip period ago. A node that is
     /// alone queues nothing, because later members find the news by reconciliation.
     mutating func enqueue(_ update: Update, _ urgency: Update.Urgency) {
-        guard table.livingCount > 0 else { return }
+        guard table.livingCount > 0, !rush.postpone(update, urgency, at: now) else { return }
         updates.enqueue(update, urgency: urgency.rawValue)
         if case .entry(let key) = update { handOn.enqueue(key, urgency: 0) }
         guard schedule[.gossip] == nil else { return }
-        schedule[.gossip] = gossipedAt.map { max(now, $0 + configuration.timing.gossipPeriod) } ?? now
+        schedule[.gossip] = gossipedAt.map { max(now, $0 + roundPause) } ?? now
     }
 
     /// Passes on what a peer sent. A node that is still catching up does not pass on what it gets by
@@ -56,7 +62,7 @@ extension Node {
             if addUpdates(to: &datagram, in: &outbox) { finishGossip(datagram, in: &outbox) }
         }
         guard hasNews, table.livingCount > 0 else { return }
-        let next = now + configuration.timing.gossipPeriod
+        let next = now + roundPause
         schedule[.gossip] =
             updates.hasWaiting(upTo: Update.Urgency.urgent.rawValue)
             ? next : max(next, link.gossip.ready(for: Self.packetBytesMax))

@@ -8,12 +8,17 @@ extension Node {
     /// Runs once a dial period. It dials a random absent member, and has the seeds resolved when that is due.
     mutating func dial(into outbox: inout Outbox) {
         guard own.state == .alive else { return }
+        let isAlone = !table.slots.contains { $0.record.state.isLiving && $0.isVerified }
+        // A seed that starts at the same time may miss the first dial, so the pauses begin short, and double.
+        let early = max(configuration.timing.probeTimeout, now - startedAt)
+        let pause =
+            isAlone && hasOtherSeeds
+            ? min(early, configuration.timing.dialPeriod) : configuration.timing.dialPeriod
         // Up to a quarter more or less, so that nodes that started together do not dial in step.
-        let period = Int(configuration.timing.dialPeriod.nanoseconds)
+        let period = Int(pause.nanoseconds)
         let span = period * 3 / 4 + random.below(period / 2 + 1)
         schedule[.dial] = now + Instant.Span(nanoseconds: Int64(span))
         if let absent = randomAbsent() { dial(absent, into: &outbox) }
-        let isAlone = !table.slots.contains { $0.record.state.isLiving && $0.isVerified }
         if isAlone {
             catchUp.foundNoMember(knowsOfPeers: knowsOfPeers)
             if let address = contacts.unsigned.randomElement(using: &random) {

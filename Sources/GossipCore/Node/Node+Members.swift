@@ -64,6 +64,8 @@ extension Node {
             guard !isExpired(offered), hasRoom(for: offered), isCredible(offered),
                 insert(offered, into: &outbox)
             else { return }
+            // A newcomer gets the old members by reconciliation.
+            if !isReconciliation || rush.isOn(at: now) { rush.onJoin(at: now) }
             passOn(offered, isReconciliation: isReconciliation)
             return
         }

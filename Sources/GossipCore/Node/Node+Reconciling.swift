@@ -7,7 +7,7 @@ extension Node {
         if replica.holds(entry) || isObsolete(entry) { return }
         guard isCredible(entry) else { return electorate.keepIfEarly(entry) }
         guard takeShare(for: entry), replica.merge(entry, at: wall) else { return }
-        if catchUp.wasSynchronised { prober.strain.onEntry(at: now) }
+        if catchUp.wasSynchronised || rush.hasBegun { prober.strain.onEntry(at: now) }
         outbox.events.append(.entry(entry))
         if belongsOnDisk(entry) { outbox.persist.append(PersistRequest(change: .entry(entry), token: nil)) }
         if !isReconciliation || catchUp.isSynchronised {
@@ -151,6 +151,8 @@ extension Node {
             if record.state == .suspect { record.state = .alive }
             return .member(record)
         }
-        return replica.publishedEntry(keyHash: keyHash).map { .entry($0) }
+        return replica.publishedEntry(keyHash: keyHash).flatMap {
+            isInRush && $0.key.space == .notices ? nil : .entry($0)
+        }
     }
 }

@@ -38,6 +38,7 @@ package struct Node: Sendable {
     /// Entries for the next member on the ring.
     var handOn = UpdateQueue<EntryKey>(urgencies: 1, capacity: Limits.updatesMax)
     var gossipedAt: Instant?
+    var rush = Rush()
     var link: Link
     var paths: Paths
 
@@ -143,6 +144,7 @@ package struct Node: Sendable {
             case .probe:
                 probeNext(into: &outbox)
                 checkPaths(into: &outbox)
+                for (update, urgency) in rush.takeDue(at: now) { enqueue(update, urgency) }
             case .gossip: gossip(into: &outbox)
             case .dial: dial(into: &outbox)
             case .verify: verifyNext(into: &outbox)

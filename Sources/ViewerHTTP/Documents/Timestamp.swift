@@ -1,8 +1,8 @@
 import Membership
-import GossipCore
+package import GossipCore
 
 /// The calendar date and time of a wall-clock time, in UTC.
-struct Timestamp {
+package struct Timestamp {
     var year: Int
     var month: Int
     var day: Int
@@ -13,7 +13,7 @@ struct Timestamp {
     /// 0 is Sunday.
     var weekday: Int
 
-    init(_ time: WallTime) {
+    package init(_ time: WallTime) {
         // The formats end with the year 9999; a later time comes from a wrong clock.
         let milliseconds = Int(min(time.milliseconds, 253_402_300_799_999))
         millisecond = milliseconds % 1_000
@@ -50,6 +50,15 @@ struct Timestamp {
         bytes.append(UInt8(ascii: "."))
         bytes.appendDecimal(millisecond, width: 3)
         bytes.append(contentsOf: "000+00:00".utf8)
+    }
+
+    /// `2026-11-21T08:58:12Z`, in the log.
+    package var toTheSecond: String {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(20)
+        appendSeconds(to: &bytes)
+        bytes.append(UInt8(ascii: "Z"))
+        return String(decoding: bytes, as: UTF8.self)
     }
 
     private func appendSeconds(to bytes: inout [UInt8]) {

@@ -17,6 +17,19 @@ extension Responder {
         }
         return .later(gathered.flatMap { answer().reply(on: loop) })
     }
+
+    func members(_ call: Call, _ loop: any EventLoop) -> Answering {
+        guard service.lacksMembers else { return tagged(.members, call, loop) }
+        let painted = loop.makePromise(of: Void.self)
+        service.paint { painted.succeed() }
+        // A node that is stuck still answers, from its last picture.
+        let timeout = loop.scheduleTask(in: .milliseconds(500)) { painted.succeed() }
+        return .later(
+            painted.futureResult.flatMap {
+                timeout.cancel()
+                return tagged(.members, call, loop).reply(on: loop)
+            })
+    }
 }
 
 extension Answering {

@@ -129,7 +129,7 @@ extension Responder {
         case .register: register(call, body, loop)
         case .view: looking(call, loop) { tagged(.view, call, loop) }
         case .fleets: looking(call, loop) { tagged(.fleets, call, loop) }
-        case .members: tagged(.members, call, loop)
+        case .members: members(call, loop)
         case .targets: tagged(.targets, call, loop)
         case .overview: overview(call, loop)
         case .fleet: fleet(call, loop)

@@ -4,6 +4,7 @@ import Integrations
 import Membership
 import Operations
 import Sharding
+import Synchronization
 import ViewerHTTP
 
 /// Connects the HTTP routes with the gossip loop: requests go through the mailbox, reads take the newest picture.
@@ -64,6 +65,11 @@ struct AgentNodeService: NodeService {
     func gatherMetrics(for subject: HistorySubject?) async {
         let answer = await answer { .look($0.id, subject) }
         if answer != nil { gossip.looks.gathered(subject) }
+    }
+
+    var lacksMembers: Bool { gossip.pictures.lacksMembers.load(ordering: .relaxed) }
+    func paint(then done: @escaping @Sendable () -> Void) {
+        if !gossip.mailbox.post(.paint(then: done)) { done() }
     }
 
     func testWebhooks() async -> [WebhookTest] {

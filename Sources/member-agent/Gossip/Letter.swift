@@ -14,6 +14,8 @@ enum Letter: DriverLetter, @unchecked Sendable {
     case shards([ShardRequest], HostAnswers.Reply)
     case persisted([PersistToken])
     case advertise(Address)
+    /// A reader waits for the next picture.
+    case paint(then: @Sendable () -> Void)
 
     static var leave: Letter { .input(.leave) }
 
@@ -24,6 +26,7 @@ enum Letter: DriverLetter, @unchecked Sendable {
     }
 
     func cancel() {
+        if case .paint(let done) = self { done() }
         if case .request(_, let reply) = self { reply?.resume(returning: nil) }
         if case .shards(_, let reply) = self { reply.resume(returning: []) }
     }

@@ -7,6 +7,9 @@ final class PictureBox: Sendable {
     private let newest: Mutex<Assessment>
     private let wake = Mutex<(@Sendable () -> Void)?>(nil)
 
+    /// Whether members have changed since the newest picture.
+    let lacksMembers = Atomic(false)
+
     init(_ first: Assessment) { newest = Mutex(first) }
 
     var current: FleetPicture { assessment.picture }

@@ -5,6 +5,7 @@ import Membership
 import NIOCore
 import Operations
 import Sharding
+import Synchronization
 
 /// The roster as the runtime drives it: turns letters into its inputs, delivers its answers, and publishes its pictures.
 final class RosterMachine: StateMachine {
@@ -48,6 +49,8 @@ final class RosterMachine: StateMachine {
     static let pictureCostFactor = 400
     /// While clients wait for them, they may take a hundredth.
     static let answerCostFactor = 100
+    /// For a reader of the members, a tenth.
+    static let readerCostFactor = 10
     /// How long an answer waits for its picture at most.
     static let answerDelayMax = Instant.Span.milliseconds(200)
 
@@ -121,6 +124,11 @@ final class RosterMachine: StateMachine {
                 return (RequestID(lastRequest), request, SessionID(wall, random: random))
             }
             handle(.shards(numbered))
+        case .paint(let done):
+            answersAwaitingPicture.append(done)
+            guard Clocks.monotonic() >= pictureAt + pictureCost * Self.readerCostFactor else { break }
+            pictureTask?.task.cancel()
+            buildPicture()
         case .persisted(let tokens):
             for token in tokens { handle(.gossip(.persisted(token))) }
         case .advertise(let gossip):
@@ -152,6 +160,7 @@ final class RosterMachine: StateMachine {
         for change in outbox.changes {
             reporter.report(change)
             switch change {
+            case .member: services.pictures.lacksMembers.store(true, ordering: .relaxed)
             case .resolveSeeds: services.addresses.resolveSeeds()
             case .discordIsDue(let application): services.askDiscord(application)
             case .keyring(let keyring): services.keepKeys(keyring)
@@ -210,6 +219,7 @@ extension RosterMachine {
         let isIdle = answersAwaitingPicture.isEmpty && !Self.hasNews(&roster)
         if isIdle { pause = Self.picturePeriodMax }
         if Self.isBusy(&roster) { pause = min(share * 2, Self.picturePeriodWhileBusy) + pause }
+        if Self.isInRush(&roster) { pause = Self.picturePeriodMax + Self.picturePeriodWhileBusy }
         if !answersAwaitingPicture.isEmpty { pause = min(pause, Self.answerDelayMax) }
         let at = pictureAt + pause
         if let pictureTask, isIdle || !pictureTask.isIdle && pictureTask.at <= at { return }
@@ -229,11 +239,15 @@ extension RosterMachine {
     @inline(never)
     private static func isBusy(_ roster: inout Roster) -> Bool { roster.node.isBusy }
 
+    @inline(never)
+    private static func isInRush(_ roster: inout Roster) -> Bool { roster.node.isInRush }
+
     private func buildPicture() {
         pictureTask = nil
         let (start, hadNews) = (Clocks.threadTime(), Self.hasNews(&roster))
         services.pictures.assessment = judge.assess(
             roster.picture(at: Clocks.monotonic(), wall: Clocks.wall()))
+        services.pictures.lacksMembers.store(false, ordering: .relaxed)
         roster.keep(services.pictures.assessment.testimony)
         pictureAt = Clocks.monotonic()
         // The first news after a quiet time is shown at once.
