@@ -1,7 +1,17 @@
+import GossipRuntime
 package import Membership
 package import NIOCore
 import NIOPosix
 package import NIOSSL
+
+extension NIOSSLTrustRoots {
+    /// The host's root certificates, which a minimal image may lack. There, `.default` fails even if further ones are given.
+    package static var system: NIOSSLTrustRoots {
+        // The places in which NIOSSL looks.
+        let places = ["/etc/ssl/certs", "/etc/pki/tls/certs/ca-bundle.crt"]
+        return places.contains(where: FileAccess.exists) ? .default : .certificates([])
+    }
+}
 
 /// TLS for connections to other services and to nodes.
 package struct TransportSecurity: Sendable {
@@ -11,7 +21,7 @@ package struct TransportSecurity: Sendable {
     ///   - trust: the trusted root certificates.
     ///   - more: a file with further ones.
     ///   - checksServer: whether the server must prove its name.
-    package init(trust: NIOSSLTrustRoots = .default, more: String? = nil, checksServer: Bool = true) {
+    package init(trust: NIOSSLTrustRoots = .system, more: String? = nil, checksServer: Bool = true) {
         var configuration = TLSConfiguration.makeClientConfiguration()
         configuration.trustRoots = trust
         if let more { configuration.additionalTrustRoots = [.file(more)] }

@@ -19,7 +19,7 @@ package struct WebClient: Sendable {
 
     package let group: any EventLoopGroup
     /// Only tests use others than the system's.
-    var trust = NIOSSLTrustRoots.default
+    var trust: NIOSSLTrustRoots
     package var environment = ProcessInfo.processInfo.environment
     /// A file with further root certificates.
     package var authorityFile: String?
@@ -27,7 +27,7 @@ package struct WebClient: Sendable {
     package var answerBytesMax = 64 << 10
     package var answerTimeout = TimeAmount.seconds(10)
 
-    package init(group: any EventLoopGroup, trust: NIOSSLTrustRoots = .default) {
+    package init(group: any EventLoopGroup, trust: NIOSSLTrustRoots = .system) {
         self.group = group
         self.trust = trust
     }
@@ -50,6 +50,10 @@ package struct WebClient: Sendable {
         // As in OpenSSL, a variable that names no file is ignored.
         let inherited = environment["SSL_CERT_FILE"].flatMap { FileAccess.exists($0) ? $0 : nil }
         tls.additionalTrustRoots = [inherited, authorityFile].compactMap { $0.map { .file($0) } }
+        if origin.isSecure, trust == .certificates([]), tls.additionalTrustRoots.isEmpty {
+            throw Trouble(
+                description: "no root certificates; install ca-certificates or set SSL_CERT_FILE")
+        }
         let proxy = try OutboundProxy(environment).proxy(for: origin)
         let configuration = HTTPClient.Configuration(
             tls: tls, connectTimeout: Self.connectTimeout, proxy: proxy)

@@ -257,7 +257,7 @@ struct ProgramOptions: ParsableArguments {
         guard let address = WebAddress(healthUrl) else {
             throw Failure.usage("--health-url must be a URL such as http://127.0.0.1:8080/health.")
         }
-        let security = address.isSecure ? TransportSecurity(trust: .default) : nil
+        let security = address.isSecure ? TransportSecurity(trust: .system) : nil
         return .url { await HealthURL.request(address, security, within: .nanoseconds($0.nanoseconds)) }
     }
 }
