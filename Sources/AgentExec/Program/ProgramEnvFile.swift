@@ -29,6 +29,11 @@ struct ProgramEnvFile {
 
     var name: String { dialect == .unit ? "bot.env" : path }
 
+    /// Only for a socket.
+    func wasRead(within span: Instant.Span) -> Bool {
+        kept?.until.map { Clocks.monotonic() - $0 < span } == true
+    }
+
     /// - Parameter skip: gets the lines that cannot be read. Without it, they are errors.
     mutating func variables(beside environment: [String: String], skip: ((TypedText.Defect) -> Void)? = nil)
         throws(Failure) -> [String: String]

@@ -1,5 +1,6 @@
 package import Console
 import FoundationEssentials
+import GossipCore
 package import GossipRuntime
 import Logging
 package import ShardRunner
@@ -56,10 +57,17 @@ package final class ProgramSource: Sendable {
         return program
     }
 
-    /// What the next start is likely to run. Each reading through the unit's socket would start a service, so the last one counts.
+    /// What the next start is likely to run.
     var preview: ProgramSpec {
         let (file, last) = state.withLock { $0 }
-        guard var file, (try? Stat(FilePath(file.path)))?.type == .regular else { return last }
+        guard var file else { return last }
+        // Each reading through the unit's socket starts a service.
+        if (try? Stat(FilePath(file.path)))?.type == .socket {
+            guard last.environment["ROLLCALL_VERSION"] != nil, !file.wasRead(within: .seconds(600)) else {
+                return last
+            }
+            return (try? program(isStandby: true)) ?? last
+        }
         return (try? given.program(with: file.variables(beside: given.environment))) ?? last
     }
 

@@ -69,7 +69,7 @@ package struct HostedCluster: Hashable, Sendable {
         case unreported
         /// Another process has the shards still.
         case standby
-        /// It is up without a lease, so another host may run it too.
+        /// It is up, but has no lease from this node, so another node may know better.
         case alone
     }
 

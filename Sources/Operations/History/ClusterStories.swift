@@ -16,6 +16,12 @@ package struct ClusterStories {
         var lead: HistoryRecord
         var start: WallTime
         var members: [HistoryRecord]
+
+        func includes(_ outage: HistoryRecord) -> Bool {
+            // A first program counts as running from its turn until its first report.
+            if lead.isOfStart, outage.isOfStart { return outage.start.age(of: lead.lastAt) < 60_000 }
+            return outage.start <= lead.lastAt && outage.start.age(of: start) < 15_000
+        }
     }
 
     /// By id. Other records speak for themselves.
@@ -40,12 +46,17 @@ package struct ClusterStories {
             }
         }
         guard !clusters.isEmpty else { return }
-        let changes = records.filter {
-            [.granted, .up, .down].contains(HistoryChange(rawValue: $0.what)) && clusters[$0.cluster] != nil
+        let changes = records.compactMap { record -> HistoryRecord? in
+            guard [.granted, .up, .down, .failed].contains(HistoryChange(rawValue: record.what)),
+                let cluster = cluster(of: record)
+            else { return nil }
+            var record = record
+            record.cluster = cluster.identity
+            return record
         }
         let byCluster = Dictionary(grouping: changes, by: \.cluster)
         for episode in episodes(in: records) { tell(episode, byCluster) }
-        for own in byCluster.values { foldRepeats(in: own) }
+        for own in byCluster.values { foldRepeats(in: own.filter { !$0.isFailure }) }
     }
 
     private func cluster(of record: HistoryRecord) -> FleetPicture.Cluster? {
@@ -67,9 +78,7 @@ package struct ClusterStories {
             let topic =
                 outage.what == OutageCause.nodeDown.rawValue
                 ? [outage.application, outage.node] : [cluster.identity]
-            if let index = latest[topic], outage.start <= episodes[index].lead.lastAt,
-                outage.start.age(of: episodes[index].start) < 15_000
-            {
+            if let index = latest[topic], episodes[index].includes(outage) {
                 episodes[index].members.append(outage)
                 if outage.lastAt > episodes[index].lead.lastAt { episodes[index].lead = outage }
             } else {
@@ -88,7 +97,11 @@ package struct ClusterStories {
         let covered = identities.flatMap { changes[$0] ?? [] }.filter {
             from <= $0.start && $0.start <= until
         }
-        for record in episode.members + covered { roles[record.id] = .toldBy(lead.id) }
+        // The first and the last failure of a crash loop keep their lines.
+        let failures = covered.filter(\.isFailure).sorted { $0.start < $1.start }.dropFirst().dropLast()
+        for record in episode.members + covered.filter({ !$0.isFailure }) + failures {
+            roles[record.id] = .toldBy(lead.id)
+        }
         let who = Affected(
             Set(episode.members.compactMap(\.shard)).sorted(), of: pool,
             among: identities.compactMap { clusters[$0] }.sorted {

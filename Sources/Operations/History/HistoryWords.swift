@@ -84,13 +84,16 @@ extension HistoryRecord {
         }
     }
 
+    var isOfStart: Bool { [.noBot, .starting].contains(OutageCause(rawValue: what)) }
+    var isFailure: Bool { what == HistoryChange.failed.rawValue }
+
     /// An outage that stands for those of whole clusters.
     /// - Parameter hosts: where their new processes run.
     func story(of who: Affected, startedAt hosts: [String]) -> String {
         let (subject, places) = (
             "\(who.name.plain) \(who.verb("was", "were"))", Phrase.list(hosts.map { "\($0)" }).plain
         )
-        if [.noBot, .starting].contains(OutageCause(rawValue: what)) {
+        if isOfStart {
             return hosts.isEmpty
                 ? "\(subject) \(what == OutageCause.starting.rawValue ? "starting" : "without a process")"
                 : "\(subject) starting at \(places)"

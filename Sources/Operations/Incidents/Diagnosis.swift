@@ -139,10 +139,11 @@ struct Diagnosis {
             if missing > 0 {
                 .lacksRoom(processes: (missing + each - 1) / each)
             } else if holders.isEmpty || isOnItsWay(holders) { .restarts } else { .nothing }
-        let worst = own.map(failures).max { $0.count < $1.count } ?? []
+        let count = own.map { failures(of: $0).count }.max() ?? 0
         return incident(
-            worst.first.map { .failed($0, count: worst.count) }
-                ?? .offline(lastAt: own.map { watch?.origin(of: $0) ?? $0.home }), shards, response)
+            count > 0
+                ? .failed(count: count) : .offline(lastAt: own.map { watch?.origin(of: $0) ?? $0.home }),
+            shards, response)
     }
 
     /// For shards whose process hangs, or reports no connection.
@@ -190,7 +191,10 @@ struct Diagnosis {
         guard pool.restart == nil, pool.resize == nil, pool.health.standbys.count == 0 else { return nil }
         if let deployed = evidence.picture.deployedVersion(of: pool) {
             let others = clusters.filter { $0.isUp && ![deployed, ""].contains($0.block?.version) }
-            guard !others.isEmpty else { return nil }
+            guard !others.isEmpty else {
+                let hosts = pool.nodeLoads.filter { $0.load.outdatedHosts > 0 }.map(\.node)
+                return hosts.isEmpty ? nil : incident(.otherVersionOnDisk(at: hosts, deployed: deployed), [])
+            }
             let versions = Set(others.compactMap { $0.block?.version }).sorted()
             return incident(
                 .otherVersions(versions, at: others.map(\.home), deployed: deployed),

@@ -26,11 +26,14 @@ private struct Words {
     var problem: Problem {
         switch incident.cause {
         case .hostLost(let host): return loss(of: host)
-        case .failed(let failure, let count):
+        case .failed(let count):
             let what =
                 count > 1 ? who.verb("keeps failing", "keep failing") : who.verb("has failed", "have failed")
             return outage(
-                .botDown, what, "The program last ended at \(hosts([failure.node])): \(failure.reason).",
+                .botDown, what,
+                count > 1
+                    ? "The program has ended at least \(count) times within three minutes."
+                    : "The program has ended.",
                 check: "Fix the bot, or deploy its former version.")
         case .offline(let homes):
             return outage(
@@ -63,6 +66,12 @@ private struct Words {
                 "\(who.name) at \(hosts(homes)) \(who.verb("runs", "run")) \(.list(versions.map { "\(command: $0)" })), but the other clusters run \(command: deployed)",
                 "No deploy is under way. A host has missed one, or the last one stopped halfway.",
                 "Put the version that you want on every host, and run \(deploy)")
+        case .otherVersionOnDisk(let homes, let deployed):
+            return Problem(
+                .versions, impact.pool.name, .notice,
+                "The code at \(hosts(homes)) is not \(command: deployed), which the clusters run",
+                why: "A failover goes there only if no other host has room.",
+                remedy: "Unless you are about to deploy, update the code there.")
         case .halfDeployed:
             return warning(
                 .versions, "The last deploy stopped halfway",
@@ -94,7 +103,7 @@ private struct Words {
         Problem(
             kind, impact.pool.name, .down, shards: impact.shards, "\(subject(impact)) \(predicate)",
             why: why + response,
-            remedy: incident.action == .wait ? "You need not act now." : room ?? check)
+            remedy: incident.action == .wait ? "You need not act now." : room.map { "Make \($0)" } ?? check)
     }
 
     private var response: Phrase {
@@ -120,7 +129,7 @@ private struct Words {
             ? ""
             : "run \(command: "member-agent drain --undo") at \(.list(drained.map { "\(node: $0)" }, "or")), "
         return
-            "Make room for \(.count(missing, "more process", "more processes")): \(undo)start the bot on a host, or raise --processes or --max-processes."
+            "room for \(.count(missing, "more process", "more processes")): \(undo)start the bot on a host, or raise --processes or --max-processes."
     }
 
     /// `asia #2 and #4 (20 guilds)`
@@ -150,14 +159,15 @@ private struct Words {
         }
         let name: Phrase = "\(node: host.name)"
         let remedy: Phrase =
-            room.map { "Bring \(name) back now, if you can. \($0)" }
+            room.map { "Bring \(name) back now, or make \($0)" }
             ?? (consequences.isEmpty
                 ? "No cluster waits for it. Start it again, or check its network."
                 : "About \(secondsLeft) s left. You need not act now; bring \(name) back later.")
         var problem = Problem(
             .nodeDead, host.name, consequences.isEmpty ? .warning : .down, "\(name) stopped answering",
-            why: "The host or its node is down, or cut off at \(host.gossip.description).",
-            remedy: "\(remedy) If it is gone for good: \(command: Phrase.command("forget", [host.name]))",
+            why: "The host or its node (\(host.gossip.description)) is down or cut off.",
+            remedy:
+                "\(remedy) If \(name) is gone for good: \(command: Phrase.command("forget", [host.name]))",
             consequences: consequences)
         for impact in incident.impacts {
             problem.explains[impact.pool.name, default: []].formUnion(impact.shards)

@@ -6,13 +6,15 @@ struct Incident {
     enum Cause {
         case hostLost(MemberRecord)
         /// Its program has ended. `count` is the number of its failures in the last minutes.
-        case failed(ClusterFailure, count: Int)
+        case failed(count: Int)
         /// Its `exec` does not report, or has not brought it back.
         case offline(lastAt: [NodeID])
         case hung(at: [NodeID])
         case disconnected(at: [NodeID], closeCodes: [Int], isEverywhere: Bool)
         case noLogin(at: [NodeID])
         case otherVersions([String], at: [NodeID], deployed: String)
+        /// These hosts run no cluster yet.
+        case otherVersionOnDisk(at: [NodeID], deployed: String)
         /// The affected clusters still run their former processes.
         case halfDeployed
         case cannotStart(at: [NodeID], (cluster: FleetPicture.Cluster, failure: ClusterFailure)?)
@@ -42,7 +44,8 @@ struct Incident {
     var action: Problem.Action {
         switch cause {
         case .otherVersions, .halfDeployed, .cannotStart: return .soon
-        case .failed(_, let count) where count > 1: return .now
+        case .otherVersionOnDisk: return .none
+        case .failed(let count) where count > 1: return .now
         default: break
         }
         let isRepaired = impacts.allSatisfy {
@@ -52,5 +55,28 @@ struct Incident {
             }
         }
         return impacts.isEmpty ? .soon : isRepaired ? .wait : .now
+    }
+}
+
+extension Judgement {
+    /// Leaves one problem for each incident.
+    mutating func setImpliedAside() {
+        implied = problems.filter(isImplied)
+        problems = problems.filter { !implied.contains($0) }
+    }
+
+    private func isImplied(_ problem: Problem) -> Bool {
+        switch problem.kind {
+        case .nodeAlone: problems.contains { $0.kind == .noMajority }
+        case .spares: problems.contains { $0.action == .now && $0.explains[problem.subject] != nil }
+        case .botDown:
+            !problem.shards.isEmpty
+                && problem.shards.allSatisfy { shard in
+                    problems.contains {
+                        $0.severity == .down && $0.explains[problem.subject]?.contains(shard) == true
+                    }
+                }
+        default: false
+        }
     }
 }

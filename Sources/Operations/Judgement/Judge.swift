@@ -75,20 +75,7 @@ package struct Judge: Sendable {
         let answer = Headline.of(evidence, judgement.problems, isStarting: isStarting, former: former)
         if picture.findings.knowsShards, !evidence.isHandover { lastAnswer = (answer, picture.now) }
         (judgement.bots, judgement.headline) = answer
-        judgement.implied = judgement.problems.filter { problem in
-            if problem.kind == .spares {
-                return judgement.problems.contains {
-                    $0.action == .now && $0.explains[problem.subject] != nil
-                }
-            }
-            return problem.kind == .botDown && !problem.shards.isEmpty
-                && problem.shards.allSatisfy { shard in
-                    judgement.problems.contains {
-                        $0.severity == .down && $0.explains[problem.subject]?.contains(shard) == true
-                    }
-                }
-        }
-        judgement.problems = judgement.problems.filter { !judgement.implied.contains($0) }
+        if !evidence.blocks.isEmpty { judgement.setImpliedAside() }
         return judgement
     }
 
@@ -202,6 +189,8 @@ extension Problem.Kind {
         case .load: .seconds(10)
         // A new mesh gets its level within seconds.
         case .upgrade: .seconds(5)
+        // A host learns of the adapter some seconds after the first program has shown it.
+        case .witness: .seconds(8)
         default: .zero
         }
     }

@@ -135,7 +135,9 @@ struct LoadProblems {
 
     private var balance: Problem? {
         let strained = load.hosts.filter { $0.isTight || $0.isBusy && !load.areAllFull }
-        let empty = load.hosts.filter(\.clusters.isEmpty)
+        let empty = load.hosts.filter {
+            $0.clusters.isEmpty && $0.figures.load.outdatedHosts + $0.figures.load.failingHosts == 0
+        }
         guard !strained.isEmpty || !empty.isEmpty, load.isComplete, pool.resize == nil,
             pool.firstDarkShard == nil, pool.health.standbys.count == 0,
             let move = StandbyPlan(pool, closed: [], level: evidence.picture.meshLevel).balancing(movesMax: 1)

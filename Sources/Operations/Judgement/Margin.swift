@@ -166,7 +166,12 @@ extension Margin {
                 ? "Failover stops working if \(votingCount < voters.count ? "another" : "one") host fails"
                 : pools.contains { $0.mayLoseHost == false }
                     ? "The majority outlasts the loss of \(.count(hostsThatMayFail, "host", "hosts"))"
-                    : "\(.count(hostsThatMayFail, "host", "hosts")) may fail"
+                    : "Failover survives the loss of \(.count(hostsThatMayFail, "host", "hosts"))"
+        // This node may be the one that is cut off.
+        if votingCount * 2 <= voters.count, voters.allSatisfy({ $0.state == .voting || $0.state == .off }) {
+            return
+                "\(tolerance): \(votingCount) of \(.count(voters.count, "voter", "voters")) can vote, as far as this node knows"
+        }
         guard votingCount == voters.count else {
             return
                 "\(tolerance): \(votingCount) of \(.count(voters.count, "voter", "voters")) can vote, since \(Self.reasons(voters))"

@@ -206,11 +206,11 @@ enum VoterProblems {
             } else if terms.runsWithoutMajority {
                 "Two bots may run one shard: \(node) \(reach)"
             } else if evidence.clustersRunOn {
-                "No cluster can move to \(node): it \(reach)"
+                "\(node) is cut off, or other hosts are down: it \(reach)"
             } else {
                 "The bots of \(node) are stopping: it \(reach)"
             }
-        let names = missing.map(evidence.name(of:))
+        let names = missing.map(evidence.name(of:)).sorted { $0.plain < $1.plain }
         return Problem(
             .noMajority, "", isUsed ? .down : .warning, what,
             why: """

@@ -73,7 +73,8 @@ struct ClusterProcess: Sendable {
         var cluster = HostedCluster(identity: identity, fleet: fleet, shards: shards, state: state)
         cluster.hasAdapter = hasAdapter
         cluster.adapter =
-            (state == .up || isMute) && !program.runner.held.hasGate && !isAttached
+            (state == .up || isMute && outbox.facts?.needsSigns != true) && !program.runner.held.hasGate
+                && !isAttached
             ? .missing : program.runner.held.hasSigns ? .withSigns : .other
         (cluster.version, cluster.bot) = (
             program.metrics == nil ? "" : program.spec.version,
@@ -89,7 +90,7 @@ struct ClusterProcess: Sendable {
     /// - Returns: nil while another process speaks for the cluster.
     private func state(at now: Instant) -> HostedCluster.State? {
         let held = program.runner.held
-        if program.runner.state.hasSwitched { return nil }
+        if program.runner.state.hasSwitched { return told?.state == .alone ? .lost : nil }
         if held.standsBy { return .standby }
         if !held.isLost, held.warrant.reason(at: now) == .alone, !held.shards.contains(where: \.hasGivenWay) {
             return connection(at: now) == .up ? .alone : told == nil ? nil : connection(at: now)

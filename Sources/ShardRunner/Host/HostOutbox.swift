@@ -38,10 +38,15 @@ struct HostOutbox: Sendable {
         serial += 1
         (pending.message.run, pending.message.serial) = (run, serial)
         // Its own node would notice the silence later, and overwrite the word of the cluster's next host.
-        if peer != nil, pending.message.clusters.contains(where: { $0.state == .lost }) {
+        // If the other node is out of reach too, its own still has to know what runs here.
+        if peer != nil, pending.message.clusters.contains(where: { [.lost, .alone, .up].contains($0.state) })
+        {
             var own = NodeExchange()
             (own.message.run, own.message.serial) = (run, serial)
-            own.message.clusters = pending.message.clusters.filter { $0.state == .lost }
+            for var cluster in pending.message.clusters where [.lost, .alone, .up].contains(cluster.state) {
+                if cluster.state == .up { cluster.state = .alone }
+                own.message.clusters.append(cluster)
+            }
             effects.append(.exchange(own))
         }
         if exchange(&wantsFacts, with: false) || !pending.calls.isEmpty || !pending.message.clusters.isEmpty

@@ -37,6 +37,8 @@ package struct HostLoad: Hashable, Sendable {
     package var processesMax = 0
     /// 1 if the program has only ever failed there. A node has the sum of its hosts.
     package var failingHosts = 0
+    /// Likewise if it runs no cluster, and has `ClusterClaim.otherVersion`. The coordinator sets this.
+    package var outdatedHosts = 0
 
     package init() {}
 
@@ -111,7 +113,7 @@ extension HostLoad: LoadFigures {
     static var fields: [WritableKeyPath<Self, Int>] {
         [
             \.memory, \.freeMemory, \.usableMemory, \.processor, \.usableProcessor, \.processesMax,
-            \.failingHosts,
+            \.failingHosts, \.outdatedHosts,
         ]
     }
 }

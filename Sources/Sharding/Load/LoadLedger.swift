@@ -68,7 +68,8 @@ struct LoadLedger: Sendable {
     }
 
     mutating func onClaim(_ claim: ClusterClaim, at node: NodeID, _ now: Instant) {
-        guard let load = claim.hostLoad, hosts.count < PoolSize.shardsMax else { return }
+        guard var load = claim.hostLoad, hosts.count < PoolSize.shardsMax else { return }
+        load.outdatedHosts = claim.load == 0 && claim.otherVersion != nil ? 1 : 0
         if hosts[claim.host] == nil { hosts = hosts.filter { !claim.isOfHost($0.key) } }
         hosts[claim.host] = Host(
             node: node, load: load, heardAt: now)

@@ -42,6 +42,7 @@ enum FleetDocument {
     ) {
         let homes = Dictionary(
             picture.members.map { ($0.record.id, $0.record.name) }, uniquingKeysWith: { first, _ in first })
+        let beats = picture.lastBeats
         json.key("columns")
         json.array { json in
             for name in Self.columns { json.string(name) }
@@ -50,7 +51,7 @@ enum FleetDocument {
         json.array { json in
             for (index, cluster) in fleet.clusters.enumerated() {
                 if let since, ages.changedIn[index] <= since { continue }
-                json.array { row(cluster, homes, &$0) }
+                json.array { row(cluster, homes, beats[cluster.identity], &$0) }
             }
         }
         json.key("retired")
@@ -81,14 +82,15 @@ enum FleetDocument {
     ]
 
     private static func row(
-        _ cluster: FleetPicture.Cluster, _ homes: [NodeID: String], _ json: inout JSONWriter
+        _ cluster: FleetPicture.Cluster, _ homes: [NodeID: String], _ beat: WallTime?,
+        _ json: inout JSONWriter
     ) {
         json.string(cluster.identity)
         if let number = cluster.number { json.number(number.value) } else { json.null() }
         json.string(cluster.status)
         if let reason = cluster.down { json.string(reason.label) } else { json.null() }
         json.time(cluster.since)
-        json.time(cluster.lastSeen)
+        json.time(max(cluster.lastSeen, beat ?? cluster.lastSeen))
         if let home = homes[cluster.home] { json.string(home) } else { json.null() }
         json.string(cluster.version)
         guard let metrics = cluster.metrics else {

@@ -61,10 +61,19 @@ enum OverviewDocument {
             }
             json.key("events")
             json.array { json in
-                for event in chronicle.latest(eventsMax) { json.event(event) }
+                for event in events(chronicle, picture) { json.event(event) }
             }
         }
         return document
+    }
+
+    /// The shards of `exec`'s clusters would crowd out the events of their hosts.
+    private static func events(_ chronicle: Chronicle, _ picture: FleetPicture) -> [PageEvent] {
+        let hosted = picture.pools.filter { !picture.clusters(of: $0).isEmpty }.map(\.name)
+        let events = chronicle.latest(hosted.isEmpty ? eventsMax : 100 * eventsMax).filter {
+            if case .shard(let shard, _) = $0.news { !hosted.contains(shard.application) } else { true }
+        }
+        return Array(events.prefix(eventsMax))
     }
 
     private static func node(

@@ -2,7 +2,6 @@ import NIOCore
 import NIOPosix
 
 /// The threads of the process: one for gossip, one or two for HTTP, one for calls and one for the disk.
-/// The nodes of the demo share them.
 struct AgentLoops: Sendable {
     let gossip: MultiThreadedEventLoopGroup
     let http: MultiThreadedEventLoopGroup

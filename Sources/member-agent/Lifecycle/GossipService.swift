@@ -12,7 +12,7 @@ struct GossipService: Service {
         } onCancelOrGracefulShutdown: {
             gossip.node.leave()
         }
-        // One node of `demo` may leave alone.
+        // A service that ends before the shutdown counts as failed.
         try? await gracefulShutdown()
     }
 }

@@ -21,16 +21,18 @@ enum IncidentScene: CaseIterable {
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
-        var world = ProductWorld(seed: seed, hosts: 3, shards: 12, buckets: 16, asksWitness: true)
-        world.hosted.execs = (0..<3).map { SimulatedExec(name: "host-\($0)", shards: 2) }
+        var world = ProductWorld(seed: seed, hosts: 3, shards: 6, buckets: 16, asksWitness: true)
+        world.hosted.execs = (0..<3).map { SimulatedExec(name: "host-\($0)", shards: 1) }
         for host in 0..<3 where scene == .noRoom { world.hosted.execs[host].settings.limit = .fixed(2) }
         (world.sink, world.hosted.hasShortLeases) = (sink, true)
-        (world.hosted.code.startSpan, world.hosted.code.version) = (20_000, scene == .halfDeploy ? "" : "v2")
+        (world.hosted.code.startSpan, world.hosted.code.version) = (
+            [.deadHost, .hang].contains(scene) ? 20_000 : 1_500, scene == .halfDeploy ? "" : "v2"
+        )
         world.note("\(scene)")
         world.run(seconds: 15)
         for host in 0..<3 { world.startExec(host) }
         for round in 0..<2 where world.checker.violation == nil {
-            world.rest(for: 70, within: 400)
+            world.rest(for: 15, within: 400)
             let fault =
                 world.problems.isEmpty ? scene.play(&world, host: 2 - round) : "a healthy bot has a problem"
             if let fault { world.checker.fail("INV-17: \(fault): \(world.problems.map(\.story))", world.now) }
@@ -59,7 +61,7 @@ enum IncidentScene: CaseIterable {
             world.powerOn(host)
         case .noRoom:
             world.cutPower(of: host)
-            world.run(seconds: 90)
+            world.run(seconds: 40)
             guard world.tells("room for 2 more processes", .now) else {
                 return "the missing room is not one story"
             }
@@ -92,12 +94,12 @@ enum IncidentScene: CaseIterable {
             }
         case .mixedVersions, .halfDeploy:
             if self == .halfDeploy {
-                world.hosted.flaw = (6, GatedProgram.Code(life: 500), 1)
+                world.hosted.flaw = (3, GatedProgram.Code(life: 500), 1)
             } else {
                 world.hosted.execs[host].code = GatedProgram.Code(version: "v1")
             }
             _ = world.deploy()
-            world.run(seconds: 60)
+            world.run(seconds: 25)
             guard world.tells(self == .halfDeploy ? "stopped halfway" : "run v1", .soon) else {
                 return "old code runs unnoticed"
             }
