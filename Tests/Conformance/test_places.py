@@ -36,6 +36,11 @@ class Host:
         """Of the clusters that are up."""
         return {name: it["metrics"]["guilds"] for name, it in self.node.clusters().items() if it["status"] == "up"}
 
+    def wait_room(self, count):
+        text = f"{self.node.name} has room for {count} more clusters"
+        eventually(text, lambda: text in shards.operate(self.node, "status").stdout, within=30)
+        assert self.node.status()["margin"]["pools"][0]["spares"] == count
+
     def wait_up(self):
         eventually("the bot is up", lambda: self.node.native("/v1/overview")["bots"] == "up", within=30)
 
@@ -58,7 +63,7 @@ def test_clusters_keep_their_numbers(host):
     numbers = eventually("each has a number", lambda: len(found := node.numbers()) == 3 and found)
     assert sorted(numbers) == sorted(places.programs()) == names
     assert sorted(numbers.values()) == [("asia", 1), ("asia", 2), ("asia", 3)]
-    eventually("the room counts as spares", lambda: "3 spares wait" in shards.operate(node, "status").stdout, within=20)
+    host.wait_room(3)
 
     os.kill(places.programs()[names[1]], signal.SIGKILL)
     places.wait_said(f"[{names[1]}] runs as", 2)
@@ -80,7 +85,7 @@ def test_killed_programs_keep_their_indexes_beside_free_ones(host):
     host.node_with(8)
     places = host.run(CHANNEL + "print('has index', index)\nconnect()\ntime.sleep(600)", "--processes", "auto")
     places.wait_said("runs as", 8)
-    eventually("the room counts as spares", lambda: "8 spares wait" in shards.operate(host.node, "status").stdout)
+    host.wait_room(8)
     for count, process in enumerate(places.programs().values(), 9):
         os.kill(process, signal.SIGKILL)
         places.wait_said("runs as", count)
@@ -92,7 +97,7 @@ def test_a_cluster_that_cannot_start_is_down_and_named(host):
     flaw = f"import os, time\nif os.path.exists({str(broken)!r}): time.sleep(2); exit(1)"
     places = host.run(flaw + BOT, "--processes", "auto")
     eventually("both are up", lambda: len(host.guilds()) == 2, within=30)
-    name = f"asia #{node.numbers()['shard-1'][1]} is down"
+    name = f"asia #{node.numbers()['shard-1'][1]} (11 guilds) keeps failing"
     broken.touch()
     os.kill(places.programs()["shard-1"], signal.SIGKILL)
     eventually("doctor names it", lambda: name in shards.operate(node, "doctor").stdout, within=40, every=0.5)
@@ -259,5 +264,5 @@ def test_automatic_room_follows_automatic_growth(host):
                       "'SHARD_COUNT'])}])\ntime.sleep(3600)", "--processes", "auto")
     eventually("the pool has grown", lambda: len(shards.board(node)) == 4, within=700, every=2)
     host.wait_up()
-    eventually("it has room to double again", lambda: "4 spares wait" in shards.operate(node, "status").stdout, within=30)
+    host.wait_room(4)
     assert len(places.programs()) == 4

@@ -24,7 +24,7 @@ def test_three_nodes_become_one_that_still_gives_out_shards(world):
     assert shards.operate(last, "forget", *(node.name for node in leaving)).returncode == 0
     assert (list(last.members()), last.status()["voters"]) == ([last.name], [last.name])
     assert shards.take(last)["shard_id"] == 0
-    assert "No host with a voter may fail" in shards.operate(last, "doctor").stdout
+    assert "Failover stops working if one host fails" in shards.operate(last, "doctor").stdout
 
 
 def test_drain_moves_the_only_vote_and_its_new_holder_refuses_to_go(world):

@@ -12,7 +12,8 @@ let onread;
 // The adapter takes this function when it loads.
 net.connect = (options) => {
   ({ onread } = options);
-  return { on() {}, write() {}, unref: () => net.connect(options) };
+  const socket = { on: () => socket, unref: () => socket, write() {}, end() {} };
+  return socket;
 };
 const { Answers } = require(`${ADAPTER}/answers.js`);
 const { readAssignment } = require(`${ADAPTER}/assignment.js`);

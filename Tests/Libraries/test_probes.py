@@ -10,6 +10,7 @@ import threading
 import time
 
 import pytest
+from channels import accept_channel
 from library_pool import ADAPTER_VARIABLES, GUILDS_A_SHARD, PYTHON_LIBRARIES, TOKEN, bot_command
 from planes import clean_environment
 from waiting import eventually, throughout
@@ -51,7 +52,7 @@ class Bot:
         threading.Thread(target=self.serve, daemon=True).start()
 
     def serve(self):
-        with contextlib.suppress(OSError), self.server.accept()[0] as channel:
+        with contextlib.suppress(OSError), accept_channel(self.server) as channel:
             for message in map(json.loads, channel.makefile()):
                 self.messages.append(message | {"at": time.monotonic()})
                 if message["type"] == "hello":

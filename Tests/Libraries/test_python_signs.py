@@ -11,6 +11,7 @@ import time
 
 import pytest
 import requests
+from channels import accept_channel
 from library_pool import ADAPTER_VARIABLES, PYTHON_LIBRARIES, TOKEN, bot_command
 from stage import Stage
 from waiting import eventually
@@ -34,7 +35,7 @@ class Scene:
                 None, command=bot_command(library, "sharded", "signing_bot.py"), SHARDS="[0,1]", SHARD_COUNT="3",
                 ROLLCALL_EXEC="1", ROLLCALL_CHANNEL=f"{short}/s", FOLDER=str(folder), **ADAPTER_VARIABLES).start()
             server.settimeout(60)
-            self._socket = server.accept()[0]
+            self._socket = accept_channel(server)
         threading.Thread(target=self._serve, daemon=True).start()
         eventually("the bot has loaded", lambda: 0 in self.said("loading", "guilds"), within=60)
 

@@ -10,6 +10,7 @@ import time
 
 import pytest
 import requests
+from channels import accept_channel
 from library_pool import ADAPTER_VARIABLES, PYTHON_LIBRARIES, TOKEN, bot_command
 from rollcall_adapters.delivery import Delivery
 from rollcall_adapters.program import bot_id_in
@@ -34,7 +35,7 @@ def start(stage, own):
             bot = stage.new_bot(None, command=command, STYLE=style, STAY="1", SHARDS="[0]", SHARD_COUNT="1",
                                 ROLLCALL_EXEC="1", ROLLCALL_CHANNEL=f"{folder}/s", **ADAPTER_VARIABLES).start()
             server.settimeout(60)
-            channel = own(server.accept()[0])
+            channel = own(accept_channel(server))
         channel.settimeout(60)
         messages, deadline = [], time.time() + 60
         answers = {"hello": {"type": "welcome"}, "identify": {"type": "turn", "shard": 0, "until": deadline * 1000}}

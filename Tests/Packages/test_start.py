@@ -167,6 +167,6 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     print(f"the others ran its shard after {time.monotonic() - since:.0f} s")
     first.boot()
     eventually("its bot is back after the reboot", within=90, every=1, probe=lambda: re.search(
-        r"spares wait at .*\bone\b", hosts[1].type("sudo member-agent status")))
+        r"\bone\b.* ha(s|ve) room for \d+ more cluster", hosts[1].type("sudo member-agent status")))
     assert len(judge.overlaps(fake.events())) == len(standbys)
     assert sorted(event["connection"] for event in judge.wasted(fake.events())) == standbys
