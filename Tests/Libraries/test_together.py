@@ -117,11 +117,12 @@ def test_four_processes_keep_to_the_global_limit(new_crew, library):
 
     def settles(who: str, rate: int, seconds: int) -> None:
         """Wrong shares spoil every period. A stall of the machine spoils one: the fake reads its backlog as a burst."""
-        def period() -> bool:
+        periods: list[bool] = []
+        while periods.count(True) < 3:
             answered, refused = crew.rates(seconds)
             print(f"{library}: {who}: {answered} requests a second, {refused:.1%} refused")
-            return answered >= rate and refused < 0.01
-        eventually(f"{who}: {rate} requests a second, and under 1 % refused", period, within=2 * seconds)
+            periods.append(answered >= rate and refused < 0.01)
+            assert periods.count(False) < 3, f"{who}: three of five periods need {rate} a second, and under 1 % refused"
 
     def talk_on_shard_0() -> None:
         begin = time.monotonic()
@@ -186,7 +187,9 @@ def test_client_shard_gives_what_it_gives_under_sharding_manager(new_crew):
     assert "not signed" in crew.ask("rollcall:shard", {"text": '{"kind":"fetch","path":"token"}'})["results"][0]["message"]
     crew.fake.control("send", kind="interaction", guild=1)
     eventually("respawnAll has replaced all", lambda: len(set(crew.said("Process"))) == 6, within=120)
-    assert sorted(event["shard"] for event in crew.fake.events() if event["event"] == "identify") == [0, 0, 1, 1, 2, 2]
+    times, order = zip(*((it["at"], it["shard"]) for it in crew.fake.events() if it["event"] == "identify"), strict=True)
+    assert sorted(order[:3]) == list(order[3:]) == [0, 1, 2]
+    assert times[4] - times[3] >= 15 and times[5] - times[4] >= 5, "each process soaks before the next one starts"
 
 
 @long

@@ -21,6 +21,9 @@ enum ResumeScene: CaseIterable {
 
     private static let clusters = 6
 
+    /// A switch waits for the next coordinator. On a single host, that also takes the node's absence of up to 20 s.
+    private var delayMillisecondsMax: UInt64 { self == .onlyHost ? 35_000 : 15_000 }
+
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
         let hosts = scene == .onlyHost ? 1 : 3
@@ -37,9 +40,10 @@ enum ResumeScene: CaseIterable {
         if let fault = scene.play(&world) { world.checker.fail("INV-18: \(fault)", world.now) }
         // docs/internals/invariants.md, Switches
         let mayBeLate = world.facts.counts["coordinators interrupted"] != nil
+        let delayMax = mayBeLate ? scene.delayMillisecondsMax : SimulatedDiscord.deadline
         let missed = world.hosted.discord.events[first...].count { event, handledAt in
-            (handledAt ?? world.milliseconds) - event.at > SimulatedDiscord.deadline
-                && (handledAt == nil || !mayBeLate)
+            let limit: UInt64 = handledAt == nil ? SimulatedDiscord.deadline : delayMax
+            return (handledAt ?? world.milliseconds) - event.at > limit
         }
         if missed > 0, ![.reboot, .brokenVersion, .darkAfterEvacuation].contains(scene) {
             world.checker.fail("INV-19: \(missed) events are lost or late", world.now)
