@@ -188,7 +188,7 @@ package struct Runner: Sendable {
     }
 
     private var awaitsStandby: Bool {
-        guard run != nil else { return false }
+        guard run != nil, !held.shards.allSatisfy(\.hasGivenWay) else { return false }
         return state.isSwitching
             || held.hasGate && held.shards.allSatisfy { !$0.isStandby && $0.order != nil }
                 && held.shards.contains { $0.health == .connected }

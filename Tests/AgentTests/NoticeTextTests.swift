@@ -123,7 +123,7 @@ struct NoticeTextTests {
         #expect(
             String(decoding: body, as: UTF8.self) == """
                 {"changes":[],"dropped":2,"node":"node-a","node_id":"00000000000000000000000000000001","notices":[\
-                {"at":"2027-01-15T08:00:00Z","consequences":[],"headline":"The bot is up","is_over":true,\
+                {"action":"none","at":"2027-01-15T08:00:00Z","consequences":[],"headline":"The bot is up","is_over":true,\
                 "kind":"cluster down","remedy":"Start it.","severity":"down","subject":"asia",\
                 "summary":"No cluster of asia is missing its heartbeats any more",\
                 "what":"a is down","why":"It is silent."}]}

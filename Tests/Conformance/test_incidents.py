@@ -294,6 +294,7 @@ def test_a_cut_off_node_knows_only_its_own_cluster(new_cut_network: Callable[...
     wait_phases(node, "unknown", "unknown", "unknown")
     throughout("it stays unknown", lambda: phases(node) == ["unknown"] * 3, seconds=10, every=0.5)
     check_documents(node)
+    assert host.stop() == 0 and "The handover has not ended" not in host.said()
 
 
 @long

@@ -29,7 +29,7 @@ struct ViewDocumentsTests {
             #expect(text.contains(#""headline":["All 4 clusters are up"],"problem_count":1,"#))
             #expect(
                 text.contains(
-                    #"{"kind":"node dead","subject":"node-b","severity":"warning","since":null,"#
+                    #"{"kind":"node dead","subject":"node-b","severity":"warning","action":"soon","since":null,"#
                         + #""what":["Node ",{"text":"node-b","is":"node"}," is dead"],"why":[],"#
                         + #""remedy":[{"text":"member-agent forget node-b","is":"command"}],"consequences":[]}"#
                 ))

@@ -69,9 +69,7 @@ package struct ClusterStories {
         for var outage in records where outage.kind == .outage {
             guard let cluster = cluster(of: outage) else { continue }
             if outage.what == OutageCause.silent.rawValue,
-                deaths.contains(where: {
-                    $0.node == outage.node && outage.start <= $0.start && $0.start <= outage.lastAt
-                })
+                deaths.between(outage.start, outage.lastAt).contains(where: { $0.node == outage.node })
             {
                 outage.what = OutageCause.nodeDown.rawValue
             }
@@ -94,9 +92,7 @@ package struct ClusterStories {
         guard let pool = picture.pools.first(where: { $0.name == lead.application }) else { return }
         let identities = Set(episode.members.compactMap { cluster(of: $0)?.identity })
         let (from, until) = (episode.start.shifted(by: -Self.slack), lead.lastAt.shifted(by: Self.slack))
-        let covered = identities.flatMap { changes[$0] ?? [] }.filter {
-            from <= $0.start && $0.start <= until
-        }
+        let covered = identities.flatMap { (changes[$0] ?? []).between(from, until) }
         // The first and the last failure of a crash loop keep their lines.
         let failures = covered.filter(\.isFailure).sorted { $0.start < $1.start }.dropFirst().dropLast()
         for record in episode.members + covered.filter({ !$0.isFailure }) + failures {
@@ -128,5 +124,12 @@ package struct ClusterStories {
                 roles[record.id] = .tells("\(cluster.name) got a new process at \(record.node)")
             }
         }
+    }
+}
+
+extension [HistoryRecord] {
+    /// Of records that are ordered by their start.
+    fileprivate func between(_ from: WallTime, _ until: WallTime) -> ArraySlice<HistoryRecord> {
+        self[partitioningIndex { $0.start >= from }...].prefix { $0.start <= until }
     }
 }

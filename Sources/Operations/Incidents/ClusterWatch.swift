@@ -33,7 +33,7 @@ struct ClusterWatch: Sendable {
                 if evidence.isDead(memory.home) { log.note(key, node: memory.home) }
             }
             if !cluster.isUp || memory.isStarting {
-                let first = pool.holders.first { $0.shard == cluster.block?.shards.first }
+                let first = pool.holder(of: cluster.shardIDs.first)
                 if let first, memory.isStarting, first.shardState == .connected {
                     startSeconds = min(startSeconds ?? .infinity, evidence.age(of: first.since))
                 }
@@ -47,4 +47,23 @@ struct ClusterWatch: Sendable {
 extension FleetPicture.Cluster {
     /// nil unless its program has reported some.
     package var guildCount: Int? { metrics.flatMap { $0.guilds > 0 ? Int(min($0.guilds, 1e12)) : nil } }
+}
+
+extension ShardPool {
+    func holder(of shard: Int?) -> Holder? {
+        let place = holders.partitioningIndex { $0.shard >= shard ?? .max }
+        return place < holders.count && holders[place].shard == shard ? holders[place] : nil
+    }
+}
+
+extension Array {
+    /// The first index from which on the condition holds, by binary search.
+    func partitioningIndex(where condition: (Element) -> Bool) -> Int {
+        var (low, high) = (0, count)
+        while low < high {
+            let middle = (low + high) / 2
+            if condition(self[middle]) { high = middle } else { low = middle + 1 }
+        }
+        return low
+    }
 }

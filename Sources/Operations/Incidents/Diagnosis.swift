@@ -26,10 +26,9 @@ struct Diagnosis {
     var phases: [String: ClusterPhase] {
         let dark = clusters.filter { $0.down == .disconnected }
         guard !dark.isEmpty else { return [:] }
-        let byShard = Dictionary(pool.holders.lazy.filter(isPresent).map { ($0.shard, $0) }) { $1 }
         var (phases, room) = ([String: ClusterPhase](), room)
         for cluster in dark {
-            phases[cluster.identity] = phase(of: cluster, cluster.shardIDs.compactMap { byShard[$0] }, &room)
+            phases[cluster.identity] = phase(of: cluster, holders(of: cluster), &room)
         }
         return phases
     }
@@ -46,7 +45,8 @@ struct Diagnosis {
             guard let host = lostHost(of: cluster) else { return .down }
             if let standby = standbys(for: cluster.shardIDs).first { return .moving(from: host, to: standby) }
             room -= cluster.shardIDs.count
-            return room >= 0 ? .moving(from: host, to: nil) : .down
+            return room >= 0 && !cluster.shardIDs.contains(where: isOverdue)
+                ? .moving(from: host, to: nil) : .down
         }
         guard isOnItsWay(holders) else { return .down }
         return lostHost(of: cluster).map { .moving(from: $0, to: holders[0].home) } ?? .starting
@@ -54,6 +54,16 @@ struct Diagnosis {
 
     private func isPresent(_ holder: ShardPool.Holder) -> Bool {
         holder.state == .held && holder.wasHeard && !evidence.isLost(holder)
+    }
+
+    private func holders(of cluster: FleetPicture.Cluster) -> [ShardPool.Holder] {
+        cluster.shardIDs.compactMap(pool.holder).filter(isPresent)
+    }
+
+    /// Whether a host with room would have got this shard by now.
+    private func isOverdue(_ shard: Int) -> Bool {
+        let age = evidence.watches[pool.application]?.outage(of: shard)?.age(at: evidence.picture.now)
+        return age ?? .zero > .seconds(evidence.takeoverSeconds) + PoolWatch.patience
     }
 
     private func isOnItsWay(_ holders: [ShardPool.Holder]) -> Bool {
@@ -81,7 +91,11 @@ struct Diagnosis {
 
     /// In shards. The coordinator counts the room of a dead host for some seconds more.
     private var room: Int {
-        pool.spares - pool.health.sparePlaces.reduce(0) { $0 + (evidence.isDead($1.node) ? $1.count : 0) }
+        let failing = pool.nodeLoads.filter { $0.load.failingHosts >= $0.hosts }.map(\.node)
+        return pool.spares
+            - pool.health.sparePlaces.reduce(0) {
+                $0 + (evidence.isDead($1.node) || failing.contains($1.node) ? $1.count : 0)
+            }
     }
 
     private func standbys(for shards: [Int]) -> [NodeID] {
@@ -100,7 +114,8 @@ struct Diagnosis {
                 moving += cluster.shardIDs
                 if let target { targets.append(target) }
             } else if cluster.home == host,
-                !pool.holders.contains(where: { isPresent($0) && cluster.shardIDs.contains($0.shard) })
+                holders(of: cluster).isEmpty,
+                room < cluster.shardIDs.count || !cluster.shardIDs.contains(where: isOverdue)
             {
                 stranded.append(cluster.shardIDs)
             }
@@ -132,14 +147,17 @@ struct Diagnosis {
         let holders = pool.holders.filter {
             wanted.contains($0.shard) && isPresent($0) && $0.shardState != .silent
         }
+        let count = own.map { failures(of: $0).count }.max() ?? 0
         let (missing, each) = (
             shards.count - holders.count - room, clusters.map(\.shardIDs.count).reduce(1, max)
         )
         let response: Incident.Response =
-            if missing > 0 {
+            // A host that has failed offers no room, but more of it would not help.
+            if missing > 0, count == 0 {
                 .lacksRoom(processes: (missing + each - 1) / each)
-            } else if holders.isEmpty || isOnItsWay(holders) { .restarts } else { .nothing }
-        let count = own.map { failures(of: $0).count }.max() ?? 0
+            } else if holders.isEmpty ? !shards.contains(where: isOverdue) : isOnItsWay(holders) {
+                .restarts
+            } else { .nothing }
         return incident(
             count > 0
                 ? .failed(count: count) : .offline(lastAt: own.map { watch?.origin(of: $0) ?? $0.home }),
@@ -164,7 +182,10 @@ struct Diagnosis {
                 .startsStandby(at: standbys(for: shards))
             } else if room > 0, holders.allSatisfy(\.report.hasGate) {
                 .willTryStandby
-            } else if room > 0 || isHung { .restarts } else { .lacksRoom(processes: 1) }
+            } else if room > 0 || isHung {
+                // Without a standby, only a process that answers nothing is replaced.
+                evidence.affected(shards, of: pool).clusters.isEmpty ? .nothing : .restarts
+            } else { .lacksRoom(processes: 1) }
         let codes = Set(holders.compactMap { $0.closeCode.map { Int($0.number) } }).sorted()
         return incident(
             isHung
@@ -179,9 +200,8 @@ struct Diagnosis {
     private var noLogin: Incident? {
         let stuck = clusters.filter { cluster in
             cluster.block?.startsWithAdapter == true
-                && pool.holders.contains {
-                    $0.shard == cluster.shardIDs.first && $0.shardState == .held
-                        && evidence.age(of: $0.turnAt) >= Self.startSeconds
+                && holders(of: cluster).contains {
+                    $0.shardState == .held && evidence.age(of: $0.turnAt) >= Self.startSeconds
                 }
         }
         return stuck.isEmpty ? nil : incident(.noLogin(at: stuck.map(\.home)), stuck.flatMap(\.shardIDs))

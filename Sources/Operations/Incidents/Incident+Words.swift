@@ -64,7 +64,7 @@ private struct Words {
             return warning(
                 .versions,
                 "\(who.name) at \(hosts(homes)) \(who.verb("runs", "run")) \(.list(versions.map { "\(command: $0)" })), but the other clusters run \(command: deployed)",
-                "No deploy is under way. A host has missed one, or the last one stopped halfway.",
+                "No deploy is under way. The last one missed a host or stopped halfway, or a process has restarted with new code.",
                 "Put the version that you want on every host, and run \(deploy)")
         case .otherVersionOnDisk(let homes, let deployed):
             return Problem(
@@ -141,7 +141,13 @@ private struct Words {
         guard counts.count == who.clusters.count,
             who.clusters.flatMap(\.shardIDs).count == impact.shards.count
         else { return who.name }
-        return "\(who.name) (\(.count(counts.reduce(0, +), "guild", "guilds")))"
+        let guilds = counts.reduce(0, +)
+        return "\(who.name) (\(grouped(guilds)) \(guilds == 1 ? "guild" : "guilds"))"
+    }
+
+    /// `12,000`
+    private func grouped(_ number: Int) -> String {
+        number < 1_000 ? "\(number)" : grouped(number / 1_000) + "," + "\(1_000 + number % 1_000)".dropFirst()
     }
 
     private func loss(of host: MemberRecord) -> Problem {
@@ -161,7 +167,7 @@ private struct Words {
         let remedy: Phrase =
             room.map { "Bring \(name) back now, or make \($0)" }
             ?? (consequences.isEmpty
-                ? "No cluster waits for it. Start it again, or check its network."
+                ? "\(evidence.blocks.allSatisfy(\.isUp) ? "No cluster waits for it. " : "")Start it again, or check its network."
                 : "About \(secondsLeft) s left. You need not act now; bring \(name) back later.")
         var problem = Problem(
             .nodeDead, host.name, consequences.isEmpty ? .warning : .down, "\(name) stopped answering",

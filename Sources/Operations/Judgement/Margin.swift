@@ -58,12 +58,16 @@ package struct Margin: Hashable, Sendable {
     /// The running nodes with a webhook that works.
     package var alertingNodes: [String] = []
 
+    /// `Evidence.clustersRunOn`.
+    private var runsOn = false
+
     package init() {}
 
     package var votingCount: Int { voters.count { $0.state == .voting } }
 
     init(_ evidence: Evidence) {
         let status = evidence.picture.status
+        runsOn = evidence.clustersRunOn && status.voting.voters.count > 1
         var votes: [Address: Int] = [:]
         var votingRegions: [String] = []
         for id in status.voting.voters {
@@ -135,7 +139,8 @@ extension Margin {
     package var summary: [Phrase] {
         let alerts: Phrase =
             alertingNodes.isEmpty ? "No node sends alerts" : "\(Self.nodes(alertingNodes)) can send alerts"
-        return (voters.isEmpty ? [] : [hosts]) + regionsText + pools.compactMap(Self.room)
+        return (voters.isEmpty ? [] : [hosts]) + regionsText
+            + pools.filter { votingCount == voters.count || $0.mayLoseHost == false }.compactMap(Self.room)
             + pools.map(Self.text) + [alerts]
     }
 
@@ -188,7 +193,7 @@ extension Margin {
         return [
             critical.isEmpty
                 ? "Any one region may fail"
-                : "The loss of the region \(.list(critical, "or")) would stop all bots"
+                : "The loss of the region \(.list(critical, "or")) would stop \(runsOn ? "failover" : "all bots")"
         ]
     }
 

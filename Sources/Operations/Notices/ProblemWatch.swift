@@ -22,17 +22,22 @@ package struct ProblemWatch {
         var isRestored = false
     }
 
-    /// A message repeats a problem only if this changes. The texts of warnings may count something.
+    /// A message repeats a problem only if this changes. The texts of warnings may count something, and a repair has steps.
     private enum Statement: Hashable {
         case down(String, [String])
+        case beingRepaired(String)
         case warning
         /// The node stopped before it knew whether the message had arrived.
         case unconfirmed
 
+        var isOfOutage: Bool { self != .warning && self != .unconfirmed }
+
         init(_ problem: Problem) {
             self =
-                problem.severity == .down
-                ? .down(problem.what.plain, problem.consequences.map(\.plain)) : .warning
+                problem.isBeingRepaired
+                ? .beingRepaired(problem.what.plain)
+                : problem.severity == .down
+                    ? .down(problem.what.plain, problem.consequences.map(\.plain)) : .warning
         }
     }
 
@@ -197,7 +202,7 @@ package struct ProblemWatch {
                 known[key]?.told = Statement(entry.problem)
                 var problem = entry.problem
                 // A dead node stays a problem after spares have taken its shards.
-                if case .down = entry.told, problem.severity < .down, upSince != nil {
+                if entry.told?.isOfOutage == true, problem.severity < .down, upSince != nil {
                     problem.consequences.append("The outage was over after \(Int(lasted)) s")
                 }
                 notices.append(Notice(at: wall, headline: headline, problem: problem))

@@ -48,7 +48,7 @@ struct ClusterProcess: Sendable {
     var holdsCluster: Bool { told.map { $0.state != .lost && $0.state != .standby } ?? false }
     var isDown: Bool { told?.state == .down || told?.state == .lost }
     /// Whether its adapter waits for the login.
-    private var isAttached: Bool { program.runner.run?.health.map { $0.isAttached && $0.isSilent } == true }
+    var isAttached: Bool { program.runner.run?.health.map { $0.isAttached && $0.isSilent } == true }
     private var isUp: Bool { told?.state == .up || told?.state == .unreported }
 
     /// Tells the node of a change at once, and otherwise along with the beats.
@@ -85,6 +85,7 @@ struct ClusterProcess: Sendable {
             due.figures = isChange ? due.state : now.nextMultiple(of: period)
         }
         outbox.pending.message.clusters.append(cluster)
+        if program.runner.held.warrant.mandate != nil { outbox.hasHadMandate = true }
     }
 
     /// - Returns: nil while another process speaks for the cluster.

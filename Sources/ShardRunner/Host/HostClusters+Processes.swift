@@ -101,7 +101,8 @@ extension HostClusters {
             processes[place].program.runner.run?.health?.hasNotified == true
         {
             rejectIfUnsigned(place, at: now, &outbox)
-        } else if processes[place].isMute, age > Self.silenceMax, hasSigns != true, facts?.needsSigns == true,
+        } else if processes[place].isMute, !processes[place].isAttached, age > Self.silenceMax,
+            hasSigns != true, facts?.needsSigns == true,
             fallbacks.memory.former.clusters.isEmpty
         {
             rejectIfUnsigned(place, at: now, &outbox)

@@ -15,6 +15,8 @@ struct HostOutbox: Sendable {
     var greets = false
     /// New requests for turns, for the `TurnLine`; nil while each has to travel alone.
     var turns: [NodeCall]?
+    /// Then all nodes know `HostedCluster.State.alone`.
+    var hasHadMandate = false
     private let isBatching: Bool
     private let run: UInt64
     private var serial: UInt64 = 0
@@ -39,11 +41,11 @@ struct HostOutbox: Sendable {
         (pending.message.run, pending.message.serial) = (run, serial)
         // Its own node would notice the silence later, and overwrite the word of the cluster's next host.
         // If the other node is out of reach too, its own still has to know what runs here.
-        if peer != nil, pending.message.clusters.contains(where: { [.lost, .alone, .up].contains($0.state) })
-        {
+        let states: [HostedCluster.State] = hasHadMandate ? [.lost, .alone, .up] : [.lost]
+        if peer != nil, pending.message.clusters.contains(where: { states.contains($0.state) }) {
             var own = NodeExchange()
             (own.message.run, own.message.serial) = (run, serial)
-            for var cluster in pending.message.clusters where [.lost, .alone, .up].contains(cluster.state) {
+            for var cluster in pending.message.clusters where states.contains(cluster.state) {
                 if cluster.state == .up { cluster.state = .alone }
                 own.message.clusters.append(cluster)
             }

@@ -81,15 +81,15 @@ enum HistoryDocument {
                 && query.shard.map { $0 == item.record.shard } ?? true
                 && query.application.map { $0 == item.record.application } ?? true
         }
+        if !items.contains(where: { $0.position > query.after }) { items = [] }
         // An outage comes before the grant that ends it.
         items.sort {
             ($0.record.start, $0.record.kind.rawValue, $0.record.id) < (
                 $1.record.start, $1.record.kind.rawValue, $1.record.id
             )
         }
-        let hasNews = items.contains { $0.position > query.after }
         let roles =
-            query.shard == nil && hasNews ? ClusterStories(items.map(\.record), in: picture).roles : [:]
+            query.shard == nil ? ClusterStories(items.map(\.record), in: picture).roles : [:]
         items.removeAll { $0.position <= query.after }
         var document = JSONWriter(capacity: 256 + 320 * min(items.count, query.limit))
         document.object { json in

@@ -41,7 +41,7 @@ extension Responder {
                 .detail("No Shards Available", .unauthorized, more: [Self.header(for: .leave(.restart))]))
         }
         // A client of single shards gives no signs, so a host that is out of reach would keep answering beside it.
-        if HostFacts.needsSigns(service.picture, call.bots) {
+        if needsSigns(call) {
             return .now(.detail("No Shards Available", .unauthorized))
         }
         // Unknown identities are ignored.
@@ -60,6 +60,18 @@ extension Responder {
             call.bots, instance: instance.isEmpty ? nil : instance, cluster: cluster.isEmpty ? nil : cluster,
             can: abilities, waiter: Shards.tag(waiter ?? ""))
         return ask(request, call, loop)
+    }
+
+    /// In a pool that such clients share with `exec`, no host runs on without a majority.
+    private func needsSigns(_ call: Call) -> Bool {
+        let picture = service.picture
+        guard HostFacts.needsSigns(picture, call.bots),
+            let pool = picture.pools.first(where: { $0.application == call.bots })
+        else { return false }
+        let hosted = picture.clusters(of: pool).reduce(0) {
+            $0 + ($1.isRetired ? 0 : $1.block?.shards.count ?? 0)
+        }
+        return hosted >= pool.size?.shards ?? pool.configuredShards ?? 0
     }
 
     /// Whether a spare says that its process is older than a rolling restart that is under way.

@@ -18,6 +18,8 @@ struct NetworkStoryTests {
         -> World
     {
         var world = World(5)
+        // A late proof of the last voter set would be too large for the tunnel.
+        world.run(for: .seconds(5))
         world.cut([3, 4])
         world.run(for: .seconds(cutSeconds / 2))
         for number in 0..<60 { world.register(0, String(repeating: "b", count: identityBytes) + "\(number)") }
