@@ -8,7 +8,8 @@ Method
 - lone: the processor time of a node with a new state, until its interface first answers. This happens five times in a round.
 - start: all processes are started at once. The time ends when every node's interface has listed all nodes as alive. The
   processor time is that of all processes until then.
-- settled: 8 s later. Rollcall has then also chosen its voters, and spread the announcements that it postpones in a mass start.
+- settled: 8 s later.
+  Rollcall has then also chosen its voters, and spread the announcements that it postpones in a mass start.
 - idle: processor time and IP bytes on the loopback interface in 10 s, after the mesh has settled.
 - memory: the mean of all nodes after that. The proportional size divides shared pages, such as code, among the nodes.
 - crash: a random node is killed (SIGKILL), until all others list it as dead. Three seconds later it is started again, until

@@ -1,4 +1,5 @@
-"""The rows of bench_outages.py about restarts, evacuations and the history (docs/reference/actions.md, docs/reference/history.md)."""
+"""The rows of bench_outages.py about restarts, evacuations and the history (docs/reference/actions.md,
+docs/reference/history.md)."""
 
 from __future__ import annotations
 

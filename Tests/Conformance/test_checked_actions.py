@@ -1,4 +1,5 @@
-"""Commands check before they act, with real nodes and `exec` (docs/reference/actions.md). The simulator has the many cases."""
+"""Commands check before they act, with real nodes and `exec` (docs/reference/actions.md).
+The simulator has the many cases."""
 
 import json
 import re

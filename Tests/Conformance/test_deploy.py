@@ -121,7 +121,8 @@ def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, new_fake, plat
 
 @needs_root
 def test_the_bots_of_a_pod_are_accepted_at_each_step_of_a_token_change(deploy):
-    """The steps of docs/operating/secrets.md. A bot that restarts before its pod has the newer secret, and its node the older one."""
+    """The steps of docs/operating/secrets.md.
+    A bot that restarts before its pod has the newer secret, and its node the older one."""
     kubernetes = Kubernetes()
     kubernetes.addresses = dict(list(kubernetes.addresses.items())[:1])
     [node] = deploy(kubernetes).nodes

@@ -1,4 +1,5 @@
-"""`member-agent exec --processes`, the channel to its programs, and their clusters (docs/reference/exec.md, docs/reference/channel.md)."""
+"""`member-agent exec --processes`, the channel to its programs, and their clusters (docs/reference/exec.md,
+docs/reference/channel.md)."""
 
 import json
 import os

@@ -1,4 +1,5 @@
-"""A real bot outlasts its node, a reboot and a cut (docs/internals/fail-open.md). `benchmarks/run fixed` measures the same faults."""
+"""A real bot outlasts its node, a reboot and a cut (docs/internals/fail-open.md).
+`benchmarks/run fixed` measures the same faults."""
 
 from __future__ import annotations
 

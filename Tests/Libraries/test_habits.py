@@ -1,4 +1,5 @@
-"""Waiters, timers and calls from ready handlers go through deploys, with each Python library (docs/operating/deploying.md)."""
+"""Waiters, timers and calls from ready handlers go through deploys, with each Python library
+(docs/operating/deploying.md)."""
 
 from __future__ import annotations
 

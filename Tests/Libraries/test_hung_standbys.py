@@ -1,4 +1,5 @@
-"""A standby that hangs in a switch costs no message (docs/internals/switching.md). The story `hangs` checks how long messages wait."""
+"""A standby that hangs in a switch costs no message (docs/internals/switching.md).
+The story `hangs` checks how long messages wait."""
 
 from __future__ import annotations
 

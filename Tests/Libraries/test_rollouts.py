@@ -1,4 +1,5 @@
-"""Deploys and rollouts of a real bot, as an operator or a scheduler sees them (docs/reference/actions.md, docs/operating/containers.md)."""
+"""Deploys and rollouts of a real bot, as an operator or a scheduler sees them (docs/reference/actions.md,
+docs/operating/containers.md)."""
 
 import time
 from concurrent.futures import ThreadPoolExecutor

@@ -1,4 +1,5 @@
-"""Real libraries follow the lines of a repair (docs/reference/channel.md, Standing aside). The tests take the place of `exec`."""
+"""Real libraries follow the lines of a repair (docs/reference/channel.md, Standing aside).
+The tests take the place of `exec`."""
 
 from __future__ import annotations
 

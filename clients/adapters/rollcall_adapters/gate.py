@@ -1,4 +1,5 @@
-"""Decides which events of one shard are this process's own (docs/reference/channel.md, The gate). The others only update the cache.
+"""Decides which events of one shard are this process's own (docs/reference/channel.md, The gate).
+The others only update the cache.
 
 It must agree with EventGate.swift, which Tests/Gates checks. Times are milliseconds.
 """

@@ -1,4 +1,5 @@
-"""The list of events that a holder has handled: how it is written, and how a standby reads it (docs/reference/channel.md, A part).
+"""The list of events that a holder has handled: how it is written, and how a standby reads it
+(docs/reference/channel.md, A part).
 
 It must agree with HandledList.swift, which Tests/Gates checks. Times are monotonic milliseconds.
 """

@@ -1,4 +1,5 @@
-"""The guild, time and key of a gateway event. All adapters and versions must find the same ones (docs/reference/channel.md)."""
+"""The guild, time and key of a gateway event.
+All adapters and versions must find the same ones (docs/reference/channel.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,5 @@
-"""Takes messages and interactions to the `Rivalry` of their shard, and applies its decisions (docs/reference/channel.md, Signs)."""
+"""Takes messages and interactions to the `Rivalry` of their shard, and applies its decisions
+(docs/reference/channel.md, Signs)."""
 
 from __future__ import annotations
 
