@@ -14,7 +14,7 @@ Method
 - memory: the mean of all nodes after that. The proportional size divides shared pages, such as code, among the nodes.
 - crash: a random node is killed (SIGKILL), until all others list it as dead. Three seconds later it is started again, until
   all list it as alive, and until it lists them too. This happens twice in a round.
-- A node is asked once all logs tell of the change. All times include asking each node once, about 0.1 s for 100.
+- A node is asked once all logs tell of the change. All times include asking each node once.
 - registration: before the crashes, eight bots register, a second apart, at random nodes of Rollcall. The row has the IP
   bytes beyond the idle ones, for each node and registration.
 """

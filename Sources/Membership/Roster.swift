@@ -110,7 +110,7 @@ package struct Roster: Sendable {
         if freshness != shownFreshness || poolBoard.isStale(at: wall) { painter.touch() }
         shownFreshness = freshness
         let pools = paintPools(at: wall)
-        painter.setMajority(node.voting.hasMajority, clusters)
+        painter.setMajority(node.voting.hasMajority, clusters, at: now)
         if painter.hasNews { painter.leaveOutOfTotals(replacedClusters(in: pools, at: now), clusters) }
         var (global, fleets) = painter.paint(clusters, reports)
         reports.addTrends(to: &fleets, global, at: wall, isLive: freshness.isLive)

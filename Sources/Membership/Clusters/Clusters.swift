@@ -18,6 +18,7 @@ struct Clusters: Sendable {
     let settings: Settings
     var table = ClusterTable()
     var hostOrder = HostOrder()
+    var words: [ClusterIdentity: (word: OwnWord, at: Instant)] = [:]
     /// Clusters that are not forgotten.
     private(set) var shownCount = 0
     private(set) var homes = Homes()
@@ -406,6 +407,7 @@ extension Clusters {
         if let identity = RegistrationEntry.identity(of: key) {
             table.remove(identity)
             shared[identity] = nil
+            words[identity] = nil
         } else if let key = NumberKey(key), let holder = numbers.remove(key) {
             renumber([holder], key, into: &effects)
         }

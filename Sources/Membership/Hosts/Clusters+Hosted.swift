@@ -38,15 +38,16 @@ extension Clusters {
         }
         let known = shown(cluster.identity)
         let isHere = known.map { isHome($0) && !self[$0].entry.isIdle } ?? false
-        guard known != nil || hasRoom(at: moment.wall), ![.lost, .alone].contains(cluster.state) || isHere
-        else { return }
+        guard known != nil || hasRoom(at: moment.wall), !cluster.state.isUnleased || isHere else { return }
+        if let known { noteOwnWord(cluster.state, of: known, at: moment) }
+        guard cluster.state != .upElsewhere else { return }
         let former = known.map { self[$0].entry }
         // A new cluster waits as a retired one. Argus in its standby would make it an ordinary one, with an alarm if that fails.
         guard cluster.state != .standby || former?.block == nil else { return }
         let wasProven = cluster.state == .up || former?.block?.wasProven == true
-        let isDown = cluster.state != (wasProven ? .up : .unreported) && cluster.state != .alone
+        let isDown = cluster.state != (wasProven ? .up : .unreported)
         // Without a lease it vouches for nothing anew: that write would overtake the entry of its successor.
-        let incarnation = cluster.state == .alone ? former?.block?.incarnation ?? incarnation : incarnation
+        let incarnation = cluster.state.isUnleased ? former?.block?.incarnation ?? incarnation : incarnation
         var entry =
             former
             ?? RegistrationEntry(
@@ -64,7 +65,7 @@ extension Clusters {
         if cluster.state != .up, cluster.adapter != .missing, let known = former?.block?.adapter {
             entry.block?.adapter = known
         }
-        entry.block?.isGivenUp = cluster.state == .lost
+        entry.block?.isGivenUp = cluster.state.isUnleased
         entry.block?.startsWithAdapter = cluster.hasAdapter && !wasProven
         entry.block?.setVersion(of: cluster, after: former?.block, at: moment.wall)
         let isChange = entry != former || !isHere
@@ -75,7 +76,7 @@ extension Clusters {
         let digest = (try? HeartbeatBody.parse(cluster.figures.span.bytes, names: HostedCluster.samples))?
             .digest
         if let known {
-            if cluster.state != .lost { noteHeartbeat(known, at: moment) }
+            if !cluster.state.isUnleased { noteHeartbeat(known, at: moment) }
             if table[known].keeping?.prefersArgus(to: digest, for: settings.timeToLive, at: moment.now)
                 == true
             {
@@ -83,6 +84,31 @@ extension Clusters {
             }
         }
         if digest != nil { effects.append(.report(identity, digest, isUrgent: isChange)) }
+    }
+
+    /// What `exec` has said of a cluster for which this node cannot vouch. It stays out of the map, where a later write would
+    /// replace the entry of a successor.
+    struct OwnWord: Equatable, Sendable {
+        var isUp: Bool
+        var since: WallTime
+    }
+
+    /// By index.
+    func ownWords(at now: Instant) -> [Int: OwnWord] {
+        words.reduce(into: [:]) { found, each in
+            guard now - each.value.at < Self.hostSilence, let index = index(of: each.key), isHome(index)
+            else { return }
+            found[index] = each.value.word
+        }
+    }
+
+    private mutating func noteOwnWord(_ state: HostedCluster.State, of index: Int, at moment: Moment) {
+        let (identity, entry) = (self[index].identity, self[index].entry)
+        let former =
+            words.removeValue(forKey: identity)?.word ?? OwnWord(isUp: !entry.isDown, since: entry.since)
+        guard [.alone, .aloneAndDown, .upElsewhere].contains(state) else { return }
+        let isUp = state != .aloneAndDown
+        words[identity] = (isUp == former.isUp ? former : OwnWord(isUp: isUp, since: moment.wall), moment.now)
     }
 
     /// A heartbeat of Argus in the cluster's program, or in its standby.
@@ -119,9 +145,9 @@ extension ShardBlock {
         if let former { (version, versionSince) = (former.version, former.versionSince) }
         let runs =
             switch cluster.state {
-            case .up, .unreported, .alone: true
+            case .up, .unreported: true
             case .down: !cluster.version.isEmpty
-            case .lost, .standby: false
+            case .lost, .standby, .alone, .aloneAndDown, .upElsewhere: false
             }
         if runs, cluster.version != version { (version, versionSince) = (cluster.version, wall) }
     }

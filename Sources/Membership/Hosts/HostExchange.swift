@@ -69,8 +69,12 @@ package struct HostedCluster: Hashable, Sendable {
         case unreported
         /// Another process has the shards still.
         case standby
-        /// It is up, but has no lease from this node, so another node may know better.
-        case alone
+        /// It runs without a lease, connected or not. To other nodes it is `lost`.
+        case alone, aloneAndDown
+        /// It is up, and reports that to another node, which may be out of reach.
+        case upElsewhere
+
+        package var isUnleased: Bool { self == .lost || self == .alone || self == .aloneAndDown }
     }
 
     /// `exec` does not know `--namespace`.

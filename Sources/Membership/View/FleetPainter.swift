@@ -8,6 +8,7 @@ struct FleetPainter: Sendable {
     /// `Roster.replacedClusters`.
     private var replaced: Set<Int> = []
     private var hasMajority = true
+    private var ownWords: [Int: Clusters.OwnWord] = [:]
 
     /// - Parameter version: that of the last picture.
     init(version: UInt64 = 0) { board = FleetBoard(version: version) }
@@ -39,9 +40,12 @@ struct FleetPainter: Sendable {
         replaced = indexes
     }
 
-    /// A node without a majority may be the one that is cut off, so it cannot call the clusters of dead nodes down.
-    mutating func setMajority(_ has: Bool, _ clusters: Clusters) {
-        guard exchange(&hasMajority, with: has) != has else { return }
+    /// A node without a majority may be the one that is cut off, so it cannot call the clusters of dead nodes down. For its
+    /// own clusters it takes the word of `exec`.
+    mutating func setMajority(_ has: Bool, _ clusters: Clusters, at now: Instant) {
+        let words = clusters.ownWords(at: now)
+        guard has != hasMajority || words != ownWords else { return }
+        (hasMajority, ownWords) = (has, words)
         for index in clusters.all where clusters[index].entry.block != nil { change(index, clusters[index]) }
     }
 
@@ -56,13 +60,13 @@ struct FleetPainter: Sendable {
         var global = Rollup()
         var isKnown = true
         for slot in board.fleets.indices where !board.fleets[slot].places.isEmpty {
-            let fleet = board.fleets[slot].painted { [replaced, hasMajority] index in
+            let fleet = board.fleets[slot].painted { [replaced, hasMajority, ownWords] index in
                 let report = reports.report(of: clusters[index].identity)
                 let row =
                     rows[index]
                     ?? Self.row(
                         index, clusters, report, reports, isReplaced: replaced.contains(index),
-                        hasMajority: hasMajority)
+                        hasMajority: hasMajority, ownWord: ownWords[index])
                 rows[index] = row
                 let tally = PaintedFleet.Tally(
                     isUp: row.isUp, isInTotals: row.isInTotals, isNumbered: row.number != nil,
@@ -79,15 +83,21 @@ struct FleetPainter: Sendable {
 
     private static func row(
         _ index: Int, _ clusters: Clusters, _ report: ClusterReport?, _ reports: Reports, isReplaced: Bool,
-        hasMajority: Bool
+        hasMajority: Bool, ownWord: Clusters.OwnWord?
     ) -> FleetPicture.Cluster {
         let record = clusters[index]
-        let entry = record.entry
+        var entry = record.entry
         var state = clusters.state(index)
         if !hasMajority, !entry.isDown, clusters.homes.isGone(record.home),
             case .down(.disconnected, let since) = state
         {
             state = .down(.nodeDead, since: since)
+        }
+        if let ownWord {
+            (state, entry.since) = (
+                ownWord.isUp ? .up : .down(.disconnected, since: ownWord.since), ownWord.since
+            )
+            entry.block?.isGivenUp = false
         }
         let since =
             // If the home was gone before this node started, the last sign of life is the best that is known.

@@ -46,7 +46,7 @@ struct ClusterProcess: Sendable {
     var sessions: [SessionID] { program.runner.held.shards.compactMap { SessionID($0.grant.session) } }
     /// Whether it has the right to its events.
     var holdsCluster: Bool { told.map { $0.state != .lost && $0.state != .standby } ?? false }
-    var isDown: Bool { told?.state == .down || told?.state == .lost }
+    var isDown: Bool { [.down, .lost, .aloneAndDown].contains(told?.state) }
     /// Whether its adapter waits for the login.
     var isAttached: Bool { program.runner.run?.health.map { $0.isAttached && $0.isSilent } == true }
     private var isUp: Bool { told?.state == .up || told?.state == .unreported }
@@ -91,10 +91,13 @@ struct ClusterProcess: Sendable {
     /// - Returns: nil while another process speaks for the cluster.
     private func state(at now: Instant) -> HostedCluster.State? {
         let held = program.runner.held
-        if program.runner.state.hasSwitched { return told?.state == .alone ? .lost : nil }
+        if program.runner.state.hasSwitched {
+            return told?.state.isUnleased == true && holdsCluster ? .lost : nil
+        }
         if held.standsBy { return .standby }
         if !held.isLost, held.warrant.reason(at: now) == .alone, !held.shards.contains(where: \.hasGivenWay) {
-            return connection(at: now) == .up ? .alone : told == nil ? nil : connection(at: now)
+            return connection(at: now) == .up
+                ? .alone : told == nil ? nil : connection(at: now) == .down ? .aloneAndDown : .alone
         }
         if held.isLost || !held.warrant.isExclusive(at: now) { return told == nil ? nil : .lost }
         return connection(at: now)

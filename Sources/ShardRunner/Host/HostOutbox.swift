@@ -41,12 +41,12 @@ struct HostOutbox: Sendable {
         (pending.message.run, pending.message.serial) = (run, serial)
         // Its own node would notice the silence later, and overwrite the word of the cluster's next host.
         // If the other node is out of reach too, its own still has to know what runs here.
-        let states: [HostedCluster.State] = hasHadMandate ? [.lost, .alone, .up] : [.lost]
+        let states: [HostedCluster.State] = hasHadMandate ? [.lost, .alone, .aloneAndDown, .up] : [.lost]
         if peer != nil, pending.message.clusters.contains(where: { states.contains($0.state) }) {
             var own = NodeExchange()
             (own.message.run, own.message.serial) = (run, serial)
             for var cluster in pending.message.clusters where states.contains(cluster.state) {
-                if cluster.state == .up { cluster.state = .alone }
+                if cluster.state == .up { cluster.state = .upElsewhere }
                 own.message.clusters.append(cluster)
             }
             effects.append(.exchange(own))
