@@ -31,6 +31,9 @@ package struct ClusterStories {
     /// By application and shard.
     private var owners: [String: [Int: FleetPicture.Cluster]] = [:]
 
+    /// By the name of each node; empty if all clusters have one fleet.
+    private var regions: [String: String] = [:]
+
     /// A cluster's node and the coordinator notice a change within this time of each other.
     private static let slack: Int64 = 3_000
 
@@ -46,6 +49,9 @@ package struct ClusterStories {
             }
         }
         guard !clusters.isEmpty else { return }
+        if Set(clusters.values.map(\.fleet)).count > 1 {
+            for member in picture.members { regions[member.record.name] = member.record.region }
+        }
         let changes = records.compactMap { record -> HistoryRecord? in
             guard [.granted, .up, .down, .failed].contains(HistoryChange(rawValue: record.what)),
                 let cluster = cluster(of: record)
@@ -57,6 +63,14 @@ package struct ClusterStories {
         let byCluster = Dictionary(grouping: changes, by: \.cluster)
         for episode in episodes(in: records) { tell(episode, byCluster) }
         for own in byCluster.values { foldRepeats(in: own.filter { !$0.isFailure }) }
+        for record in changes where roles[record.id] == nil && isRenamed(since: record) {
+            roles[record.id] = .tells(record.sentence)
+        }
+    }
+
+    /// A cluster gets another number in another region, so only its identity fits what happened before.
+    private func isRenamed(since record: HistoryRecord) -> Bool {
+        regions[record.node].map { $0 != cluster(of: record)?.fleet } ?? false
     }
 
     private func cluster(of record: HistoryRecord) -> FleetPicture.Cluster? {
@@ -102,7 +116,7 @@ package struct ClusterStories {
             Set(episode.members.compactMap(\.shard)).sorted(), of: pool,
             among: identities.compactMap { clusters[$0] }.sorted {
                 ($0.fleet, $0.number?.value ?? 0) < ($1.fleet, $1.number?.value ?? 0)
-            })
+            }, byIdentity: (episode.members + covered).contains(where: isRenamed))
         let lastGrants = Dictionary(covered.filter { $0.kind == .shard }.map { ($0.cluster, $0.node) }) { $1 }
         roles[lead.id] = .tells(lead.story(of: who, startedAt: Set(lastGrants.values).sorted()))
     }
@@ -121,7 +135,9 @@ package struct ClusterStories {
             }
             last[record.kind] = record
             if record.kind == .shard, roles[record.id] == nil, let cluster = clusters[record.cluster] {
-                roles[record.id] = .tells("\(cluster.name) got a new process at \(record.node)")
+                roles[record.id] = .tells(
+                    "\(isRenamed(since: record) ? cluster.identity : cluster.name) got a new process at \(record.node)"
+                )
             }
         }
     }

@@ -60,9 +60,19 @@ struct Incident {
 
 extension Judgement {
     /// Leaves one problem for each incident.
-    mutating func setImpliedAside() {
-        implied = problems.filter(isImplied)
+    mutating func setImpliedAside(_ evidence: Evidence) {
+        implied = problems.filter { isImplied($0) || endsFailover($0, evidence) }
         problems = problems.filter { !implied.contains($0) }
+    }
+
+    /// The news that a moved cluster is up can overtake that of its shards.
+    private func endsFailover(_ problem: Problem, _ evidence: Evidence) -> Bool {
+        guard problem.kind == .botDown, problem.isBeingRepaired,
+            problems.contains(where: { $0.kind == .nodeDead }),
+            let pool = evidence.picture.pools.first(where: { $0.name == problem.subject })
+        else { return false }
+        return Set(evidence.clusters(of: pool).filter(\.isUp).flatMap(\.shardIDs)).isSuperset(
+            of: problem.shards)
     }
 
     private func isImplied(_ problem: Problem) -> Bool {

@@ -75,7 +75,7 @@ package struct Judge: Sendable {
         let answer = Headline.of(evidence, judgement.problems, isStarting: isStarting, former: former)
         if picture.findings.knowsShards, !evidence.isHandover { lastAnswer = (answer, picture.now) }
         (judgement.bots, judgement.headline) = answer
-        if !evidence.blocks.isEmpty { judgement.setImpliedAside() }
+        if !evidence.blocks.isEmpty { judgement.setImpliedAside(evidence) }
         return judgement
     }
 
