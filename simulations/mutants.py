@@ -427,7 +427,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     ),
     Mutant(
         "votersDoNotWatch",
-        MEMBERSHIP + "Roster+Routing.swift",
+        MEMBERSHIP + "Roster+Deadlines.swift",
         "noticeBoard.notifies || hearsHomes",
         "noticeBoard.notifies",
         "--shards --story product --seed 17",
