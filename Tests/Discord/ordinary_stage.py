@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -48,6 +50,17 @@ class OrdinaryStage(Stage):
         self.fake.control("set", json={"message_prefix": f"!{name} "})
         self.fake.control("send", kind=kind, guild=guild)
         self.fake.control("set", json={"message_prefix": "!ping "})
+
+    @contextmanager
+    def arriving_together(self, bot: BotProcess) -> Iterator[None]:
+        """The events of this block are all in the bot's socket before it reads the first. Later ones are not delayed either.
+
+        If the first one makes the bot identify, any event that is still on its way ends with the former session.
+        """
+        self.fake.control("set", json={"disorder_ms": 0})
+        bot.pause()
+        yield
+        bot.resume()
 
     def events(self, *kinds: str, since: float = 0) -> list[judge.Event]:
         return [event for event in self.fake.events(since) if event["event"] in kinds]

@@ -61,9 +61,10 @@ def test_a_handover_fetches_only_the_guilds_that_events_need(world):
 @staged(fake={"guild_status": 400})
 def test_a_bot_that_cannot_fetch_a_guild_identifies_and_then_handles_its_events(world):
     bot = world.hand_over(world.wait_ready(world.add(ROLLCALL_HANDOVER="1")))
-    world.send_command("private")
-    since = time.monotonic()
-    world.send_command("ping")
+    with world.arriving_together(bot):
+        world.send_command("private")
+        since = time.monotonic()
+        world.send_command("ping")
     world.check_answers(since)
     assert printed(bot, "failed") == ["PrivateMessageOnly"] and len(world.answers()) == 1
     assert len(world.events("identify")) == 2 and judge.overlap_ms(world.fake.events()) == 0
@@ -144,8 +145,9 @@ def test_a_bot_identifies_if_more_guilds_are_active_than_it_may_fetch(world):
     bot = world.wait_ready(world.add(ROLLCALL_HANDOVER="1"))
     for identifies in (2, 3):
         bot = world.hand_over(bot)
-        for guild in range(1, 200):
-            world.fake.control("send", kind="reaction", guild=guild)
+        with world.arriving_together(bot):
+            for guild in range(1, 200):
+                world.fake.control("send", kind="reaction", guild=guild)
         world.check_answers()
         assert len(world.events("identify")) == identifies and world.events("limited") == []
 
