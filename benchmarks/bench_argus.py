@@ -38,7 +38,7 @@ from pathlib import Path
 import aiohttp
 import planes
 from bots import SampleBot
-from planes import ROOT, TOKEN, AgentPlane, ArgusPlane, Plane
+from planes import ROOT, TOKEN, ArgusPlane, Node, Plane
 
 LOAD = ROOT / ".build" / "release" / "load"
 OFF = {"token": TOKEN, "register_limit": 0, "beat_limit": 0, "read_limit": 0}
@@ -74,7 +74,7 @@ class Server:
             self.plane.environment = lambda: own  # type: ignore[method-assign]
         else:
             os.environ["ROLLCALL_AGENT"] = str(agent)
-            self.plane = AgentPlane(kind, directory, dict(OFF))
+            self.plane = Node(kind, directory, dict(OFF))
 
     def resident_mib(self) -> float:
         status = Path(f"/proc/{self.plane.process.pid}/status").read_text()

@@ -49,7 +49,7 @@ from fleet_bots import Beat, Bot, snapshots
 from sidecars import (
     TOKEN, NodeSample, favour_voters, find_non_voter, find_coordinator, sample_nodes, readers_of, sidecars)
 from measuring import quantile, wait_until
-from planes import AgentPlane
+from planes import Node
 
 GIVEN_SECONDS_MAX = 15.0
 BYTES_A_SECOND_MAX = 1_000
@@ -75,7 +75,7 @@ def high_priority():
         gc.enable()
 
 
-async def measure(nodes: list[AgentPlane], watched: AgentPlane | None, arguments: argparse.Namespace) -> dict[str, Any]:
+async def measure(nodes: list[Node], watched: Node | None, arguments: argparse.Namespace) -> dict[str, Any]:
     series = snapshots(arguments.settle + arguments.seconds)
     bots = [Bot(f"bot-{i}", node, TOKEN, series[i % len(series)]) for i, node in enumerate(nodes)]
     log_ends = [node.log.stat().st_size for node in nodes]
@@ -97,7 +97,7 @@ async def measure(nodes: list[AgentPlane], watched: AgentPlane | None, arguments
             **traffic(before, after, voters, coordinator, watched), **usage(before, after), **alarms(nodes, log_ends)}
 
 
-def alarms(nodes: list[AgentPlane], log_ends: list[int]) -> dict[str, Any]:
+def alarms(nodes: list[Node], log_ends: list[int]) -> dict[str, Any]:
     """How many nodes were called suspect or dead by any other, although all are healthy."""
     logs = b"".join(node.log.read_bytes()[end:] for node, end in zip(nodes, log_ends, strict=True))
     return {f"called_{state}": len(set(re.findall(rf"member {state}.*\b(node-\d+)\b".encode(), logs)))
@@ -128,7 +128,7 @@ def beats(bots: list[Bot], begin: float, end: float) -> dict[str, Any]:
 
 
 def traffic(before: list[NodeSample], after: list[NodeSample], voters: set[str], coordinator: str | None,
-            watched: AgentPlane | None) -> dict[str, Any]:
+            watched: Node | None) -> dict[str, Any]:
     """The bytes a second that nodes send, median and largest, by their role."""
     rates: dict[str, list[float]] = {"ordinary": [], "voter": [], "coordinator": [], "watched": []}
     for one, other in zip(before, after):

@@ -17,7 +17,7 @@ import tempfile
 from pathlib import Path
 
 from crowd import Crowd
-from planes import ROOT, TOKEN, AgentPlane
+from planes import ROOT, TOKEN, Node
 from services import serving, vector
 from waiting import eventually
 
@@ -25,7 +25,7 @@ CLUSTERS = 5_000
 SETTINGS = {"token": TOKEN, "register_limit": 0, "beat_limit": 0, "read_limit": 0, "ttl_factor": 100}
 
 
-def views_per_second(node: AgentPlane) -> float:
+def views_per_second(node: Node) -> float:
     said = subprocess.check_output(
         [ROOT / ".build/release/load", node.host, str(node.port), "8", "4", "GET", "/api/fleet/view",
          "--header", f"Authorization: Bearer {TOKEN}"], text=True)
@@ -40,8 +40,8 @@ def main(stack: contextlib.ExitStack) -> None:
     by_cluster = vector([({"cluster": name}, "7.123456789012345") for name in names])
     by_shard = vector([({"cluster": names[shard // 4], "shard": str(shard)}, "1") for shard in range(4 * CLUSTERS)])
     port = stack.enter_context(serving(lambda request: by_shard if "shard" in request.path else by_cluster))
-    plain = AgentPlane("plain", directory / "plain", SETTINGS)
-    reading = AgentPlane("reading", directory / "reading", SETTINGS | {"prometheus_url": f"http://127.0.0.1:{port}"})
+    plain = Node("plain", directory / "plain", SETTINGS)
+    reading = Node("reading", directory / "reading", SETTINGS | {"prometheus_url": f"http://127.0.0.1:{port}"})
     for node in (plain, reading):
         stack.callback(node.start().close)
         crowd = Crowd([node.url], {"asia": CLUSTERS}, token=TOKEN, hands=100)

@@ -26,7 +26,7 @@ from pathlib import Path
 
 import aiohttp
 from mesh import Mesh
-from planes import TOKEN, AgentPlane
+from planes import TOKEN, Node
 
 HEADERS = {"Authorization": f"Bearer {TOKEN}"}
 
@@ -35,7 +35,7 @@ def quantile(times: list[float], share: float) -> float:
     return sorted(times)[min(len(times) - 1, int(share * len(times)))]
 
 
-async def register(http: aiohttp.ClientSession, node: AgentPlane, identity: str, fleet: str) -> tuple[float, dict]:
+async def register(http: aiohttp.ClientSession, node: Node, identity: str, fleet: str) -> tuple[float, dict]:
     begin = time.perf_counter()
     async with http.post(f"{node.url}/fleet/register", json={"identity": identity, "fleet": fleet},
                          headers=HEADERS) as answer:

@@ -26,13 +26,13 @@ from pathlib import Path
 
 from mesh import QUICK, Mesh
 from measuring import Connection, processor_seconds, quantile, resident_mib, wait_until
-from planes import AgentPlane
+from planes import Node
 from shards import SECRET
 
 PERIOD = 5.0
 
 
-def connection(node: AgentPlane) -> Connection:
+def connection(node: Node) -> Connection:
     return Connection(node.host, node.port, SECRET)
 
 
@@ -69,7 +69,7 @@ class ConnectRush:
     given: list[float] = field(default_factory=list)
     """The seconds from each bot's first request until it had its shard."""
 
-    async def connect(self, node: AgentPlane, begin: float) -> str:
+    async def connect(self, node: Node, begin: float) -> str:
         line = connection(node)
         await wait_until(begin)
         while True:

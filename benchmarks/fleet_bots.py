@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from bots import SampleBot
 from measuring import Connection, wait_until
-from planes import AgentPlane
+from planes import Node
 
 BEAT_SECONDS = 5.0
 REPORT_SECONDS = 15.0
@@ -35,7 +35,7 @@ class Beat:
 class Bot:
     """A bot with Argus's client and a shard. As in a real bot, each has its own connection."""
 
-    def __init__(self, name: str, node: AgentPlane, token: str, snapshots: list[bytes]) -> None:
+    def __init__(self, name: str, node: Node, token: str, snapshots: list[bytes]) -> None:
         self.name = name
         self.snapshots = snapshots
         self.argus = Connection(node.host, node.port, f"Bearer {token}")

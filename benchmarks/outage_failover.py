@@ -16,7 +16,7 @@ import judge
 from outage_faults import row, twice, wait_moved
 from drill import Drill
 from fakes import BotProcess
-from planes import AgentPlane
+from planes import Node
 
 RUNS = 10
 SHARDS = 2
@@ -46,7 +46,7 @@ def seconds_until_reply(drill: Drill, shard: int) -> float:
                       if event["event"] == "reply" and event["at"] > ready and event["guild"] % SHARDS == shard) - since)
 
 
-def coordinator(drill: Drill) -> AgentPlane:
+def coordinator(drill: Drill) -> Node:
     drill.wait("there is a coordinator", lambda: drill.pool()["coordinator"])
     name = drill.pool()["coordinator"]
     return next(node for node in drill.mesh.nodes if node.name == name)
@@ -84,7 +84,7 @@ def kill_bots(drill: Drill, kind: str, fault: str = "") -> str:
 
 
 @contextlib.contextmanager
-def host_lost(node: AgentPlane, bot: BotProcess, *, is_cut_off: bool) -> Iterator[None]:
+def host_lost(node: Node, bot: BotProcess, *, is_cut_off: bool) -> Iterator[None]:
     if is_cut_off:
         port = node.gossip.rpartition(":")[2]
         with dropping(f"udp sport {port}", f"udp dport {port}"):
@@ -101,7 +101,7 @@ def lose_hosts(drill: Drill, *, is_coordinator: bool, is_cut_off: bool) -> str:
     drill.start(SHARDS, spares=1, failover="fast")
     seconds = []
 
-    def node_of(shard: int) -> AgentPlane:
+    def node_of(shard: int) -> Node:
         return drill.mesh.nodes[drill.bots.index(drill.holder(shard))]
 
     for attempt in ten_times(drill):

@@ -10,7 +10,7 @@ from outage_faults import row, twice
 from distances import Distances
 from drill import Drill
 from fakes import BotProcess
-from planes import AgentPlane
+from planes import Node
 
 REGIONS = ["asia", "europe", "america"]
 SHARDS = 3
@@ -32,12 +32,12 @@ def wait_spread(drill: Drill, within: float) -> None:
                lambda: all(node.status()["margin"]["regions"] == spread for node in drill.mesh.nodes), within)
 
 
-def node_of(drill: Drill, bot: BotProcess) -> AgentPlane:
+def node_of(drill: Drill, bot: BotProcess) -> Node:
     return drill.mesh.nodes[drill.bots.index(bot)]
 
 
 @contextlib.contextmanager
-def sparing(drill: Drill, faulty: list[AgentPlane]) -> Iterator[None]:
+def sparing(drill: Drill, faulty: list[Node]) -> Iterator[None]:
     """The bots outside the fault must lose no event."""
     hit = {shard for shard in range(SHARDS) if node_of(drill, drill.holder(shard)) in faulty}
     began = time.monotonic()

@@ -16,7 +16,7 @@ from typing import Any
 
 from mesh import Mesh
 from measuring import Connection, processor_seconds, resident_mib
-from planes import AgentPlane, agent_binary, clean_environment
+from planes import Node, agent_binary, clean_environment
 from waiting import eventually
 
 TOKEN = secrets.token_hex(16)
@@ -48,7 +48,7 @@ def sidecars(count: int):
             mesh.close()
 
 
-def start(nodes: list[AgentPlane]) -> None:
+def start(nodes: list[Node]) -> None:
     nodes[0].start()
     for i in range(1, len(nodes), 10):
         for node in nodes[i:i + 10]:
@@ -85,15 +85,15 @@ class NodeSample:
         return traffic["sent_bytes"] + HEADER_BYTES * traffic["sent_datagrams"]
 
 
-async def sample_nodes(nodes: list[AgentPlane]) -> list[NodeSample]:
-    async def one(node: AgentPlane) -> NodeSample:
+async def sample_nodes(nodes: list[Node]) -> list[NodeSample]:
+    async def one(node: Node) -> NodeSample:
         status = await read(node, "/v1/status")
         pid = node.process.pid
         return NodeSample(node.name, time.monotonic(), status, processor_seconds(pid), resident_mib(pid))
     return await asyncio.gather(*map(one, nodes))
 
 
-async def read(node: AgentPlane, path: str) -> Any:
+async def read(node: Node, path: str) -> Any:
     connection = Connection(node.host, node.port, f"Bearer {TOKEN}")
     answer = await connection.ask("GET", path)
     connection.close()
@@ -101,7 +101,7 @@ async def read(node: AgentPlane, path: str) -> Any:
     return json.loads(answer.body)
 
 
-async def find_coordinator(node: AgentPlane) -> str | None:
+async def find_coordinator(node: Node) -> str | None:
     """The name of the coordinator, as soon as this node knows it. None if the agent does not show it."""
     for _ in range(10):
         [pool] = (await read(node, "/v1/shards"))["applications"]
@@ -113,13 +113,13 @@ async def find_coordinator(node: AgentPlane) -> str | None:
     raise AssertionError(f"{node.name} knows no coordinator")
 
 
-def find_non_voter(nodes: list[AgentPlane]) -> AgentPlane:
+def find_non_voter(nodes: list[Node]) -> Node:
     """A node that is not a voter, if there is one."""
     samples = asyncio.run(sample_nodes(nodes))
     return next((node for node, sample in zip(nodes, samples) if not sample.status["is_voter"]), nodes[-1])
 
 
-def favour_voters(nodes: list[AgentPlane]) -> None:
+def favour_voters(nodes: list[Node]) -> None:
     """Raises the priority of the voters. Linux keeps one for each thread."""
     for node, sample in zip(nodes, asyncio.run(sample_nodes(nodes))):
         if sample.status["is_voter"]:
@@ -129,7 +129,7 @@ def favour_voters(nodes: list[AgentPlane]) -> None:
 
 
 @contextmanager
-def readers_of(node: AgentPlane | None, count: int):
+def readers_of(node: Node | None, count: int):
     """Starts this many processes that read the view of a node every two seconds."""
     where = {"ROLLCALL_HTTP": f"{node.host}:{node.port}", "ROLLCALL_TOKEN": TOKEN} if node else {}
     command = [*DIE_WITH_PARENT, agent_binary(), "view", "--watch", "--json"]

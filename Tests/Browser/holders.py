@@ -9,13 +9,13 @@ import requests
 
 import shards
 from feeder import Feeder
-from planes import AgentPlane
+from planes import Node
 from waiting import eventually
 
 
 @dataclass
 class Holder:
-    node: AgentPlane
+    node: Node
     session: str | None = None
     shard: int | None = None
     beats: int = 0
@@ -45,7 +45,7 @@ class Holder:
 class Holders(Feeder):
     """One process at each of the given nodes."""
 
-    def __init__(self, nodes: list[AgentPlane]) -> None:
+    def __init__(self, nodes: list[Node]) -> None:
         super().__init__(hands=4)
         self.all = [Holder(node) for node in nodes]
         self._feed(0.5, self.all, lambda some: list(self._pool.map(self._step, some)))
@@ -56,10 +56,10 @@ class Holders(Feeder):
             holder.step()
 
 
-def wait_up(node: AgentPlane) -> None:
+def wait_up(node: Node) -> None:
     eventually("the bot is up", lambda: node.native("/v1/overview")["bots"] == "up", within=120, every=0.3)
 
 
-def begin(node: AgentPlane, route: str) -> None:
+def begin(node: Node, route: str) -> None:
     """Starts an action as soon as the node accepts it."""
     eventually(f"{route} is accepted", lambda: node.request("POST", route, token=node.host_token).ok, within=60)

@@ -19,7 +19,7 @@ from playwright.sync_api import expect
 import shards
 from mesh import Mesh
 from pages import View
-from planes import AgentPlane, agent_binary, clean_environment
+from planes import Node, agent_binary, clean_environment
 from waiting import eventually
 
 # The last id of shard 0. As a JavaScript number it would be rounded into shard 1.
@@ -41,7 +41,7 @@ time.sleep(600)
 SECRET = "the-secret-of-the-shards"
 
 
-def said(node: AgentPlane, pattern: str, *command: str) -> str:
+def said(node: Node, pattern: str, *command: str) -> str:
     def probe() -> str:
         text = shards.operate(node, *command).stdout
         return text if re.search(pattern, text) else ""

@@ -10,7 +10,8 @@ import pytest
 from argus_clients import ArgusClients
 from mesh import LONG_LIVED, QUICK, Mesh, OriginalMesh
 from networks import CutMesh
-from planes import AgentPlane, ArgusPlane, Plane
+from places import ExecMesh
+from planes import ArgusPlane, Node, Plane
 
 
 @pytest.fixture(autouse=True, scope="session")
@@ -27,6 +28,11 @@ def stage(own):
 def mesh(new_mesh) -> Mesh:
     """Three sidecars in one mesh."""
     return new_mesh().grow(3)
+
+
+@pytest.fixture
+def host(own, tmp_path) -> ExecMesh:
+    return own(ExecMesh(tmp_path))
 
 
 @pytest.fixture
@@ -59,7 +65,7 @@ def either_mesh(request, own, tmp_path):
 def make_plane(kind: str, directory, settings) -> Plane:
     if kind == "original":
         return ArgusPlane("argus", directory / "argus", settings)
-    return AgentPlane("solo", directory / "solo", settings)
+    return Node("solo", directory / "solo", settings)
 
 
 @pytest.fixture(params=["original", "rollcall"], scope="module")
@@ -88,6 +94,6 @@ def new_plane(request, own, tmp_path):
 @pytest.fixture(scope="module")
 def agent(tmp_path_factory):
     """A single agent, for tests that the original cannot pass."""
-    plane = AgentPlane("solo", tmp_path_factory.mktemp("agent"), LONG_LIVED)
+    plane = Node("solo", tmp_path_factory.mktemp("agent"), LONG_LIVED)
     yield plane.start()
     plane.close()

@@ -5,11 +5,13 @@ from __future__ import annotations
 import re
 import subprocess
 import sys
+import uuid
 from collections.abc import Sequence
 from pathlib import Path
 
 import shards
-from planes import AgentPlane, agent_binary, clean_environment
+from mesh import Mesh
+from planes import Node, agent_binary, clean_environment
 from waiting import eventually
 
 SETTINGS = {"max_concurrency": 16, "shard_secret": shards.SECRET, "region": "asia"}
@@ -35,7 +37,7 @@ BOT = CHANNEL + "connect()\ntime.sleep(600)"
 
 
 class Places:
-    def __init__(self, node: AgentPlane, log: Path, program: str, *flags: str, prefix: Sequence[str] = (),
+    def __init__(self, node: Node, log: Path, program: str, *flags: str, prefix: Sequence[str] = (),
                  **variables: str) -> None:
         self.log = log
         environment = clean_environment({"ROLLCALL_URL": node.url, "SECRET_KEY": shards.SECRET} | variables)
@@ -56,3 +58,39 @@ class Places:
     def stop(self) -> int:
         self.process.terminate()
         return self.process.wait(30)
+
+
+class ExecMesh(Mesh):
+    """A mesh of one node, and the `exec` commands that use it."""
+
+    def __init__(self, directory):
+        super().__init__(directory, SETTINGS)
+        self.name, self.started = uuid.uuid4().hex[:8], []
+
+    def node_with(self, count, **settings):
+        self.settings |= {"max_shards": count} | settings
+        self.node = self.grow(1).nodes[0]
+        return self.node
+
+    def run(self, program, *flags, **variables):
+        log = self.directory / f"exec-{len(self.started)}.log"
+        self.started.append(Places(self.node, log, program, *flags, **{"ROLLCALL_INSTANCE": self.name} | variables))
+        return self.started[-1]
+
+    def guilds(self):
+        """Of the clusters that are up."""
+        return {name: it["metrics"]["guilds"] for name, it in self.node.clusters().items() if it["status"] == "up"}
+
+    def wait_room(self, count):
+        text = f"{self.node.name} has room for {count} more clusters"
+        eventually(text, lambda: text in shards.operate(self.node, "status").stdout, within=30)
+        assert self.node.status()["margin"]["pools"][0]["spares"] == count
+
+    def wait_up(self):
+        eventually("the bot is up", lambda: self.node.native("/v1/overview")["bots"] == "up", within=30)
+
+    def close(self):
+        for places in self.started:
+            places.stop()
+            print(places.said()[-4000:])
+        super().close()

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import socket
+import subprocess
 
 import pytest
 
-from networks import CutMesh, available
-from test_setup import SetUpNode, code_in
+from networks import available, ip
+from set_up import SetUpNode, await_init, code_in
 from waiting import eventually
 
 pytestmark = pytest.mark.skipif(not available(), reason="needs root and network namespaces")
@@ -16,47 +16,31 @@ pytestmark = pytest.mark.skipif(not available(), reason="needs root and network 
 OWN_FILES = 'for file in hosts resolv.conf; do mount --bind "$0/$file" "/etc/$file" || exit; done; exec "$@"'
 
 
-class Host(SetUpNode):
-    """It has its own resolver files, and a default route that does not lead to the other hosts."""
+def know(node: SetUpNode, names: dict[str, str]) -> None:
+    (node.directory / "hosts").write_text("".join(f"{address} {name}\n" for name, address in names.items()))
 
-    def __init__(self, number: int, mesh: CutMesh) -> None:
-        super().__init__(number, mesh)
-        self.ip = lambda line: mesh._ip("-n", mesh.space(number), *line.split())
-        self.ipv4, self.ipv6 = f"10.213.{mesh.net}.{number + 1}", f"fd13::{number + 1}"
-        self.prefix += ["sh", "-c", OWN_FILES, str(self.directory)]
-        self.know({})
-        self.use_dns("127.0.0.1")
-        self.ip("link add uplink up type bridge")
-        self.ip(f"addr add 10.215.{number}.1/24 dev uplink")
-        self.ip("route add default dev uplink")
 
-    def environment(self) -> dict[str, str]:
-        return super().environment() | {"ROLLCALL_PROFILE": "local"}
-
-    def know(self, names: dict[str, str]) -> None:
-        (self.directory / "hosts").write_text("".join(f"{address} {name}\n" for name, address in names.items()))
-
-    def use_dns(self, server: str) -> None:
-        (self.directory / "resolv.conf").write_text(f"nameserver {server}\noptions timeout:30 attempts:5\n")
-
-    def configure(self, **settings) -> None:
-        file = self.files / "rollcall.json"
-        file.write_text(json.dumps(json.loads(file.read_text()) | settings))
-
-    def problems(self) -> set[str]:
-        return {problem["kind"] for problem in self.native("/v1/overview")["problems"]}
+def use_dns(node: SetUpNode, server: str) -> None:
+    (node.directory / "resolv.conf").write_text(f"nameserver {server}\noptions timeout:30 attempts:5\n")
 
 
 @pytest.fixture
 def pair(new_cut_network):
-    mesh = new_cut_network(2)
-    mesh.nodes = [Host(number, mesh) for number in range(2)]
+    """Each host has its own resolver files, and a default route that does not lead to the other host."""
+    mesh = await_init(new_cut_network(2))
+    for number, node in enumerate(mesh.nodes):
+        node.prefix += ["sh", "-c", OWN_FILES, str(node.directory)]
+        know(node, {})
+        use_dns(node, "127.0.0.1")
+        node.machine.ip("link add uplink up type bridge")
+        node.machine.ip(f"addr add 10.215.{number}.1/24 dev uplink")
+        node.machine.ip("route replace default dev uplink")
     return mesh
 
 
-def set_up(pair, address: str | None = None) -> list[Host]:
+def set_up(pair, address: str | None = None) -> list[SetUpNode]:
     first, second = pair.nodes
-    second.init("--join", code=code_in(first.init("--address", address or first.ipv4)))
+    second.init("--join", typed=code_in(first.init("--address", address or first.gossip_host)))
     return pair.nodes
 
 
@@ -67,18 +51,18 @@ def wait_addresses(pair, *hosts: str) -> None:
 
 
 def test_init_without_any_ipv6_address(pair):
-    for number in range(2):
-        pair._ip("netns", "exec", pair.space(number), "sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6")
+    for host in pair.hosts:
+        subprocess.run([*host.prefix, "sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6"], check=True)
     for host in set_up(pair):
         host.start()
-    wait_addresses(pair, *(host.ipv4 for host in pair.nodes))
+    wait_addresses(pair, *(host.gossip_host for host in pair.nodes))
 
 
 @pytest.mark.parametrize("gossip", [{}, {"gossip": "0.0.0.0:9189"}])
 def test_init_on_ipv6(pair, gossip):
-    for host in pair.nodes:
+    for number, host in enumerate(pair.hosts, 1):
         host.ip("addr flush dev gossip scope global")
-        host.ip(f"addr add {host.ipv6}/64 dev gossip nodad")
+        host.ip(f"addr add fd13::{number}/64 dev gossip nodad")
     for host in set_up(pair, "[fd13::1]"):
         host.configure(**gossip)
     pair.launch()
@@ -86,22 +70,22 @@ def test_init_on_ipv6(pair, gossip):
 
 
 def test_hosts_with_both_families_may_advertise_either(pair):
-    for host in pair.nodes:
-        host.ip(f"addr add {host.ipv6}/64 dev gossip nodad")
+    for number, host in enumerate(pair.hosts, 1):
+        host.ip(f"addr add fd13::{number}/64 dev gossip nodad")
     first, second = set_up(pair)
     second.configure(advertise="[fd13::2]:9189")
     pair.launch()
-    wait_addresses(pair, first.ipv4, "[fd13::2]")
+    wait_addresses(pair, first.gossip_host, "[fd13::2]")
     eventually("the voter answers", lambda: second.register("bot").json()["number"] == 1)
 
 
 def test_init_with_a_name_that_is_loopback_on_its_own_host(pair):
     first, second = pair.nodes
-    first.know({"first": "127.0.1.1"})
-    second.know({"first": first.ipv4})
+    know(first, {"first": "127.0.1.1"})
+    know(second, {"first": first.gossip_host})
     set_up(pair, "first")
     pair.launch()
-    wait_addresses(pair, first.ipv4, second.ipv4)
+    wait_addresses(pair, first.gossip_host, second.gossip_host)
     pair.wait_voters(1)
 
 
@@ -110,11 +94,11 @@ def test_a_node_follows_late_dns_and_a_new_address(pair):
     second.configure(join=["first:9189"])
     first.start()
     assert second.start().native("/v1/members")[0]["address"] == "10.215.1.1:9189"
-    second.know({"first": first.ipv4})
-    wait_addresses(pair, first.ipv4, second.ipv4)
-    second.ip("addr flush dev gossip scope global")
-    second.ip(f"addr add {second.ipv4}0/24 dev gossip")
-    wait_addresses(pair, first.ipv4, f"{second.ipv4}0")
+    know(second, {"first": first.gossip_host})
+    wait_addresses(pair, first.gossip_host, second.gossip_host)
+    second.machine.ip("addr flush dev gossip scope global")
+    second.machine.ip(f"addr add {second.gossip_host}0/24 dev gossip")
+    wait_addresses(pair, first.gossip_host, f"{second.gossip_host}0")
 
 
 def test_silent_dns_delays_neither_the_start_nor_the_stop(pair):
@@ -123,12 +107,12 @@ def test_silent_dns_delays_neither_the_start_nor_the_stop(pair):
     with socket.socket(type=socket.SOCK_DGRAM) as dns:
         dns.bind((pair.us(1), 53))
         dns.settimeout(30)
-        second.use_dns(pair.us(1))
-        second.know({"first": first.ipv4})
+        use_dns(second, pair.us(1))
+        know(second, {"first": first.gossip_host})
         second.configure(join=[*(f"gone-{i}.test:9189" for i in range(8)), "first:9189"], advertise="own.test:9189")
         pair.launch(within=15)
         assert dns.recv(512)
-        wait_addresses(pair, first.ipv4, second.ipv4)
+        wait_addresses(pair, first.gossip_host, second.gossip_host)
         assert second.terminate(within=30)[0] == 0
 
 
@@ -139,8 +123,9 @@ def test_a_node_catches_up_over_a_path_with_a_low_mtu(pair):
     for i in range(50):
         first.register(f"bot-{i}")
     # A bridge drops larger packets without an error.
-    pair._ip("link", "set", f"{pair.tag}g1", "mtu", "600")
+    ip(f"link set {pair.tag}g1 mtu 600")
     second.start()
     eventually("it has all clusters", lambda: len(second.full_without_looking()) == 50, within=30, every=0.5)
     pair.wait_whole()
-    eventually("the cause is named", lambda: "path mtu" in first.problems() | second.problems())
+    eventually("the cause is named", lambda: any(
+        problem["kind"] == "path mtu" for node in pair.nodes for problem in node.native("/v1/overview")["problems"]))

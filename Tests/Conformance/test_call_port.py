@@ -4,14 +4,14 @@ import socket
 import time
 from contextlib import ExitStack
 
-from planes import AgentPlane
+from planes import Node
 from waiting import eventually
 
 GREETING_SECONDS = 2
 STRANGERS_MAX = 256
 
 
-def connect(node: AgentPlane) -> socket.socket:
+def connect(node: Node) -> socket.socket:
     return socket.create_connection((node.gossip_host, node.gossip_port), timeout=10)
 
 

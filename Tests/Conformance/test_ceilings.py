@@ -12,15 +12,13 @@ from contextlib import ExitStack
 import pytest
 
 import shards
-import test_places
 import test_start_command
-from places import BOT, CHANNEL
+from places import BOT, CHANNEL, ExecMesh
 from planes import agent_binary, clean_environment
-from test_places import Host
 from test_start_command import User
 from waiting import eventually
 
-host, user = test_places.host, test_start_command.user
+user = test_start_command.user
 # It takes as many files of `exec` as an adapter does, for any number of shards.
 CLUSTER = CHANNEL.replace('int(os.environ["SHARD_ID"])', "None") + """
 import resource
@@ -40,7 +38,8 @@ def open_files(pid: int) -> int:
 
 
 @pytest.mark.parametrize(("count", "size", "limit"), [(128, 32, 160), pytest.param(1024, 16, 1024, marks=pytest.mark.long)])
-def test_files_grow_with_processes_and_a_killed_exec_frees_all_shards(host: Host, count: int, size: int, limit: int) -> None:
+def test_files_grow_with_processes_and_a_killed_exec_frees_all_shards(
+        host: ExecMesh, count: int, size: int, limit: int) -> None:
     node = host.node_with(count, max_concurrency=count, max_seconds=600)
     places = host.run(CLUSTER, f"--processes={count // size}", f"--shards={size}",
                       prefix=["prlimit", f"--nofile=64:{limit}"])
@@ -52,7 +51,7 @@ def test_files_grow_with_processes_and_a_killed_exec_frees_all_shards(host: Host
     eventually("the lifelines free all shards", lambda: not shards.board(node), within=60, every=0.2)
 
 
-def test_a_host_takes_only_the_clusters_that_fit_and_says_what_to_set(host: Host) -> None:
+def test_a_host_takes_only_the_clusters_that_fit_and_says_what_to_set(host: ExecMesh) -> None:
     node = host.node_with(4)
     places = host.run(BOT, "--processes=auto", prefix=["prlimit", "--nofile=128"])
     places.wait_said("has room for 2. To run them all, raise the hard limit of open files to 4096; or set --shards 4")
@@ -60,7 +59,7 @@ def test_a_host_takes_only_the_clusters_that_fit_and_says_what_to_set(host: Host
     assert len(shards.board(node)) == 2
 
 
-def test_without_files_a_start_fails_with_the_cause_and_the_other_programs_go_on(host: Host) -> None:
+def test_without_files_a_start_fails_with_the_cause_and_the_other_programs_go_on(host: ExecMesh) -> None:
     host.node_with(2)
     places = host.run(CLUSTER, "--processes=2")
     places.wait_said("runs as", 2)
@@ -75,13 +74,13 @@ def test_without_files_a_start_fails_with_the_cause_and_the_other_programs_go_on
 
 
 @pytest.mark.long
-def test_a_node_without_files_names_the_cause_and_recovers(host: Host) -> None:
+def test_a_node_without_files_names_the_cause_and_recovers(host: ExecMesh) -> None:
     node = host.node_with(1)
     resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (64, 64))
     with ExitStack() as connections:
         for _ in range(64):
             connections.enter_context(socket.create_connection((node.host, node.port), timeout=10))
-        eventually("it names the cause", lambda: "too many open files" in host.mesh.logs(), within=30)
+        eventually("it names the cause", lambda: "too many open files" in host.logs(), within=30)
     host.run(BOT, "--processes=1").wait_said("runs as")
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from mesh import keygen
-from planes import TOKEN, AgentPlane, agent_binary, clean_environment, free_port
+from planes import TOKEN, Node, agent_binary, clean_environment, free_port
 from waiting import eventually
 
 COMMANDS = ("run", "keygen", "status", "members", "view", "leave", "forget", "forget-cluster", "doctor")
@@ -210,7 +210,7 @@ def test_a_public_address_without_secrets_is_refused_and_the_error_says_what_to_
 def test_flags_override_the_environment_which_overrides_the_file(tmp_path):
     settings = tmp_path / "rollcall.json"
     settings.write_text(json.dumps({"name": "from-file", "region": "file-region", "namespace": "file_ns"}))
-    node = AgentPlane("from-flag", tmp_path, {"token": TOKEN}, arguments=["--config", str(settings)])
+    node = Node("from-flag", tmp_path, {"token": TOKEN}, arguments=["--config", str(settings)])
     node.environment = lambda: clean_environment(  # type: ignore[method-assign]
         {"ROLLCALL_NAME": "from-environment", "ROLLCALL_REGION": "environment-region"})
     try:
@@ -223,7 +223,7 @@ def test_flags_override_the_environment_which_overrides_the_file(tmp_path):
 
 
 def test_variables_of_argus_are_accepted(tmp_path):
-    node = AgentPlane("n", tmp_path, {})
+    node = Node("n", tmp_path, {})
     node.environment = lambda: clean_environment({  # type: ignore[method-assign]
         "ARGUS_FLEET_INGEST_TOKEN": "bots", "ARGUS_FLEET_VIEWER_TOKEN": "people", "ARGUS_FLEET_HEARTBEAT_INTERVAL": "20",
         "ARGUS_FLEET_MAX_CLUSTERS": "1", "ARGUS_NAMESPACE": "twitch", "ARGUS_FLEET_GROUP": "asia"})
@@ -240,7 +240,7 @@ def test_variables_of_argus_are_accepted(tmp_path):
 
 def test_a_token_can_be_read_from_a_file(tmp_path):
     (tmp_path / "token").write_text("from-file\n")
-    node = AgentPlane("n", tmp_path, {})
+    node = Node("n", tmp_path, {})
     node.environment = lambda: clean_environment(  # type: ignore[method-assign]
         {"ROLLCALL_TOKEN_FILE": str(tmp_path / "token")})
     try:
@@ -252,7 +252,7 @@ def test_a_token_can_be_read_from_a_file(tmp_path):
 
 
 def test_the_namespace_is_the_prefix_of_the_metrics(tmp_path):
-    node = AgentPlane("n", tmp_path, {"token": TOKEN, "namespace": "twitch"})
+    node = Node("n", tmp_path, {"token": TOKEN, "namespace": "twitch"})
     try:
         node.start()
         node.register("a", "asia")
@@ -264,7 +264,7 @@ def test_the_namespace_is_the_prefix_of_the_metrics(tmp_path):
 
 
 def test_port_0_picks_a_free_port_and_logs_it(tmp_path):
-    node = AgentPlane("n", tmp_path, {"token": TOKEN})
+    node = Node("n", tmp_path, {"token": TOKEN})
     node.port = 0
     try:
         node.launch()
@@ -283,7 +283,7 @@ def test_port_0_picks_a_free_port_and_logs_it(tmp_path):
 
 
 def test_logs_can_be_json_lines(tmp_path):
-    node = AgentPlane("n", tmp_path, {"token": TOKEN, "log_format": "json"})
+    node = Node("n", tmp_path, {"token": TOKEN, "log_format": "json"})
     try:
         node.start()
         lines = [line for line in node.log.read_text().splitlines() if line and not line.startswith("---")]
@@ -305,7 +305,7 @@ def test_the_log_contains_no_secret(mesh, stage):
 
 # SIGHUP
 
-def reload(node: AgentPlane) -> str:
+def reload(node: Node) -> str:
     """Sends SIGHUP, and returns what the node logs about it."""
     before = len(node.log.read_text())
     node.process.send_signal(signal.SIGHUP)
@@ -320,7 +320,7 @@ def test_sighup_changes_the_token_and_no_bot_loses_its_cluster_or_shard(tmp_path
     token, settings = tmp_path / "token", tmp_path / "rollcall.json"
     token.write_text("old")
     settings.write_text(json.dumps({"region": "asia", "token_file": str(token), "max_shards": 1}))
-    node = AgentPlane("n", tmp_path, {}, arguments=["--config", str(settings)])
+    node = Node("n", tmp_path, {}, arguments=["--config", str(settings)])
 
     def ask(secret: str) -> list[int]:
         shard = {"Authorization": secret}
@@ -378,7 +378,7 @@ def test_sighup_changes_the_group_key_and_no_member_is_suspected(new_mesh, tmp_p
 
 # Commands for a running node
 
-def ask(node: AgentPlane, *arguments: str, token: str = TOKEN) -> subprocess.CompletedProcess[str]:
+def ask(node: Node, *arguments: str, token: str = TOKEN) -> subprocess.CompletedProcess[str]:
     return command(*arguments, env={"ROLLCALL_HTTP": f"{node.host}:{node.port}", "ROLLCALL_TOKEN": token})
 
 

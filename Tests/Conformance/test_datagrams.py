@@ -9,7 +9,7 @@ import time
 import pytest
 
 from mesh import Mesh
-from planes import AgentPlane, free_port
+from planes import Node, free_port
 from waiting import eventually
 
 
@@ -22,7 +22,7 @@ class Listener:
         self.socket.bind(("127.0.0.1", port or free_port()))
         self.address = "127.0.0.1:%d" % self.socket.getsockname()[1]
 
-    def send(self, node: AgentPlane, datagram: bytes) -> None:
+    def send(self, node: Node, datagram: bytes) -> None:
         self.socket.sendto(datagram, (node.gossip_host, node.gossip_port))
 
     def take(self, count: int, within: float = 10.0) -> list[bytes]:
@@ -46,11 +46,11 @@ def listener():
     made.close()
 
 
-def dropped_total(node: AgentPlane) -> int:
+def dropped_total(node: Node) -> int:
     return sum(node.dropped().values())
 
 
-def drops_all(node: AgentPlane, listener: Listener, datagrams: list[bytes]) -> dict[str, int]:
+def drops_all(node: Node, listener: Listener, datagrams: list[bytes]) -> dict[str, int]:
     """Sends the datagrams, and waits until each is counted as dropped. Small batches avoid full socket buffers.
 
     Returns how much each counter grew.
@@ -75,7 +75,7 @@ def unchanged(mesh: Mesh, before: list[dict[str, tuple[str, int]]]) -> bool:
     return True
 
 
-def incarnations(node: AgentPlane) -> dict[str, tuple[str, int]]:
+def incarnations(node: Node) -> dict[str, tuple[str, int]]:
     return {m["name"]: (m["state"], m["incarnation"]) for m in node.native("/v1/members")}
 
 
@@ -95,8 +95,8 @@ def calm(mesh, listener):
 
 def captured(mesh: Mesh, listener: Listener, count: int = 3) -> list[bytes]:
     """Real datagrams with the key of the mesh. They come from a new node whose only seed is the test's socket."""
-    newcomer = AgentPlane("newcomer", mesh.directory / "newcomer", mesh.settings,
-                          key_file=mesh.key_file, join=[listener.address])
+    newcomer = Node("newcomer", mesh.directory / "newcomer", mesh.settings,
+                    key_file=mesh.key_file, join=[listener.address])
     try:
         newcomer.launch()
         taken = listener.take(count, within=30)

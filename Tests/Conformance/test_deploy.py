@@ -12,7 +12,7 @@ import kubernetes_validate
 import pytest
 import yaml
 
-from containers import Node
+from containers import ContainerNode
 from deploy_files import KEDA, KUBERNETES, NOMAD, Compose, Kubernetes, Nomad, manifests
 from fakes import TOKEN
 from planes import ROOT, agent_binary
@@ -67,7 +67,7 @@ def test_nomad_keeps_its_secrets_private_and_does_not_restart_all_nodes_for_a_ne
         assert (template["perms"], template["change_mode"]) == ("0400", "noop")
 
 
-def keda_replicas(kubernetes: Kubernetes, node: Node) -> int:
+def keda_replicas(kubernetes: Kubernetes, node: ContainerNode) -> int:
     objects = manifests(KEDA.read_text())
     scaled, access = objects["ScaledObject"]["spec"], objects["TriggerAuthentication"]
     [trigger], [token] = scaled["triggers"], access["spec"]["secretTargetRef"]
@@ -81,7 +81,7 @@ def keda_replicas(kubernetes: Kubernetes, node: Node) -> int:
     return answer[trigger["metadata"]["valueLocation"]]
 
 
-def nomad_replicas(nomad: Nomad, node: Node) -> int:
+def nomad_replicas(nomad: Nomad, node: ContainerNode) -> int:
     query = nomad.group["scaling"][0]["policy"][0]["check"][0]["hosts"]["query"]
     [series] = re.findall(r"^max\(max_over_time\((.*)}\[1h]\)\)$", query)
     [value] = re.findall(rf"^{re.escape(series)}.* (\d+)$", node.get("/metrics").text, re.MULTILINE)

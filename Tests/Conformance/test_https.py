@@ -12,15 +12,9 @@ import pytest
 import requests
 import trustme
 
-from planes import TOKEN, AgentPlane, agent_binary, clean_environment
+from planes import TOKEN, Node, agent_binary, clean_environment
 from test_command_line import command, one_sentence
 from waiting import eventually, throughout
-
-
-class SecureNode(AgentPlane):
-    @property
-    def url(self) -> str:
-        return f"https://{self.host}:{self.port}"
 
 
 class Authority:
@@ -49,14 +43,14 @@ def files(tmp_path):
 @pytest.fixture
 def node(tmp_path, files):
     authority = Authority(tmp_path).issue(files)
-    node = SecureNode("secure", tmp_path / "node", {"token": TOKEN} | files)
+    node = Node("secure", tmp_path / "node", {"token": TOKEN} | files)
     node.session.verify = str(authority.root)
     node.start()
     yield node
     node.close()
 
 
-def said(node: SecureNode, *arguments: str, **env: str) -> subprocess.CompletedProcess[str]:
+def said(node: Node, *arguments: str, **env: str) -> subprocess.CompletedProcess[str]:
     return command(*arguments, env={"ROLLCALL_STATE_DIR": str(node.state_dir)} | env)
 
 
@@ -92,7 +86,7 @@ def test_a_command_names_a_missing_file_of_authorities(node):
 def test_the_memory_of_exec_does_not_grow_with_its_requests(own, tmp_path, files):
     authority = Authority(tmp_path).issue(files)
     settings = {"token": TOKEN, "max_shards": 8, "max_concurrency": 8, "failover": "fast"}
-    node = own(SecureNode("secure", tmp_path / "node", settings | files))
+    node = own(Node("secure", tmp_path / "node", settings | files))
     node.session.verify = str(authority.root)
     node.start()
     environment = {"ROLLCALL_STATE_DIR": "/absent", "ROLLCALL_SHARD_SECRET": TOKEN, "SSL_CERT_FILE": str(authority.root)}

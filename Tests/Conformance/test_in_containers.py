@@ -8,14 +8,10 @@ from pathlib import Path
 import requests
 
 import first_process
-import test_places
-from places import CHANNEL
+from places import CHANNEL, ExecMesh
 from planes import agent_binary, clean_environment, free_port
 from sites import needs_root
-from test_places import Host
 from waiting import eventually
-
-host = test_places.host
 
 
 def children(pid: int) -> list[int]:
@@ -33,7 +29,7 @@ def test_without_proc_it_refuses_to_start(tmp_path: Path) -> None:
 
 
 @needs_root
-def test_as_process_1_it_reaps_orphans_and_stops_at_sigterm(host: Host) -> None:
+def test_as_process_1_it_reaps_orphans_and_stops_at_sigterm(host: ExecMesh) -> None:
     host.node_with(1)
     program = """import signal
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(print("has saved")))
@@ -48,7 +44,7 @@ time.sleep(600)"""
     assert places.stop() == 0 and "has saved" in places.said()
 
 
-def test_it_is_ready_only_with_a_coordinator_and_connected_clusters(host: Host, tmp_path: Path) -> None:
+def test_it_is_ready_only_with_a_coordinator_and_connected_clusters(host: ExecMesh, tmp_path: Path) -> None:
     def run(program: str, **variables: str) -> int:
         port: int = free_port()
         host.run(program, "--processes=1", f"--ready-http=127.0.0.1:{port}", ROLLCALL_INSTANCE=str(port), **variables)

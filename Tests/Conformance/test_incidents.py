@@ -16,7 +16,7 @@ import shards
 from library_pool import ADAPTERS, interpreter
 from mesh import Mesh
 from places import BOT, CHANNEL, SETTINGS, Places
-from planes import ROOT, AgentPlane, free_port
+from planes import ROOT, Node, free_port
 from test_openapi import check
 from waiting import eventually, throughout
 from webhook import Webhook
@@ -64,12 +64,12 @@ class Exec(Places):
 
 
 Run = Callable[..., Exec]
-NewNodes = Callable[..., list[AgentPlane]]
+NewNodes = Callable[..., list[Node]]
 
 
 @pytest.fixture
 def run(own: Callable[[Exec], Exec]) -> Run:
-    def start(node: AgentPlane, processes: int, *flags: str, program: str = SIGNING_BOT, **variables: str) -> Exec:
+    def start(node: Node, processes: int, *flags: str, program: str = SIGNING_BOT, **variables: str) -> Exec:
         return own(Exec(node, node.directory / "exec.log", program, f"--processes={processes}", *flags, prefix=node.prefix,
                         ROLLCALL_INSTANCE=f"host-{node.port}", no_proxy="*", **variables))
     return start
@@ -77,14 +77,14 @@ def run(own: Callable[[Exec], Exec]) -> Run:
 
 @pytest.fixture
 def new_nodes(new_mesh: Callable[..., Mesh]) -> NewNodes:
-    def start(count: int, **settings: Any) -> list[AgentPlane]:
+    def start(count: int, **settings: Any) -> list[Node]:
         mesh = new_mesh(**SETTINGS, bootstrap_expect=count, ttl_factor=60, **settings).grow(count)
         mesh.wait_voters(count)
         return mesh.nodes
     return start
 
 
-def read(node: AgentPlane, target: str) -> Any:
+def read(node: Node, target: str) -> Any:
     """An answer that contradicts docs/openapi.yaml fails the test, even within `eventually`."""
     answer = node.get(target)
     try:
@@ -94,46 +94,46 @@ def read(node: AgentPlane, target: str) -> Any:
     return answer.json()
 
 
-def check_documents(node: AgentPlane) -> None:
+def check_documents(node: Node) -> None:
     for target in ("overview", "status", "shards", "history", "fleets", "fleet?name=asia", "cluster?identity=shard-0"):
         read(node, f"/v1/{target}")
 
 
-def pool(node: AgentPlane) -> Any:
+def pool(node: Node) -> Any:
     return read(node, "/v1/shards")["applications"][0]
 
 
-def phases(node: AgentPlane) -> list[str]:
+def phases(node: Node) -> list[str]:
     return [it["phase"] for it in sorted(pool(node)["clusters"], key=lambda it: it["shards"])]
 
 
-def wait_phases(node: AgentPlane, *expected: str) -> None:
+def wait_phases(node: Node, *expected: str) -> None:
     def agrees() -> bool:
         assert phases(node) == list(expected)
         return True
     eventually(f"{node.name} shows {expected}", agrees, within=30, every=0.5)
 
 
-def said(node: AgentPlane, command: str) -> str:
+def said(node: Node, command: str) -> str:
     return " ".join(shards.operate(node, command).stdout.split())
 
 
-def events(node: AgentPlane) -> list[str]:
+def events(node: Node) -> list[str]:
     return re.findall(r"^\d{4}-\d\d-\d\d .*", shards.operate(node, "events").stdout, re.MULTILINE)
 
 
-def problems(node: AgentPlane) -> list[dict[str, Any]]:
+def problems(node: Node) -> list[dict[str, Any]]:
     def plain(phrase: list[Any]) -> str:
         return "".join(part if isinstance(part, str) else part["text"] for part in phrase)
     return [it | {"what": plain(it["what"]), "consequences": list(map(plain, it["consequences"]))}
             for it in read(node, "/v1/overview")["problems"]]
 
 
-def alarms(node: AgentPlane) -> list[tuple[str, str]]:
+def alarms(node: Node) -> list[tuple[str, str]]:
     return [(it["kind"], it["action"]) for it in problems(node) if it["severity"] != "notice"]
 
 
-def wait_problem(node: AgentPlane, kind: str, text: str = "") -> dict[str, Any]:
+def wait_problem(node: Node, kind: str, text: str = "") -> dict[str, Any]:
     def find() -> dict[str, Any]:
         listed = problems(node)
         found = [it for it in listed if it["kind"] == kind and text in str(it)]
@@ -145,7 +145,7 @@ def wait_problem(node: AgentPlane, kind: str, text: str = "") -> dict[str, Any]:
     return problem
 
 
-def wait_history(node: AgentPlane) -> None:
+def wait_history(node: Node) -> None:
     def is_complete() -> bool:
         records = read(node, "/v1/history")["events"]
         return any("story" in it for it in records) and all(it.get("state") != "ongoing" for it in records)
@@ -264,7 +264,7 @@ def test_an_empty_host_with_another_version_is_a_notice(new_nodes: NewNodes, run
     eventually("an update ends it", lambda: "versions" not in [it["kind"] for it in problems(node)], within=30, every=1)
 
 
-def run_one_on_each(nodes: list[AgentPlane], run: Run) -> list[Exec]:
+def run_one_on_each(nodes: list[Node], run: Run) -> list[Exec]:
     """Each node gets the shard of its index, and has no further room."""
     hosts = []
     for node in nodes:

@@ -9,7 +9,7 @@ import pytest
 import requests
 from prometheus_client.parser import text_string_to_metric_families
 
-from planes import TOKEN, AgentPlane, free_port
+from planes import TOKEN, Node, free_port
 from waiting import eventually, throughout
 
 RFC3339 = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z\Z")
@@ -40,7 +40,7 @@ def test_nodes_started_in_any_order_find_each_other(new_mesh):
 def test_a_seed_that_is_not_there_yet_is_tried_again(new_mesh):
     mesh = new_mesh()
     late = mesh.add("late", start=False)
-    early = AgentPlane("early", mesh.directory / "early", mesh.settings, key_file=mesh.key_file, join=[late.gossip])
+    early = Node("early", mesh.directory / "early", mesh.settings, key_file=mesh.key_file, join=[late.gossip])
     mesh.nodes.append(early)
     early.launch()
     late.start()
@@ -77,8 +77,8 @@ def test_nodes_can_use_ipv6(new_mesh):
 
 
 def test_a_node_with_another_group_key_never_joins(mesh, new_mesh):
-    stranger = AgentPlane("stranger", mesh.directory / "stranger", mesh.settings, key_file=new_mesh().key_file,
-                          join=[node.gossip for node in mesh.nodes])
+    stranger = Node("stranger", mesh.directory / "stranger", mesh.settings, key_file=new_mesh().key_file,
+                    join=[node.gossip for node in mesh.nodes])
     try:
         stranger.launch()
         before = {node.name: sum(node.dropped().values()) for node in mesh.nodes}

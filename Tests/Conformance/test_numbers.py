@@ -8,7 +8,7 @@ import pytest
 
 import networks
 from networks import CutMesh
-from planes import AgentPlane
+from planes import Node
 from waiting import eventually, throughout
 
 pytestmark = pytest.mark.skipif(not networks.available(), reason="needs root, ip and network namespaces")
@@ -19,7 +19,7 @@ def five(new_cut_mesh) -> CutMesh:
     return new_cut_mesh(5)
 
 
-def register_one(node: AgentPlane, identity: str) -> int | None:
+def register_one(node: Node, identity: str) -> int | None:
     """Registers a cluster. Returns its number, or None if it is pending or the node dies before it answers."""
     try:
         return node.register(identity, "asia").json()["number"]
@@ -27,7 +27,7 @@ def register_one(node: AgentPlane, identity: str) -> int | None:
         return None
 
 
-def register_all(nodes: list[AgentPlane], identities: list[str]) -> dict[str, int | None]:
+def register_all(nodes: list[Node], identities: list[str]) -> dict[str, int | None]:
     with ThreadPoolExecutor(8) as pool:
         answers = pool.map(lambda i: register_one(nodes[i % len(nodes)], identities[i]), range(len(identities)))
         return dict(zip(identities, answers))

@@ -25,7 +25,7 @@ from openapi_spec_validator import validate
 
 from lines import Line
 from mesh import keygen
-from planes import ROOT, AgentPlane, agent_binary
+from planes import ROOT, Node, agent_binary
 from waiting import eventually
 
 DOCUMENT = yaml.safe_load((ROOT / "docs" / "openapi.yaml").read_text())
@@ -105,7 +105,7 @@ def ways_in(name: str) -> list[str]:
 
 # Requests
 
-def ask(node: AgentPlane, name: str, /, *, credentials: dict | None = None, headers: dict | None = None, body: Any = ...,
+def ask(node: Node, name: str, /, *, credentials: dict | None = None, headers: dict | None = None, body: Any = ...,
         **parameters: str | None) -> requests.Response:
     """Sends the examples of an operation: its body and required parameters. The test can replace each of them."""
     operation = OPERATIONS[name]
@@ -131,21 +131,21 @@ class Bench:
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
-        self.nodes: list[AgentPlane] = []
+        self.nodes: list[Node] = []
 
-    def start(self, name: str, join: AgentPlane | None = None, own_key: bool = False, **settings: Any) -> AgentPlane:
+    def start(self, name: str, join: Node | None = None, own_key: bool = False, **settings: Any) -> Node:
         key_file = self.directory / f"{name if own_key else 'group'}.key"
         if not key_file.exists():
             key_file.write_text(keygen() + "\n")
             key_file.chmod(0o600)
-        node = AgentPlane(name, self.directory / f"{name}-{len(self.nodes)}", TOKENS | NO_LIMITS | settings,
-                          key_file=key_file, join=[join.gossip] if join else None)
+        node = Node(name, self.directory / f"{name}-{len(self.nodes)}", TOKENS | NO_LIMITS | settings,
+                    key_file=key_file, join=[join.gossip] if join else None)
         self.nodes.append(node)
         node.start()
         return node
 
     @cached_property
-    def node(self) -> AgentPlane:
+    def node(self) -> Node:
         """A healthy node. It knows the cluster of the examples."""
         node = self.start("tokyo-1", max_shards=50, max_concurrency=50)
         assert ask(node, "POST /fleet/register").json()["number"] == 1
@@ -154,7 +154,7 @@ class Bench:
         return node
 
     @cached_property
-    def full(self) -> AgentPlane:
+    def full(self) -> Node:
         """A node with room for one cluster and one shard, which are both taken. It requires leases and secrets."""
         node = self.start("full", max_clusters=1, max_shards=1, require_lease=True, protect_status=True)
         assert ask(node, "POST /fleet/register").status_code == 200
@@ -162,12 +162,12 @@ class Bench:
         return node
 
     @cached_property
-    def strict(self) -> AgentPlane:
+    def strict(self) -> Node:
         """A node that allows one request a minute."""
         return self.start("strict", register_limit=1, beat_limit=1, read_limit=1)
 
     @cached_property
-    def undecided(self) -> AgentPlane:
+    def undecided(self) -> Node:
         """A node that waits for others before it founds the voters. So the cluster of the examples stays pending."""
         node = self.start("undecided", bootstrap_expect=3, max_shards=1)
         assert ask(node, "POST /fleet/register").json()["settled"] is False
@@ -181,13 +181,13 @@ class Bench:
             return dict(zip(names, pool.map(lambda name: ask(self.undecided, name), names)))
 
     @cached_property
-    def drained(self) -> AgentPlane:
+    def drained(self) -> Node:
         node = self.start("drained")
         assert ask(node, "POST /v1/drain").status_code == 204
         return node
 
     @cached_property
-    def needed(self) -> AgentPlane:
+    def needed(self) -> Node:
         """The only voter, beside a node that may not vote."""
         node = self.start("needed")
         self.start("dependent", join=node, no_vote=True)
@@ -195,7 +195,7 @@ class Bench:
         return node
 
     @cached_property
-    def bereaved(self) -> AgentPlane:
+    def bereaved(self) -> Node:
         """A node after the death of another one, at which the examples' cluster and a bot with a shard were."""
         node = self.start("bereaved", max_shards=2, max_concurrency=2)
         lost = self.start("lost", join=node)
@@ -208,21 +208,21 @@ class Bench:
         return node
 
     @cached_property
-    def restarting(self) -> AgentPlane:
+    def restarting(self) -> Node:
         """A node that leads a restart, whose bot takes its time."""
         node = self.start("restarting", max_shards=1)
         self.session(node)
         eventually("it begins", lambda: ask(node, "POST /v1/shards/{application}/restart", shard=0).status_code == 202)
         return node
 
-    def session(self, node: AgentPlane) -> str:
+    def session(self, node: Node) -> str:
         """Connects a new bot, and returns its session."""
         def connected() -> str | None:
             answer = ask(node, "GET /connect", headers={"Rollcall-Cluster": "shop-bot-1"})
             return answer.json()["session_id"] if answer.status_code == 200 else None
         return eventually("a shard", connected, every=0.1)
 
-    def left(self, name: str) -> AgentPlane:
+    def left(self, name: str) -> Node:
         """Starts a node with this name, lets it leave, and returns a node that knows this."""
         leaver = self.start(name, join=self.node)
         eventually("they met", lambda: self.node.members()[name] == leaver.members()["tokyo-1"] == "alive")
@@ -317,7 +317,7 @@ def overtaken(bench: Bench) -> requests.Response:
     return ended
 
 
-def serving(node: AgentPlane, shard: int = 0) -> Line:
+def serving(node: Node, shard: int = 0) -> Line:
     line = Line(node, CREDENTIALS["shardSecret"]["Authorization"])
     line.send(type="serve", shards=[[shard, 50]])
     assert line.call("who", shard=shard)["complete"]

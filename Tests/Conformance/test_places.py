@@ -6,54 +6,14 @@ import os
 import signal
 import socket
 import subprocess
-import uuid
 from pathlib import Path
 
 import pytest
 
 import shards
-from mesh import Mesh
-from places import BOT, CHANNEL, SETTINGS, Places
+from places import BOT, CHANNEL
 from planes import agent_binary, clean_environment
 from waiting import eventually, throughout
-
-
-class Host:
-    def __init__(self, directory):
-        self.directory, self.started = directory, []
-        self.name = uuid.uuid4().hex[:8]
-
-    def node_with(self, count, **settings):
-        self.mesh = Mesh(self.directory, SETTINGS | {"max_shards": count} | settings)
-        self.node = self.mesh.grow(1).nodes[0]
-        return self.node
-
-    def run(self, program, *flags, **variables):
-        log = self.directory / f"exec-{len(self.started)}.log"
-        self.started.append(Places(self.node, log, program, *flags, **{"ROLLCALL_INSTANCE": self.name} | variables))
-        return self.started[-1]
-
-    def guilds(self):
-        """Of the clusters that are up."""
-        return {name: it["metrics"]["guilds"] for name, it in self.node.clusters().items() if it["status"] == "up"}
-
-    def wait_room(self, count):
-        text = f"{self.node.name} has room for {count} more clusters"
-        eventually(text, lambda: text in shards.operate(self.node, "status").stdout, within=30)
-        assert self.node.status()["margin"]["pools"][0]["spares"] == count
-
-    def wait_up(self):
-        eventually("the bot is up", lambda: self.node.native("/v1/overview")["bots"] == "up", within=30)
-
-
-@pytest.fixture
-def host(tmp_path):
-    made = Host(tmp_path)
-    yield made
-    for places in made.started:
-        places.stop()
-        print(places.said()[-4000:])
-    made.mesh.close()
 
 
 def test_clusters_keep_their_numbers(host):

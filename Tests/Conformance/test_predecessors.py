@@ -6,11 +6,11 @@ import json
 import subprocess
 
 import pytest
-from planes import TOKEN, AgentPlane, ArgusPlane, agent_binary, clean_environment
+from planes import TOKEN, ArgusPlane, Node, agent_binary, clean_environment
 from waiting import eventually
 
 
-class Successor(AgentPlane):
+class Successor(Node):
     """A node with the environment of an Argus control plane."""
 
     def command(self):

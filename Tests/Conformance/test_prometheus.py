@@ -12,7 +12,7 @@ import yaml
 
 import shards
 from mesh import LONG_LIVED
-from planes import ROOT, AgentPlane, agent_binary, free_port
+from planes import ROOT, Node, agent_binary, free_port
 from waiting import eventually
 
 FILES = ROOT / "deploy" / "prometheus"
@@ -28,7 +28,7 @@ def node(tmp_path_factory):
     """A node with a bot that runs a shard, and a client with a wrong token."""
     agent_binary()
     settings = LONG_LIVED | {"max_shards": 1, "shard_secret": shards.SECRET}
-    node = AgentPlane("solo", tmp_path_factory.mktemp("solo"), settings)
+    node = Node("solo", tmp_path_factory.mktemp("solo"), settings)
     node.start()
     session = shards.take(node)["session_id"]
     assert shards.beat(node, session, guild_count=5, latency=0.1).status_code == 204

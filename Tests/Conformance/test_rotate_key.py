@@ -5,22 +5,22 @@ from __future__ import annotations
 import subprocess
 import time
 
-from planes import AgentPlane, agent_binary, clean_environment
+from planes import Node, agent_binary, clean_environment
 from waiting import eventually, throughout
 
 
-def rotate(node: AgentPlane, *more: str) -> subprocess.CompletedProcess:
+def rotate(node: Node, *more: str) -> subprocess.CompletedProcess:
     return subprocess.run([agent_binary(), "rotate-key", "--http", f"{node.host}:{node.port}", *more],
                           capture_output=True, text=True, timeout=180,
                           env=clean_environment({"ROLLCALL_STATE_DIR": str(node.state_dir)}))
 
 
-def keys(node: AgentPlane) -> list[list[str]]:
+def keys(node: Node) -> list[list[str]]:
     """The hints of the group keys of each living node, as this one shows them."""
     return [m["group_keys"] for m in node.native("/v1/members") if m["state"] == "alive"]
 
 
-def have_one_key(nodes: list[AgentPlane], key: str) -> None:
+def have_one_key(nodes: list[Node], key: str) -> None:
     for node in nodes:
         eventually(f"all use {key}, as {node.name} shows", lambda node=node: keys(node) == [[key]] * len(nodes))
 

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 import shards
 import yaml
-from planes import ROOT, AgentPlane
+from planes import ROOT, Node
 from services import serving
 from waiting import eventually
 
@@ -16,7 +16,7 @@ NO_DOCUMENT = {"/connect", "/disconnect", "/calls", "/assets/{name}", "/v1/failu
 """These need a process, or an action. Their refusals are searched too."""
 
 
-def readable(node: AgentPlane, paths: list[str]) -> Iterator[tuple[str, bytes]]:
+def readable(node: Node, paths: list[str]) -> Iterator[tuple[str, bytes]]:
     for path in paths:
         headers = shards.HEADERS if path in ("/connect", "/status", "/totals") else {}
         with node.get(path, params=QUERIES.get(path), headers=headers, stream=True) as answer:

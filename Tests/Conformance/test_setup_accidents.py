@@ -2,30 +2,21 @@
 
 from __future__ import annotations
 
-import json
-import os
 import re
-import shlex
-import subprocess
 from pathlib import Path
 
 import pytest
 
 from mesh import keygen
 from networks import CutMesh, available
-from planes import AgentPlane, agent_binary, clean_environment
-from test_setup import code_in
+from planes import Node
+from set_up import await_init, code_in
 from waiting import eventually, throughout
 
 pytestmark = pytest.mark.skipif(not available(), reason="needs root and network namespaces")
 
 PATIENCE = 4
 """Seconds after which a node would have founded a mesh."""
-
-SYSTEMCTL = """#!/bin/sh
-cd "$(dirname "$0")" && echo "$*" >request.new && mv request.new request
-while [ -e request ]; do sleep 0.05; done
-"""
 
 FORMER_CONFIGURATION = """{
   "gossip" : "0.0.0.0:9189",
@@ -41,94 +32,16 @@ FORMER_CONFIGURATION = """{
 """As `init` of 0.4.0 writes it on the first host."""
 
 
-class Host(AgentPlane):
-    """A node that runs with what `init` wrote. With `has_service`, `init` finds a unit, and this class acts as systemd."""
-
-    def __init__(self, number: int, mesh: CutMesh) -> None:
-        super().__init__(f"node-{number}", mesh.directory / f"host-{number}", {})
-        self.prefix = ["ip", "netns", "exec", mesh.space(number)]
-        self.files = self.directory / "etc"
-        self.host, self.port = f"10.214.{mesh.net}.{4 * number + 2}", 9190
-        self.gossip_host = f"10.213.{mesh.net}.{number + 1}"
-        self.has_service = False
-
-    @property
-    def token(self) -> str:
-        return (self.files / "token").read_text().strip()
-
-    def command(self) -> list[str]:
-        return [*self.prefix, str(agent_binary()), "run", "--config", str(self.files / "rollcall.json"), *self.arguments]
-
-    def environment(self) -> dict[str, str]:
-        return clean_environment({"ROLLCALL_NAME": self.name, "ROLLCALL_READ_LIMIT": "0", "ROLLCALL_PROFILE": "local",
-                                  "ROLLCALL_STATE_DIR": str(self.state_dir),
-                                  "PATH": f"{self.directory}:{os.environ['PATH']}"})
-
-    def run(self, *arguments: str, typed: str = "", code: int | None = 0) -> str:
-        line = [str(agent_binary()), *arguments]
-        if self.has_service:
-            (self.directory / "systemctl").write_text(SYSTEMCTL)
-            (self.directory / "systemctl").chmod(0o755)
-            script = """mount -t tmpfs run /run; mkdir -p /run/systemd/system /run/etc/systemd/system
-                touch /run/etc/systemd/system/rollcall.service
-                mount -t overlay -o lowerdir=/run/etc:/etc etc /etc; exec "$@" """
-            line = ["unshare", "--mount", "sh", "-ec", script, "sh", *line]
-        # In a session of its own there is no terminal, so it asks nothing.
-        with subprocess.Popen([*self.prefix, *line], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              text=True, env=self.environment(), start_new_session=True) as process:
-            try:
-                process.stdin.write(typed + "\n")
-                process.stdin.close()
-                eventually("the command has ended", lambda: self.serve() or process.poll() is not None, within=60)
-            finally:
-                process.kill()
-            said = process.stdout.read()
-        assert code in (None, process.returncode), said
-        return said
-
-    def serve(self) -> None:
-        request = self.directory / "request"
-        if not request.exists():
-            return
-        words = request.read_text().split()
-        if "restart" in words and self.is_running:
-            self.terminate()
-        if {"restart", "--now"} & set(words) and not self.is_running:
-            self.launch()
-        request.unlink()
-
-    def init(self, *arguments: str, typed: str = "", code: int = 0) -> str:
-        own = [] if self.has_service else ["--no-start"]
-        return self.run("init", "--directory", str(self.files), "--state-dir", str(self.state_dir), *own, *arguments,
-                        typed=typed, code=code)
-
-    def lose_state(self) -> Path:
-        self.terminate()
-        return self.state_dir.rename(self.directory / "state.old")
-
-    def command_of_doctor(self) -> list[str]:
-        """The command that `doctor` gives for a new mesh."""
-        [remedy] = [it["remedy"] for it in json.loads(self.run("doctor", "--json", code=None))["problems"]
-                    if "no state of it" in it["remedy"]]
-        return shlex.split(re.findall(r"has that mesh, run `?(.*?)`?, and restart the node", remedy)[0])
-
-
 @pytest.fixture
-def hosts(tmp_path):
-    mesh = CutMesh(tmp_path).wire(3)
-    mesh.nodes = [Host(number, mesh) for number in range(3)]
-    for number in range(3):
-        mesh._ip("-n", mesh.space(number), "route", "add", "default", "dev", "gossip")
-    yield mesh
-    print(mesh.logs())
-    mesh.close()
+def hosts(new_cut_network):
+    return await_init(new_cut_network(3))
 
 
-def number(node: AgentPlane, identity: str) -> int:
+def number(node: Node, identity: str) -> int:
     return eventually(f"{identity} has a number", lambda: node.register(identity, "asia").json()["number"], within=20)
 
 
-def founds_nothing(node: AgentPlane) -> None:
+def founds_nothing(node: Node) -> None:
     throughout("it founds no mesh", lambda: node.status()["lineage"] is None, seconds=PATIENCE)
 
 

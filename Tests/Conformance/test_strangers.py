@@ -16,7 +16,7 @@ import pytest
 import requests
 from nacl.bindings import crypto_aead_xchacha20poly1305_ietf_encrypt as encrypt
 
-from planes import AgentPlane, agent_binary, clean_environment
+from planes import Node, agent_binary, clean_environment
 from waiting import eventually, throughout
 
 
@@ -28,11 +28,11 @@ def many_files():
     resource.setrlimit(resource.RLIMIT_NOFILE, former)
 
 
-def dial(node: AgentPlane) -> socket.socket:
+def dial(node: Node) -> socket.socket:
     return socket.create_connection((node.host, node.port), timeout=5)
 
 
-def memory(node: AgentPlane) -> float:
+def memory(node: Node) -> float:
     """The resident memory in MB."""
     lines = Path(f"/proc/{node.process.pid}/status").read_text().splitlines()
     return next(int(line.split()[1]) / 1_000 for line in lines if line.startswith("VmRSS"))

@@ -5,11 +5,8 @@ import os
 import signal
 
 import shards
-import test_places
 from places import BOT, CHANNEL
 from waiting import eventually, throughout
-
-host = test_places.host
 
 
 def test_json_stays_whole_and_sockets_stay_out_of_the_temporary_directory(host, tmp_path):

@@ -15,11 +15,12 @@ from typing import Any
 
 import first_process
 import judge
-from containers import Host, image_variables
+from containers import image_variables
 from deploy_files import NOMAD, Nomad
 from deploy_tools import Tools, needs_tools
 from fakes import TOKEN, Fake
 from library_pool import ADAPTERS, bot_command
+from networks import Host
 from planes import agent_binary
 from waiting import eventually
 

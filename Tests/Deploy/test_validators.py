@@ -10,9 +10,9 @@ from contextlib import ExitStack
 import pytest
 import yaml
 
-from containers import Host
 from deploy_files import COMPOSE, KUBERNETES, NOMAD, Compose, Nomad, header_commands
 from deploy_tools import Tools, needs_tools
+from networks import Host
 from waiting import eventually
 
 pytestmark = needs_tools

@@ -10,7 +10,7 @@ from itertools import pairwise
 import requests
 
 import shards
-from planes import AgentPlane
+from planes import Node
 
 PERIOD_SECONDS = 0.2
 PATIENCE_SECONDS = 4.0
@@ -29,7 +29,7 @@ def longest_outage(answers: Iterable[Answer], begin: float, end: float) -> float
 class BeatLog:
     """Sends the beats of one session to one node until `close`."""
 
-    def __init__(self, node: AgentPlane, session: str) -> None:
+    def __init__(self, node: Node, session: str) -> None:
         self.node, self.session = node, session
         self.answers: list[Answer] = []
         self._is_over = threading.Event()

@@ -13,7 +13,7 @@ import judge
 import shards
 from fakes import Fake
 from gateway import connected
-from planes import AgentPlane, agent_binary, clean_environment
+from planes import Node, agent_binary, clean_environment
 from stage import Stage
 from waiting import eventually
 
@@ -29,7 +29,7 @@ DAY_MS = 30_000
 class CrashLoop(threading.Thread):
     """A bot that dies after each READY and starts again at once, although its sidecar asks it to wait."""
 
-    def __init__(self, node: AgentPlane, fake: Fake, name: str) -> None:
+    def __init__(self, node: Node, fake: Fake, name: str) -> None:
         super().__init__(daemon=True)
         self.node, self.fake, self.instance = node, fake, name
         self.refused: list[requests.Response] = []
@@ -48,7 +48,7 @@ class CrashLoop(threading.Thread):
         self.join(60)
 
 
-async def live(node: AgentPlane, fake: Fake, shard: dict) -> None:
+async def live(node: Node, fake: Fake, shard: dict) -> None:
     """Runs a bot from `/connect` to READY."""
     await asyncio.sleep(shard["sleep_duration"])
     async with connected(fake) as client:

@@ -9,7 +9,7 @@ import pytest
 import judge
 import shards
 from mesh import join, start_apart
-from planes import AgentPlane
+from planes import Node
 from shards import stopped
 from stage import Stage
 from waiting import eventually, throughout
@@ -31,7 +31,7 @@ def sessions(stage: Stage) -> set[str]:
     return {life.session for life in stage.live()}
 
 
-def check_doctor(node: AgentPlane, text: str) -> None:
+def check_doctor(node: Node, text: str) -> None:
     """Checks that `doctor` finds this problem."""
     said = shards.operate(node, "doctor")
     assert said.returncode == 1 and text in " ".join(said.stdout.split()), said.stdout + said.stderr

@@ -11,7 +11,7 @@ import requests
 from argus.core.metrics import DURATION_BUCKETS
 from argus_clients import ArgusClients
 from bots import SampleBot
-from planes import AgentPlane, free_port
+from planes import Node, free_port
 from prometheus_client import start_http_server
 
 WINDOW_SECONDS = 300
@@ -33,7 +33,7 @@ def stage(own):
 
 @pytest.fixture
 def node(tmp_path):
-    node = AgentPlane("solo", tmp_path / "solo", {}).start()
+    node = Node("solo", tmp_path / "solo", {}).start()
     yield node
     node.close()
 

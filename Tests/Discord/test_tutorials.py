@@ -8,23 +8,8 @@ import pytest
 import requests
 
 from fakes import BotProcess
-from planes import ROOT, AgentPlane, clean_environment, free_port
+from planes import ROOT, Node, free_port
 from waiting import eventually
-
-
-class Server(AgentPlane):
-    """A node with nothing but the variables of the tutorial."""
-
-    def __init__(self, directory, **variables: str) -> None:
-        super().__init__("server", directory, {})
-        self.variables = variables
-
-    @property
-    def token(self) -> str | None:
-        return self.variables.get("ARGUS_FLEET_TOKEN")
-
-    def environment(self) -> dict[str, str]:
-        return clean_environment(self.variables)
 
 
 @pytest.fixture
@@ -41,8 +26,8 @@ def start(tmp_path):
 
 def test_the_fleet_tutorial(start, new_fake, tmp_path):
     # 1. Run the control plane, and open its page.
-    plane = start(Server(tmp_path / "plane", ARGUS_FLEET_TOKEN="change-me", ARGUS_FLEET_HEARTBEAT_INTERVAL="6",
-                         ARGUS_FLEET_READ_BURST="0"))
+    plane = start(Node("server", tmp_path / "plane", {}, variables={
+        "ARGUS_FLEET_TOKEN": "change-me", "ARGUS_FLEET_HEARTBEAT_INTERVAL": "6", "ARGUS_FLEET_READ_BURST": "0"}))
     assert requests.get(f"{plane.url}/?token=change-me", timeout=5).ok
     assert plane.names() == {}
 
@@ -75,7 +60,8 @@ def test_the_fleet_tutorial(start, new_fake, tmp_path):
 
 
 def test_the_page_of_shardman(start, tmp_path):
-    server = start(Server(tmp_path / "manager", SECRET_KEY="SECRET", MAX_SECONDS="20", MAX_SHARDS="1"))
+    server = start(Node("server", tmp_path / "manager", {},
+                        variables={"SECRET_KEY": "SECRET", "MAX_SECONDS": "20", "MAX_SHARDS": "1"}))
     headers = {"Accept": "application/json", "Authorization": "SECRET"}
 
     def connect(headers: dict) -> requests.Response:

@@ -18,14 +18,11 @@ from dataclasses import dataclass, field
 from functools import cache
 from pathlib import Path
 
-from planes import ROOT, AgentPlane, agent_binary
+from networks import Host, ip
+from planes import ROOT, Node, agent_binary
 
 USER = 10001
 CLONE_NEWNET = 0x40000000
-
-
-def ip(line: str) -> None:
-    subprocess.run(["ip", *line.split()], check=True, capture_output=True)
 
 
 def bracketed(address: str) -> str:
@@ -41,17 +38,6 @@ def image_variables() -> dict[str, str]:
 def libraries() -> list[str]:
     listing = subprocess.run(["ldd", agent_binary()], capture_output=True, text=True).stdout
     return re.findall(r"/\S+", listing)
-
-
-@dataclass
-class Host:
-    name: str
-    address: str
-    space: str
-
-    @property
-    def prefix(self) -> list[str]:
-        return ["ip", "netns", "exec", self.space]
 
 
 @contextmanager
@@ -76,7 +62,7 @@ def hosts(addresses: dict[str, str], gateway: str) -> Iterator[list[Host]]:
                 ip(f"link add {host.space} up master switch type veth peer name eth0 netns {host.space}")
                 for line in ("link set lo up", "link set eth0 up", f"addr add {host.address}{mask} dev eth0",
                              f"route add default via {gateway}"):
-                    ip(f"-n {host.space} {line}")
+                    host.ip(line)
             yield made
         finally:
             assert libc.setns(former.fileno(), CLONE_NEWNET) == 0
@@ -102,7 +88,7 @@ class Container:
     volumes: list[str] = field(default_factory=list)
 
 
-class Node(AgentPlane):
+class ContainerNode(Node):
     """A node in a container. Each start is a new container, in which only the volumes are kept."""
 
     def __init__(self, host: Host, directory: Path, container: Container) -> None:
@@ -151,7 +137,7 @@ class Node(AgentPlane):
     def command(self) -> list[str]:
         return self.line(self.container.arguments, USER)
 
-    def launch(self) -> Node:
+    def launch(self) -> ContainerNode:
         self.create()
         super().launch()
         return self

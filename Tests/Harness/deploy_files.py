@@ -15,8 +15,9 @@ from typing import Any
 import hcl2
 import yaml
 
-from containers import USER, Container, File, Host, Node
+from containers import USER, Container, ContainerNode, File
 from mesh import keygen
+from networks import Host
 from planes import ROOT
 
 KUBERNETES = ROOT / "deploy/kubernetes/rollcall.yaml"
@@ -66,9 +67,9 @@ class Deployment:
     """The command of the bot's container, up to its program."""
     grace_seconds: int
 
-    def nodes(self, hosts: list[Host], directory: Path) -> list[Node]:
+    def nodes(self, hosts: list[Host], directory: Path) -> list[ContainerNode]:
         """Prepares a node for each host."""
-        return [Node(host, directory, self.container(host)) for host in hosts]
+        return [ContainerNode(host, directory, self.container(host)) for host in hosts]
 
     def container(self, host: Host) -> Container:
         raise NotImplementedError
@@ -248,7 +249,7 @@ class Compose(Deployment):
     def read_token(self) -> str:
         return re.findall(r"/\?token=(\S+)", self.printed)[0]
 
-    def nodes(self, hosts: list[Host], directory: Path) -> list[Node]:
+    def nodes(self, hosts: list[Host], directory: Path) -> list[ContainerNode]:
         """Runs the commands of the header on each host."""
         [[_, line, target], first, other, _] = header_commands(COMPOSE)
         assert target == ">>.env"

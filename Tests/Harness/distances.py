@@ -16,7 +16,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 
 from mesh import Mesh
-from planes import AgentPlane
+from planes import Node
 
 ROUND_TRIPS = {("america", "europe"): 0.09, ("america", "asia"): 0.18, ("asia", "europe"): 0.28}
 
@@ -26,7 +26,7 @@ class Distances:
         """Adds a node for each entry of `regions`, on an IP address of its own. They are not started."""
         self._mesh = mesh
         self._blocked: set[tuple[str, str]] = set()
-        self._relays: dict[tuple[str, int], tuple[AgentPlane, socket.socket]] = {}
+        self._relays: dict[tuple[str, int], tuple[Node, socket.socket]] = {}
         self._selector = selectors.DefaultSelector()
         self._is_closed = False
         seeds: list[str] = []
@@ -47,7 +47,7 @@ class Distances:
         return self._blocking({(one.name, other.name) for one in self._mesh.nodes for other in self._mesh.nodes
                                if {one.region, other.region} == set(regions)})
 
-    def deaf(self, node: AgentPlane) -> AbstractContextManager[None]:
+    def deaf(self, node: Node) -> AbstractContextManager[None]:
         return self._blocking({(sender.name, node.name) for sender in self._mesh.nodes})
 
     @contextmanager
@@ -66,7 +66,7 @@ class Distances:
         self._selector.close()
 
     def _run(self) -> None:
-        flying: list[tuple[float, int, socket.socket, bytes, AgentPlane]] = []
+        flying: list[tuple[float, int, socket.socket, bytes, Node]] = []
         order = itertools.count()
         while not self._is_closed:
             for key, _ in self._selector.select(flying[0][0] - time.monotonic() if flying else 0.1):

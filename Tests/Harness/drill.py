@@ -107,7 +107,7 @@ class Drill(Stage):
         self.wait(f"the resize to {count} ends", lambda: sum(size == count for _, size in self.live_shards()) == count
                   and self.pool()["resize"] is None, 180 + 15 * count)
 
-    def operate(self, node: planes.AgentPlane, *command: str,
+    def operate(self, node: planes.Node, *command: str,
                 meanwhile: Callable[[], None] = lambda: None) -> tuple[int, str]:
         """Runs a long command on the host of a node, and returns its exit code and output."""
         with subprocess.Popen([planes.agent_binary(), *command, "--state-dir", node.state_dir], text=True,

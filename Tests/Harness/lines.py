@@ -10,14 +10,14 @@ import threading
 from typing import Any
 
 import shards
-from planes import AgentPlane
+from planes import Node
 from waiting import eventually
 
 
 class Line:
     """It holds a shard, and answers `echo` with its arguments, `who` with its shard, and `never` not at all."""
 
-    def __init__(self, node: AgentPlane, secret: str = shards.SECRET) -> None:
+    def __init__(self, node: Node, secret: str = shards.SECRET) -> None:
         self.node, self.runs, self.shard = node, [], None
         self.answers: queue.Queue[dict[str, Any]] = queue.Queue()
         self._writing = threading.Lock()

@@ -21,7 +21,7 @@ from typing import Any
 import planes
 from fakes import PROGRAMS, TOKEN, BotProcess
 from networks import CutMesh
-from planes import ROOT, AgentPlane, agent_binary, clean_environment
+from planes import ROOT, Node, agent_binary, clean_environment
 from shards import SECRET
 from stage import Stage, under_exec
 from waiting import eventually
@@ -31,28 +31,6 @@ RATE = 2
 UNIT = ROOT / "packaging" / "systemd" / "rollcall-bot@.service"
 RESTARTING = ["sh", "-c", 'while true; do "$@"; sleep 5; done', "-"]
 """The unit's Restart=always and RestartSec=5."""
-
-
-class Node(AgentPlane):
-    bind = "0.0.0.0"
-    profile = "lan"
-
-    @property
-    def scheme(self) -> str:
-        return "https" if "tls_key_file" in self.settings else "http"
-
-    @property
-    def url(self) -> str:
-        return f"{self.scheme}://{self.host}:{self.port}"
-
-    def command(self) -> list[str]:
-        line = super().command()
-        line[line.index("--http") + 1], line[line.index("--profile") + 1] = f"{self.bind}:{self.port}", self.profile
-        return line
-
-
-class Network(CutMesh):
-    plane = Node
 
 
 @dataclass
@@ -67,9 +45,10 @@ class Message:
 
 class Machine:
     def __init__(self, stage: Machines, number: int) -> None:
-        self._stage, self._number, self._space = stage, number, stage.mesh.space(number)
+        self._stage, self._number, self._host = stage, number, stage.mesh.hosts[number]
         self.name = f"host-{number}"
         self.node: Node = stage.mesh.nodes[number]
+        self.node.bind, self.node.profile = "0.0.0.0", "lan"
         self._boot_id = self.node.directory / "boot_id"
         self._boot_id.write_text(f"{uuid.uuid4()}\n")
         self.node.prefix += [
@@ -148,10 +127,10 @@ class Machine:
 
     def _set_links(self, state: str) -> None:
         for device in ("gossip", "http"):
-            subprocess.run(["ip", "-n", self._space, "link", "set", device, state], check=True)
+            self._host.ip(f"link set {device} {state}")
 
     def _pids(self) -> list[int]:
-        return [int(pid) for pid in subprocess.check_output(["ip", "netns", "pids", self._space]).split()]
+        return [int(pid) for pid in subprocess.check_output(["ip", "netns", "pids", self._host.space]).split()]
 
     def _signal_processes(self, number: int) -> bool:
         """Returns whether the host had any. `exec` puts its programs into process groups of their own."""
@@ -172,7 +151,7 @@ class Machines(Stage):
         self._patience = 40 + 3 * max(shards, self.shard_count // buckets)
         fake = {"shards": self.shard_count, "guilds": self.shard_count, "max_concurrency": buckets}
         # The limit of a channel would prolong an outage, while a bot answers the messages that it has held.
-        super().__init__(directory, nodes=0, mesh=Network, fake=fake | {"host": "0.0.0.0", "route_limit": 1000})
+        super().__init__(directory, nodes=0, mesh=CutMesh, fake=fake | {"host": "0.0.0.0", "route_limit": 1000})
         self.mesh.settings = {
             "token": planes.TOKEN, "shard_secret": SECRET, "read_limit": 0, "bootstrap_expect": hosts,
             "max_shards": self.shard_count, "max_concurrency": buckets,
@@ -206,7 +185,7 @@ class Machines(Stage):
         return all(list(node.members().values()) == ["alive"] * count
                    and len(node.status()["voters"]) >= (3 if count >= 3 else 1)
                    and node.native("/v1/shards")["applications"][0]["coordinator"]
-                   for node in self.mesh.nodes if node.bind == Node.bind)
+                   for node in self.mesh.nodes if node.bind == "0.0.0.0")
 
     def messages(self, since: float) -> list[Message]:
         """The messages that users have sent since then, by the fake's log."""

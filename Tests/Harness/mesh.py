@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from planes import TOKEN, AgentPlane, ArgusPlane, Plane, agent_binary, clean_environment
+from planes import TOKEN, ArgusPlane, Node, Plane, agent_binary, clean_environment
 from waiting import eventually
 
 QUICK = {"token": TOKEN, "heartbeat_interval": 1, "ttl_factor": 3,
@@ -32,7 +32,7 @@ class Mesh:
         self.directory = directory
         self.directory.mkdir(parents=True, exist_ok=True)
         self.settings = QUICK | (settings or {})
-        self.nodes: list[AgentPlane] = []
+        self.nodes: list[Node] = []
         self._key_file: Path | None = None
 
     @property
@@ -44,12 +44,12 @@ class Mesh:
         return self._key_file
 
     def add(self, name: str | None = None, *, start: bool = True, settings: dict[str, Any] | None = None,
-            **more: Any) -> AgentPlane:
+            **more: Any) -> Node:
         """Adds a node that joins the first one. It has the settings of the mesh."""
         name = name or f"node-{len(self.nodes)}"
         more.setdefault("key_file", self.key_file)
         more.setdefault("join", [self.nodes[0].gossip] if self.nodes else [])
-        node = AgentPlane(name, self.directory / name, self.settings | (settings or {}), **more)
+        node = Node(name, self.directory / name, self.settings | (settings or {}), **more)
         self.nodes.append(node)
         if start:
             node.start()
@@ -69,7 +69,7 @@ class Mesh:
             node.wait_ready(within=within)
         self.wait_whole(within=within)
 
-    def wait_whole(self, nodes: list[AgentPlane] | None = None, within: float = 30.0) -> None:
+    def wait_whole(self, nodes: list[Node] | None = None, within: float = 30.0) -> None:
         """Waits until each node holds all others alive, and their maps are equal."""
         nodes = nodes or [n for n in self.nodes if n.is_running]
         names = {n.name for n in nodes}
@@ -91,7 +91,7 @@ class Mesh:
         eventually(f"there are {count} voters", known, within=within)
 
     def everywhere(self, thing: str, probe: Any, within: float = 15.0,
-                   nodes: list[AgentPlane] | None = None) -> None:
+                   nodes: list[Node] | None = None) -> None:
         """Waits until `probe(node)` is true at every running node."""
         for node in nodes or [n for n in self.nodes if n.is_running]:
             eventually(f"{thing}, at {node.name}", lambda node=node: probe(node), within=within)
@@ -129,7 +129,7 @@ class OriginalMesh(Mesh):
         return self.nodes[0].tail() if self.nodes else ""
 
 
-def start_apart(mesh: Mesh, count: int) -> list[AgentPlane]:
+def start_apart(mesh: Mesh, count: int) -> list[Node]:
     """Adds nodes that found a mesh of their own."""
     others = [mesh.add(start=False, join=[], settings={"bootstrap_expect": count}) for _ in range(count)]
     for node in others:
@@ -142,7 +142,7 @@ def start_apart(mesh: Mesh, count: int) -> list[AgentPlane]:
     return others
 
 
-def join(node: AgentPlane, other: AgentPlane) -> None:
+def join(node: Node, other: Node) -> None:
     """Starts a node again, this time with --join to another mesh."""
     node.terminate()
     node.join = [other.gossip]

@@ -12,10 +12,11 @@ import re
 import shutil
 import subprocess
 from collections.abc import Callable
+from dataclasses import dataclass
 from typing import Any
 
 from mesh import Mesh
-from planes import AgentPlane
+from planes import Node
 
 
 def available() -> bool:
@@ -41,11 +42,30 @@ def free_net() -> int:
     return random.choice([net for net in range(256) if net not in taken])
 
 
+def ip(line: str) -> None:
+    subprocess.run(["ip", *line.split()], check=True, capture_output=True)
+
+
+@dataclass
+class Host:
+    """A network namespace, and the address at which the other hosts reach it."""
+
+    name: str
+    address: str
+    space: str
+
+    @property
+    def prefix(self) -> list[str]:
+        return ["ip", "netns", "exec", self.space]
+
+    def ip(self, line: str) -> None:
+        ip(f"-n {self.space} {line}")
+
+
 class CutMesh(Mesh):
     """A mesh on a bridge, from which nodes can be removed."""
 
     tag = ""
-    plane = AgentPlane
 
     def build(self, count: int, of_host: Callable[[int], dict[str, Any]] = lambda i: {}) -> CutMesh:
         """Starts this many nodes, all of them voters. `of_host(i)` adds settings for a node."""
@@ -58,39 +78,44 @@ class CutMesh(Mesh):
         """Makes the network and the nodes, but does not start them."""
         self.tag = f"rc{random.randrange(16**5):05x}"
         self.net = free_net()
-        self.wired = 0
+        self.hosts: list[Host] = []
         for bridge in (self.bridge, self.other_bridge):
-            self._ip("link", "add", bridge, "type", "bridge")
-            self._ip("link", "set", bridge, "up")
+            ip(f"link add {bridge} up type bridge")
         for _ in range(count):
             self.add_host(of_host)
         return self
 
-    def add_host(self, of_host: Callable[[int], dict[str, Any]] = lambda i: {}) -> AgentPlane:
+    def add_host(self, of_host: Callable[[int], dict[str, Any]] = lambda i: {}) -> Node:
         """Adds a host, whose node joins the first one. It is not started yet."""
-        i = self.wired
-        self.wired += 1
-        self._wire(i)
-        node = self.plane(f"node-{i}", self.directory / f"node-{i}", self.settings | of_host(i),
-                          key_file=self.key_file, join=[node.gossip for node in self.nodes[:1]])
-        node.prefix = ["ip", "netns", "exec", self.space(i)]
-        node.gossip_host, node.host = f"10.213.{self.net}.{i + 1}", f"10.214.{self.net}.{4 * i + 2}"
+        i = len(self.hosts)
+        self.hosts.append(host := Host(f"node-{i}", f"10.213.{self.net}.{i + 1}", f"{self.tag}n{i}"))
+        node = Node(host.name, self.directory / host.name, self.settings | of_host(i),
+                    key_file=self.key_file, join=[node.gossip for node in self.nodes[:1]])
+        node.prefix, node.gossip_host, node.host = host.prefix, host.address, f"10.214.{self.net}.{4 * i + 2}"
+        ip(f"netns add {host.space}")
+        ip(f"link add {self.tag}g{i} up master {self.bridge} type veth peer name gossip netns {host.space}")
+        ip(f"link add {self.tag}h{i} up type veth peer name http netns {host.space}")
+        ip(f"addr add {self.us(i)}/30 dev {self.tag}h{i}")
+        host.ip(f"addr add {host.address}/24 dev gossip")
+        host.ip(f"addr add {node.host}/30 dev http")
+        for device in ("lo", "gossip", "http"):
+            host.ip(f"link set {device} up")
         self.nodes.append(node)
         return node
 
     def cut(self, *which: int) -> None:
         """Cuts these nodes off from all others, and from each other. Datagrams are lost without an error."""
         for i in which:
-            self._ip("link", "set", f"{self.tag}g{i}", "nomaster")
+            ip(f"link set {self.tag}g{i} nomaster")
 
     def split(self, *which: int) -> None:
         """Cuts these nodes off from the rest. They still reach each other."""
         for i in which:
-            self._ip("link", "set", f"{self.tag}g{i}", "master", self.other_bridge)
+            ip(f"link set {self.tag}g{i} master {self.other_bridge}")
 
     def heal(self, *which: int) -> None:
         for i in which or range(len(self.nodes)):
-            self._ip("link", "set", f"{self.tag}g{i}", "master", self.bridge)
+            ip(f"link set {self.tag}g{i} master {self.bridge}")
 
     @property
     def bridge(self) -> str:
@@ -101,38 +126,17 @@ class CutMesh(Mesh):
         """The bridge for the smaller part of a split network."""
         return f"{self.tag}b2"
 
-    def space(self, i: int) -> str:
-        """The network namespace of a node, for `ip netns exec`."""
-        return f"{self.tag}n{i}"
-
     def us(self, i: int) -> str:
         """The address of the test, as seen from this node. No cut affects it."""
         return f"10.214.{self.net}.{4 * i + 1}"
-
-    def _wire(self, i: int) -> None:
-        space, gossip, http = self.space(i), f"{self.tag}g{i}", f"{self.tag}h{i}"
-        self._ip("netns", "add", space)
-        self._ip("link", "add", gossip, "type", "veth", "peer", "name", "gossip", "netns", space)
-        self._ip("link", "add", http, "type", "veth", "peer", "name", "http", "netns", space)
-        self._ip("link", "set", gossip, "master", self.bridge, "up")
-        self._ip("addr", "add", f"10.214.{self.net}.{4 * i + 1}/30", "dev", http)
-        self._ip("link", "set", http, "up")
-        self._ip("-n", space, "addr", "add", f"10.213.{self.net}.{i + 1}/24", "dev", "gossip")
-        self._ip("-n", space, "addr", "add", f"10.214.{self.net}.{4 * i + 2}/30", "dev", "http")
-        for device in ("lo", "gossip", "http"):
-            self._ip("-n", space, "link", "set", device, "up")
-
-    @staticmethod
-    def _ip(*arguments: str) -> None:
-        subprocess.run(["ip", *arguments], check=True, capture_output=True, text=True)
 
     def close(self) -> None:
         super().close()
         if not self.tag:
             return
-        for i in range(self.wired):
+        for i, host in enumerate(self.hosts):
             for link in (f"{self.tag}g{i}", f"{self.tag}h{i}"):
                 subprocess.run(["ip", "link", "del", link], capture_output=True)
-            subprocess.run(["ip", "netns", "del", self.space(i)], capture_output=True)
+            subprocess.run(["ip", "netns", "del", host.space], capture_output=True)
         for bridge in (self.bridge, self.other_bridge):
             subprocess.run(["ip", "link", "del", bridge], capture_output=True)

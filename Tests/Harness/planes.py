@@ -101,7 +101,7 @@ class Plane:
         raise NotImplementedError
 
     def environment(self) -> dict[str, str]:
-        return clean_environment()
+        raise NotImplementedError
 
     def launch(self) -> Plane:
         """Starts the process, and does not wait until it is ready."""
@@ -170,8 +170,12 @@ class Plane:
     # Requests
 
     @property
+    def scheme(self) -> str:
+        return "https" if "tls_key_file" in self.settings else "http"
+
+    @property
     def url(self) -> str:
-        return f"http://{self.host}:{self.port}"
+        return f"{self.scheme}://{self.host}:{self.port}"
 
     @property
     def token(self) -> str | None:
@@ -255,11 +259,12 @@ class ArgusPlane(Plane):
         self.terminate()
 
 
-class AgentPlane(Plane):
+class Node(Plane):
     """A node: a process of `member-agent run`."""
 
     def __init__(self, name: str, directory: Path, settings: dict[str, Any], *, key_file: Path | None = None,
-                 join: list[str] | None = None, region: str | None = None, arguments: list[str] | None = None):
+                 join: list[str] | None = None, region: str | None = None, arguments: list[str] | None = None,
+                 variables: dict[str, str] | None = None):
         super().__init__(name, directory, settings)
         self.gossip_host = self.host
         self.gossip_port = free_port()
@@ -269,6 +274,12 @@ class AgentPlane(Plane):
         self.arguments = list(arguments or [])
         self.state_dir = directory / "state"
         self.prefix: list[str] = []
+        self.variables = dict(variables or {})
+        self.binary: Path | None = None
+        """Replaces the executable under test."""
+        self.bind: str | None = None
+        """Where HTTP listens, if not only at `host`."""
+        self.profile: str | None = "local"
 
     @property
     def gossip(self) -> str:
@@ -277,7 +288,7 @@ class AgentPlane(Plane):
     @property
     def token(self) -> str | None:
         file = self.settings.get("token_file")
-        return file.read_text().split(",")[0] if file else super().token
+        return file.read_text().split(",")[0] if file else super().token or self.variables.get("ARGUS_FLEET_TOKEN")
 
     @property
     def host_token(self) -> str:
@@ -290,8 +301,10 @@ class AgentPlane(Plane):
         self.process.send_signal(signal.SIGHUP)
 
     def command(self) -> list[str]:
-        line = [*self.prefix, str(agent_binary()), "run", "--name", self.name, "--gossip", self.gossip,
-                "--http", f"{self.host}:{self.port}", "--state-dir", str(self.state_dir), "--profile", "local"]
+        line = [*self.prefix, str(self.binary or agent_binary()), "run", "--name", self.name, "--gossip", self.gossip,
+                "--http", f"{self.bind or self.host}:{self.port}", "--state-dir", str(self.state_dir)]
+        if self.profile is not None:
+            line += ["--profile", self.profile]
         if self.key_file is not None:
             line += ["--group-key-file", str(self.key_file)]
         for seed in self.join:
@@ -302,6 +315,9 @@ class AgentPlane(Plane):
             flag = "--" + key.replace("_", "-")
             line += [flag] if value is True else [flag, str(value)]
         return line + self.arguments
+
+    def environment(self) -> dict[str, str]:
+        return clean_environment(self.variables)
 
     def flush(self) -> None:
         """Kills the process. A node has written everything before it answers."""

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 import first_process
-from containers import Node, hosts
+from containers import ContainerNode, hosts
 from deploy_files import Deployment, Kubernetes, Nomad
 from fakes import BotProcess, Fake
 from networks import available
@@ -36,7 +36,7 @@ class Site(Stage):
                 node.launch()
             self.cleanup = cleanup.pop_all()
 
-    def bot(self, node: Node, program: Path, discord: Fake, *, has_entrypoint: bool = True) -> BotProcess:
+    def bot(self, node: ContainerNode, program: Path, discord: Fake, *, has_entrypoint: bool = True) -> BotProcess:
         name, *words = self.deployment.entrypoint
         assert name == "member-agent"
         entrypoint = [*first_process.PREFIX, str(agent_binary()), *words] if has_entrypoint else []
@@ -68,7 +68,7 @@ def check_wrong_group_key(site: Site) -> None:
     port, path = deployment.readiness
     assert deployment.ready_seconds == 15
 
-    def probe(node: Node) -> int:
+    def probe(node: ContainerNode) -> int:
         return node.session.get(f"http://{node.host}:{port}{path}", timeout=10).status_code
 
     eventually("all nodes are ready", lambda: all(probe(node) == 200 for node in site.nodes))

@@ -14,7 +14,7 @@ import judge
 import shards
 from fakes import DISCORD_BOT, TOKEN, BotProcess, Fake
 from mesh import Mesh
-from planes import AgentPlane, agent_binary, clean_environment
+from planes import Node, agent_binary, clean_environment
 from waiting import eventually
 
 T = TypeVar("T")
@@ -36,7 +36,7 @@ class Stage:
         self.directory = directory
         self.bots: list[BotProcess] = []
         self.cleanup = ExitStack()
-        self._homes: dict[BotProcess, AgentPlane | None] = {}
+        self._homes: dict[BotProcess, Node | None] = {}
         defaults: dict[str, Any] = {"shard_secret": shards.SECRET}
         if shard_count:
             defaults |= {"max_shards": shard_count, "max_concurrency": shard_count}
@@ -65,7 +65,7 @@ class Stage:
         return {"bot_token_file": self.secret("bot-token", TOKEN), "discord_url": f"{self.fake.seen_from(host)}/api/v10"}
 
     @property
-    def node(self) -> AgentPlane:
+    def node(self) -> Node:
         """The first node that runs, or else the first one."""
         return next((node for node in self.mesh.nodes if node.is_running), self.mesh.nodes[0])
 
@@ -84,7 +84,7 @@ class Stage:
     def next_bot_name(self) -> str:
         return f"bot-{len(self.bots)}"
 
-    def new_bot(self, node: AgentPlane | None, program: Path = DISCORD_BOT, *, name: str = "", prefix: Sequence[str] = (),
+    def new_bot(self, node: Node | None, program: Path = DISCORD_BOT, *, name: str = "", prefix: Sequence[str] = (),
                 command: Sequence[str] = (), discord: str = "", **environment: str) -> BotProcess:
         """Adds a bot without starting it. It gets the URL and the secret of `node`, if there is one.
 
@@ -98,7 +98,7 @@ class Stage:
         self._homes[bot] = node
         return bot
 
-    def add_bot(self, node: AgentPlane | None = None, program: Path = DISCORD_BOT, **more: Any) -> BotProcess:
+    def add_bot(self, node: Node | None = None, program: Path = DISCORD_BOT, **more: Any) -> BotProcess:
         """Starts a bot that asks this node, or the first one."""
         return self.new_bot(node or self.mesh.nodes[0], program, **more).start()
 
@@ -149,7 +149,7 @@ class Stage:
         gaps = [judge.longest_gap(events, guild, since, time.monotonic()) for guild in range(guilds)]
         assert max(gaps) <= gap_max, gaps
 
-    def coordinator(self) -> AgentPlane:
+    def coordinator(self) -> Node:
         pool = self.pool()
         return next(node for node in self.mesh.nodes if node.name == pool["coordinator"])
 

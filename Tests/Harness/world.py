@@ -51,7 +51,7 @@ class World(Stage):
     def new_bot_on(self, host: int) -> BotProcess:
         """Adds a bot on this host. It is not started yet."""
         return self.new_bot(self.mesh.nodes[host], self.program, discord=self.fake.seen_from(self.mesh.us(host)),
-                            prefix=["ip", "netns", "exec", self.mesh.space(host)], ROLLCALL_INSTANCE=self.next_bot_name)
+                            prefix=self.mesh.hosts[host].prefix, ROLLCALL_INSTANCE=self.next_bot_name)
 
     def host_of(self, life: judge.Life) -> int:
         return next(i for i, node in enumerate(self.mesh.nodes) if node.host == life.remote)

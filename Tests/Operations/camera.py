@@ -8,7 +8,7 @@ from pathlib import Path
 from playwright.sync_api import expect, sync_playwright
 
 from pages import CHROMIUM
-from planes import AgentPlane
+from planes import Node
 
 
 class Camera:
@@ -18,7 +18,7 @@ class Camera:
         self.playwright = sync_playwright().start()
         self.browser = self.playwright.chromium.launch(executable_path=CHROMIUM, args=["--no-sandbox"])
 
-    def take(self, node: AgentPlane, problem: str) -> None:
+    def take(self, node: Node, problem: str) -> None:
         """Takes a picture of a node's page while it has this problem."""
         page = self.browser.new_page(viewport={"width": 1280, "height": 860}, locale="en-GB")
         page.goto(f"{node.url}/?token={node.token}")

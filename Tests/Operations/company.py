@@ -6,7 +6,7 @@ from pathlib import Path
 
 import shards
 from camera import Camera
-from planes import AgentPlane
+from planes import Node
 from waiting import eventually, throughout
 from watch import Watch, plain
 from webhook import Webhook
@@ -47,14 +47,14 @@ class Company(World):
 
     # What the nodes say
 
-    def headline(self, node: AgentPlane) -> str:
+    def headline(self, node: Node) -> str:
         return plain(node.native("/v1/overview")["headline"])
 
-    def problems(self, node: AgentPlane) -> dict[str, dict]:
+    def problems(self, node: Node) -> dict[str, dict]:
         """The problems that a node lists, by their text."""
         return {plain(it["what"]): it for it in node.native("/v1/overview")["problems"] if it["severity"] != "notice"}
 
-    def doctor(self, node: AgentPlane) -> tuple[int, str]:
+    def doctor(self, node: Node) -> tuple[int, str]:
         """The exit code and the text of `doctor` on this host."""
         said = shards.operate(node, "doctor")
         return said.returncode, " ".join(said.stdout.split())
@@ -68,9 +68,9 @@ class Company(World):
             return True
         eventually("all nodes say that all is well", well, within=within, every=0.5)
 
-    def wait_problem(self, text: str, within: float, nodes: list[AgentPlane] | None = None) -> None:
+    def wait_problem(self, text: str, within: float, nodes: list[Node] | None = None) -> None:
         """Waits until all running nodes list this problem, and `doctor` and the metrics have it."""
-        def listed(node: AgentPlane) -> dict:
+        def listed(node: Node) -> dict:
             found = self.problems(node)
             assert any(text in it for it in found), list(found)
             return next(found[it] for it in found if text in it)
@@ -86,7 +86,7 @@ class Company(World):
 
     def reload(self) -> None:
         """Has all nodes read their files again, one after the other."""
-        def reloads(node: AgentPlane) -> int:
+        def reloads(node: Node) -> int:
             return node.log.read_text().count("read the settings again")
 
         for node in self.mesh.nodes:

@@ -15,13 +15,13 @@ import pytest
 import shards
 from company import BOT_LATE
 from mesh import keygen
-from planes import AgentPlane
+from planes import Node
 
 pytestmark = pytest.mark.long
 
 
 @contextmanager
-def restarted(company, node: AgentPlane, **changed: Any) -> Iterator[None]:
+def restarted(company, node: Node, **changed: Any) -> Iterator[None]:
     """The node runs with other attributes for a while."""
     def restart(attributes: dict[str, Any]) -> None:
         node.terminate()

@@ -8,7 +8,7 @@ import pytest
 
 import shards
 from mesh import keygen
-from planes import AgentPlane
+from planes import Node
 from waiting import eventually
 
 
@@ -82,7 +82,7 @@ def test_a_host_is_set_up_anew(company):
 def test_the_secrets_of_the_bots_are_changed(company, monkeypatch):
     """As the guide says: both secrets on the nodes, then the bots, then the old one goes."""
     # The watch keeps the old token until all nodes know the new one. Refused requests would raise an alarm.
-    monkeypatch.setattr(AgentPlane, "token", property(lambda _: company.token.read_text().split(",")[-1]))
+    monkeypatch.setattr(Node, "token", property(lambda _: company.token.read_text().split(",")[-1]))
     former = company.shard_secret.read_text()
     for file, new in ((company.token, "new-token"), (company.shard_secret, "new-secret")):
         file.write_text(f"{new},{file.read_text()}")

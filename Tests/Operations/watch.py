@@ -11,7 +11,7 @@ from dataclasses import dataclass
 import requests
 
 import judge
-from planes import AgentPlane
+from planes import Node
 
 CALM_SECONDS = 10.0
 """A node may go on to say "down" for this long after all bots are back."""
@@ -30,7 +30,7 @@ class Answer:
 class Watch:
     """Runs in the background from `start` to `stop`."""
 
-    def __init__(self, nodes: list[AgentPlane], events: Callable[[], list[judge.Event]], shards: int) -> None:
+    def __init__(self, nodes: list[Node], events: Callable[[], list[judge.Event]], shards: int) -> None:
         self.nodes, self.events, self.shards = nodes, events, shards
         self.answers: list[Answer] = []
         self.late = 0.0

@@ -28,33 +28,33 @@ discord.gateway.DiscordWebSocket.DEFAULT_GATEWAY = yarl.URL("{url}/gateway-socke
 """
 
 
-class Host:
-    """A booted Debian, whose user `bot` types the commands."""
+class TutorialDebian(Debian):
+    """It boots with a link to the others, and its user `bot` types the commands."""
 
-    def __init__(self, debian: Debian, number: int, fake: str) -> None:
-        self.debian, self.number, self.fake = debian, number, fake
+    number: int
+    fake: str
 
     def boot(self) -> None:
-        self.debian.boot()
-        eventually("systemd runs", lambda: self.debian.run("systemctl", "list-jobs", "--quiet") is not None, within=60)
+        super().boot()
+        eventually("systemd runs", lambda: self.run("systemctl", "list-jobs", "--quiet") is not None, within=60)
         link = f"rc-start{self.number}"
         eventually("its former link is gone", lambda: run("ip", "link", "show", link, check=False).returncode, within=30)
-        run("ip", "link", "add", link, "master", BRIDGE, "up", "type", "veth", "peer", "eth0", "netns", self.debian.init)
+        run("ip", "link", "add", link, "master", BRIDGE, "up", "type", "veth", "peer", "eth0", "netns", self.init)
         for words in (f"address add {NETWORK}.{self.number}/24 dev eth0", "link set eth0 up"):
-            run("nsenter", "--net", f"--target={self.debian.init}", "ip", *words.split())
+            run("nsenter", "--net", f"--target={self.init}", "ip", *words.split())
 
     def shell(self, commands: str) -> list[str]:
         commands = re.sub(r"10\.0\.0\.\d", f"{NETWORK}.{self.number}", commands).replace("your-token", TOKEN)
-        return ["nsenter", f"--target={self.debian.init}", "--all", "--root", "--wd", "runuser", "--login", "bot", "-c",
+        return ["nsenter", f"--target={self.init}", "--all", "--root", "--wd", "runuser", "--login", "bot", "-c",
                 f"set -e; export ROLLCALL_DISCORD_URL={self.fake}/api/v10\n{commands}"]
 
     def type(self, commands: str, **options) -> str:
         return run(*self.shell(commands), **options).stdout
 
     def numbers(self) -> dict[str, str]:
-        token = self.debian.root / "etc/rollcall/read.token"
+        token = self.root / "etc/rollcall/read.token"
         secret = token.read_text().strip() if token.exists() else ""
-        view = json.loads(get(self.debian.init, "/api/fleet/view", token=secret))
+        view = json.loads(get(self.init, "/api/fleet/view", token=secret))
         return {it["identity"]: f"{fleet['name']} #{it['number']}" for fleet in view["fleets"] for it in fleet["clusters"]}
 
 
@@ -70,7 +70,7 @@ def fake(tmp_path):
 
 @pytest.fixture
 def hosts(tmp_path, package, fake):
-    first, url = Debian(tmp_path / "one"), fake.seen_from(f"{NETWORK}.254")
+    first, url = TutorialDebian(tmp_path / "one"), fake.seen_from(f"{NETWORK}.254")
     shutil.copy(package(".deb"), first.root / "rollcall.deb")
     first.prepare("apt-get", "install", "--yes", "--no-install-recommends", "/rollcall.deb",
                   "python3-venv", "sudo", "procps")
@@ -92,13 +92,14 @@ def hosts(tmp_path, package, fake):
             debian.root = tmp_path / name
             run("cp", "--archive", first.root, debian.root)
         (debian.root / "etc/hostname").write_text(f"{name}\n")
-        made.append(Host(debian, number, url))
+        debian.number, debian.fake = number, url
+        made.append(debian)
     for host in made:
         host.boot()
     yield made
     for host in made:
-        print(host.debian.run("journalctl", "--lines=25", "--unit=rollcall*", check=False))
-        host.debian.shut()
+        print(host.run("journalctl", "--lines=25", "--unit=rollcall*", check=False))
+        host.shut()
 
 
 def has(said: str, expected: str) -> bool:
@@ -147,7 +148,7 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
         host.type(join, input=code)
         host.type(variables + service)
     for host in hosts:
-        settings = json.loads((host.debian.root / "etc/rollcall/rollcall.json").read_text())
+        settings = json.loads((host.root / "etc/rollcall/rollcall.json").read_text())
         assert (settings["failover"], settings["without_majority"]) == ("fast", "witness")
     eventually("all three vote", lambda: "all 3 voters vote" in first.type("sudo member-agent status"), within=60, every=1)
     assert judge.overlap_ms(fake.events()) == 0
@@ -160,7 +161,7 @@ def test_the_guide_leads_from_one_command_to_three_hosts(hosts, fake, tmp_path):
     assert sorted(homes) == ["one", "three", "two"]
     assert hosts[2].numbers().items() >= numbers.items()
 
-    first.debian.shut()
+    first.shut()
     eventually("its shard is dark", lambda: len(fake.live()) < SHARDS, within=60)
     since = time.monotonic()
     wait_for_all(within=60)

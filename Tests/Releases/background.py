@@ -11,7 +11,7 @@ from typing import Any
 
 import requests
 
-from planes import AgentPlane
+from planes import Node
 
 
 class Receiver:
@@ -43,7 +43,7 @@ class Receiver:
         self.server.server_close()
 
 
-def follow_events(node: AgentPlane, events: list[tuple[str, Any]]) -> None:
+def follow_events(node: Node, events: list[tuple[str, Any]]) -> None:
     """Appends the name and the data of each event until the node ends. An unknown id makes `reset` the first one."""
     for query in ("last_event_id=unknown", "kinds=picture"):
         stream = node.get(f"/v1/events?{query}", stream=True, timeout=120)

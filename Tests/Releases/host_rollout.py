@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import Any
 
 import shards
-from planes import clean_environment
-from rollout import EXEC_BOT, Node, Release, Rollout
+from planes import Node, clean_environment
+from rollout import EXEC_BOT, Release, Rollout
 from waiting import eventually
 
 HOSTS = 3
@@ -58,7 +58,7 @@ class HostRollout(Rollout):
     @staticmethod
     def _operate(node: Node, *arguments: str) -> str:
         """Runs a command with the executable that the node's host has now."""
-        done = subprocess.run([node.release.agent, *arguments, "--state-dir", node.state_dir], text=True, timeout=600,
+        done = subprocess.run([node.binary, *arguments, "--state-dir", node.state_dir], text=True, timeout=600,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=clean_environment())
         print(f"{node.name}$ member-agent {' '.join(arguments)}\n{done.stdout}", end="")
         assert done.returncode == 0, done.stdout

@@ -10,8 +10,8 @@ import pytest
 
 import shards
 from host_rollout import HostRollout
-from planes import ROOT, agent_binary
-from rollout import ROLLBACK_WINDOW_SECONDS, Node, Release, Rollout
+from planes import ROOT, Node, agent_binary
+from rollout import ROLLBACK_WINDOW_SECONDS, Release, Rollout
 from waiting import eventually, throughout
 
 OLD = Release(Path(os.environ["ROLLCALL_OLD_AGENT"]), Path(os.environ["ROLLCALL_OLD_PACKAGE"]))
@@ -71,7 +71,7 @@ def test_the_coordinator_is_upgraded_first(rollout):
     """Each successor that still has the old release goes next."""
     rollout.start(nodes=OLD, clients=NEW)
     with rollout.under_load():
-        while remaining := [node for node in coordinator_last(rollout) if node.release is OLD]:
+        while remaining := [node for node in coordinator_last(rollout) if node.binary is OLD.agent]:
             replace(rollout, remaining[-1:], NEW)
         wait_raised(rollout)
 

@@ -14,7 +14,7 @@ import judge
 import shards
 from background import Heartbeats, Receiver
 from fakes import handled
-from planes import ROOT, TOKEN, AgentPlane
+from planes import ROOT, TOKEN, Node
 from showcase import number
 from stage import Stage
 from waiting import eventually, throughout
@@ -33,20 +33,6 @@ class Release:
     agent: Path
     package: Path
     """The folder that contains `rollcall_discord`. `adapters` is beside it."""
-
-
-class Node(AgentPlane):
-    """A node with a binary of its own, and the default profile."""
-
-    release: Release
-
-    def command(self) -> list[str]:
-        line = super().command()
-        profile = line.index("--profile")
-        return [str(self.release.agent), *line[1:profile], *line[profile + 2:]]
-
-    def environment(self) -> dict[str, str]:
-        return super().environment() | {"ROLLCALL_ROLLBACK_WINDOW": str(ROLLBACK_WINDOW_SECONDS)}
 
 
 class Rollout(Stage):
@@ -82,14 +68,15 @@ class Rollout(Stage):
         if self.failover:
             settings["failover"] = self.failover
         node = Node(name, self.mesh.directory / name, settings, key_file=self.mesh.key_file,
-                    join=[seed.gossip for seed in self.nodes[:1]])
-        node.release = release
+                    join=[seed.gossip for seed in self.nodes[:1]],
+                    variables={"ROLLCALL_ROLLBACK_WINDOW": str(ROLLBACK_WINDOW_SECONDS)})
+        node.binary, node.profile = release.agent, None
         self.nodes.append(node)
         return node
 
     def restart(self, node: Node, release: Release) -> None:
         assert node.terminate(within=30)[0] == 0
-        node.release = release
+        node.binary = release.agent
         node.start()
 
     def replace(self, node: Node, release: Release) -> None:

@@ -20,7 +20,7 @@ import shards
 from background import Heartbeats, Receiver, follow_events
 from bots import SampleBot
 from mesh import Mesh
-from planes import AgentPlane
+from planes import Node
 from stage import Stage, under_exec
 from waiting import eventually
 
@@ -34,7 +34,7 @@ HISTORY_READS = ["/v1/history", "/v1/availability"]
 DRY_RUN_ARGUMENTS = {"restart": ["--all"], "resize": ["8"], "forget": ["lost"]}
 
 
-def number(node: AgentPlane, identity: str, fleet: str = "asia") -> int:
+def number(node: Node, identity: str, fleet: str = "asia") -> int:
     """Registers a cluster, and waits for its number."""
     def settled() -> int:
         answer = node.register(identity, fleet, version="0.4.2", scrape_target=f"{identity}.example:9191").json()
@@ -55,7 +55,7 @@ class Showcase(Stage):
         self.webhook, self.discord_webhook = self.own(Receiver()), self.own(Receiver())
         self.heartbeats = self.own(Heartbeats(seconds=0.5))
         self.events: list[tuple[str, Any]] = []
-        self.operated: AgentPlane | None = None
+        self.operated: Node | None = None
         self.lines = set(interface.of_command_line())
         """The interface as far as it is seen only once: the help, and answers to requests that change something."""
 
@@ -102,7 +102,7 @@ class Showcase(Stage):
         return "\n".join(mesh.logs() for mesh in self.meshes)
 
     @staticmethod
-    def _read(node: AgentPlane, targets: list[str]) -> Iterator[str]:
+    def _read(node: Node, targets: list[str]) -> Iterator[str]:
         for target in targets:
             if (answer := node.get(target, headers=shards.HEADERS if target == "/status" else {})).ok:
                 yield from interface.of_answer(f"GET {target.split('?')[0]}", answer)
@@ -191,7 +191,7 @@ class Showcase(Stage):
                    and it.get("output"), within=60, every=0.5)
         self.lines.update(self._read(node, [failure, "/v1/guild?id=4194304", "/v1/shards", "/v1/cluster?identity=shard-0"]))
 
-    def _answer_calls(self, node: AgentPlane) -> None:
+    def _answer_calls(self, node: Node) -> None:
         """Serves shard 0 on a connection for calls, and records the node's lines."""
         with (socket.create_connection((node.host, node.port), timeout=30) as connection,
               connection.makefile() as incoming, ThreadPoolExecutor() as caller):
@@ -270,7 +270,7 @@ class Showcase(Stage):
             status = eventually("it answers", lambda: node.session.get(url, verify=trusted, timeout=10), within=20).json()
         self.lines.update(interface.of_json("GET /v1/status 200 .certificate", status["certificate"]))
 
-    def _call_as_bot(self, node: AgentPlane) -> None:
+    def _call_as_bot(self, node: Node) -> None:
         headers = shards.HEADERS | {"Rollcall-Handover": "1", "Rollcall-Instance": "bot"}
 
         def connect() -> dict[str, str]:
@@ -288,7 +288,7 @@ class Showcase(Stage):
         if self._call(node, "POST /handover", 204, headers=headers, params=connect(), json={"seq": 1}).ok:
             connect()
 
-    def _run_cluster(self, node: AgentPlane, identity: str, bot: SampleBot) -> None:
+    def _run_cluster(self, node: Node, identity: str, bot: SampleBot) -> None:
         number(node, identity)
         bot.work(60, 20)
         snapshot = bot.snapshot()
@@ -296,14 +296,14 @@ class Showcase(Stage):
         self._call(node, "POST /fleet/heartbeat", 204, json={"identity": identity, "snapshot": snapshot})
         self.heartbeats.add(lambda: node.beat(identity, snapshot))
 
-    def _run_shard(self, node: AgentPlane, cluster: str) -> None:
+    def _run_shard(self, node: Node, cluster: str) -> None:
         headers = shards.HEADERS | {"Rollcall-Cluster": cluster, "Rollcall-Instance": cluster}
         session = self._call(node, "GET /connect", 200, headers=headers).json()["session_id"]
         report = {"session_id": session, "guild_count": GUILDS, "latency": 0.08, "extra": {"note": "text"}}
         self._call(node, "POST /beat", 204, headers=headers, json=report)
         self.heartbeats.add(lambda: node.post("/beat", report, headers=headers))
 
-    def _call(self, node: AgentPlane, route: str, status: int, **options: Any) -> requests.Response:
+    def _call(self, node: Node, route: str, status: int, **options: Any) -> requests.Response:
         """Waits until the route answers with this status, and records the answer. Skips a route that the agent lacks."""
         method, path = route.split()
         if (probe := node.request("PUT", path)).status_code == 404:  # A known path gets 405.

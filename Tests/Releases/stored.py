@@ -14,7 +14,7 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 import shards
 from background import Heartbeats, Receiver
 from mesh import Mesh
-from planes import AgentPlane
+from planes import Node
 from showcase import number
 from waiting import eventually
 
@@ -25,23 +25,23 @@ UNDATED = "2026-12-26T00:00:00Z"
 """The recordings without `stopped_at` were made in the days before."""
 
 
-def clusters(node: AgentPlane) -> dict[str, dict[str, Any]]:
+def clusters(node: Node) -> dict[str, dict[str, Any]]:
     return {identity: {key: cluster[key] for key in ("fleet", "number", "home_id", "version", "scrape_target")}
             for identity, cluster in node.full_clusters().items()}
 
 
-def pool(node: AgentPlane) -> dict[str, Any]:
+def pool(node: Node) -> dict[str, Any]:
     [application] = node.native("/v1/shards")["applications"]
     return {key: application[key] for key in ("name", "total_shards", "max_concurrency")}
 
 
-def events(node: AgentPlane) -> dict[str, dict[str, Any]]:
+def events(node: Node) -> dict[str, dict[str, Any]]:
     """The events and the finished outages of the last day by id, without their wording."""
     return {event["id"]: {key: value for key, value in event.items() if key != "text"}
             for event in node.native("/v1/history")["events"] if event.get("state", "over") == "over"}
 
 
-def timelines(node: AgentPlane, window: str) -> list[list[dict[str, Any]]]:
+def timelines(node: Node, window: str) -> list[list[dict[str, Any]]]:
     return [[{key: stretch.get(key) for key in ("state", "start", "end", "cause")} for stretch in shard["timeline"]]
             for shard in node.native(f"/v1/availability?{window}")["shards"]]
 
@@ -77,7 +77,7 @@ def make_history(mesh: Mesh, held: str) -> dict[str, Any]:
     return {"events": events(first), "window": window, "timelines": timelines(first, window)}
 
 
-def schema(node: AgentPlane) -> int:
+def schema(node: Node) -> int:
     """The schema of a stopped node's database."""
     with closing(sqlite3.connect(node.state_dir / "state.sqlite")) as database:
         return database.execute("SELECT value FROM meta WHERE key = 'version'").fetchone()[0]
