@@ -22,6 +22,10 @@ def alone(rank=1):
     return rivalry
 
 
+def id_at(seconds):
+    return int(seconds * 1e9)
+
+
 class Race:
     """Processes that are all alone get the same events. Each activity yields the seconds that it waits."""
 
@@ -29,15 +33,16 @@ class Race:
         self.random, self.now = random.Random(seed), 0
         self.rivals = {rank: alone(rank) for rank in range(1, count + 1)}
         self.queue, self.order, self.answered = [], itertools.count(), set()
+        self.read_at = dict.fromkeys(self.rivals.values(), 0)
         self.slowest = self.random.choice([0.05, 1, 5])
 
     def run(self):
         share, gap, at = self.random.choice([0, 0.1, 0.5]), self.random.choice([0.02, 0.5, 6]), 0
-        for id in range(1, 16):
+        for _ in range(15):
             at += self.random.expovariate(1 / gap)
             is_message = self.random.random() < share
             for rank, rival in self.rivals.items():
-                self.start(at + self.lag(), self.reply(rival, rank) if is_message else self.answer(rival, id, at))
+                self.start(at + self.lag(), self.reply(rival, rank) if is_message else self.answer(rival, id_at(at), at))
         while self.queue:
             self.now, _, activity = heapq.heappop(self.queue)
             if (seconds := next(activity, None)) is not None:
@@ -51,16 +56,20 @@ class Race:
         return self.slowest * self.random.random() ** 3
 
     def reply(self, rival, rank):
-        if rival.begin_mark(self.now):
+        if rival.begin_mark():
             yield self.lag()
+            id = id_at(self.now)
             for each in self.rivals.values():
-                self.start(self.now, self.read(each, rank))
+                self.start(self.now, self.read(each, rank, id))
             yield self.lag()
-            rival.end_mark(self.now)
+            rival.end_mark(self.random.choice([id] * 9 + [None]), self.now)
 
-    def read(self, rival, rank):
-        yield self.lag()
-        rival.on_mark(rank)
+    def read(self, rival, rank, id):
+        """Two processes may read marks however late, and three in their order."""
+        delay = self.lag() * self.random.choice([1] * 9 + [10])
+        self.read_at[rival] = max(self.now + delay, self.read_at[rival] + 1e-6 if len(self.rivals) > 2 else 0)
+        yield self.read_at[rival] - self.now
+        rival.on_mark(rank, id)
 
     def answer(self, rival, id, created_at):
         if rival.has_given_way:
@@ -99,14 +108,33 @@ def test_an_answer_waits_a_second_but_not_beyond_an_age_of_two():
     assert Rivalry().answer_time(0, 0.5) == 0.5
 
 
-def test_a_process_that_keeps_losing_stops_marking_and_then_gives_way():
+def test_the_first_lost_race_after_its_own_message_decides():
     rivalry = alone()
-    assert rivalry.begin_mark(0)
-    rivalry.end_mark(0)
+    assert rivalry.begin_mark() and rivalry.begin_answer(2)
+    rivalry.end_mark(1, 0)
+    rivalry.end_answer(2, Outcome.LOST, 0, 1)
+    assert rivalry.has_given_way
+
+
+@pytest.mark.parametrize("outcome", Outcome)
+def test_a_mark_counts_unless_the_process_wins_a_later_race(outcome):
+    rivalry = alone()
+    assert rivalry.begin_answer(2)
+    rivalry.on_mark(2, 1)
+    assert not rivalry.has_given_way
+    rivalry.end_answer(2, outcome, 0, 1)
+    assert rivalry.begin_answer(3) == (not rivalry.has_given_way) == (outcome is Outcome.MAYBE_ACCEPTED)
+
+
+@pytest.mark.parametrize("message", [5, None])
+def test_a_process_that_keeps_losing_stops_marking_and_then_gives_way(message):
+    rivalry = alone()
+    assert rivalry.begin_mark()
+    rivalry.end_mark(message, 0)
     for at in (4, 6):
         assert not rivalry.has_given_way and rivalry.begin_answer(at)
         rivalry.end_answer(at, Outcome.LOST, at, at + 1)
-        assert not rivalry.begin_mark(at + 1)
+        assert not rivalry.begin_mark()
     assert rivalry.has_given_way
 
 
@@ -139,7 +167,7 @@ class Process:
 
 def test_only_a_mark_of_the_bot_itself_counts_and_only_once_it_is_alone():
     assert [rank_in(new_mark(rank)) for rank in (1, RANK_MAX, RANK_MAX + 1)] == [1, RANK_MAX, 0]
-    process, sign = Process(rank=1, alone=True), {"author": {"id": "5"}, "nonce": new_mark(2)}
+    process, sign = Process(rank=1, alone=True), {"id": "1", "author": {"id": "5"}, "nonce": new_mark(2)}
     for change in ({"author": {"id": "6"}}, {"webhook_id": "5"}, {"nonce": 7}, {"nonce": sign["nonce"][:-1]}):
         process.signs.read(0, sign | change, "5")
     process.lease(rank=1)

@@ -24,7 +24,7 @@ test("a later rank counts until a current lease with a majority", () => {
   for (const isCurrent of [false, true]) {
     const rivalry = alone();
     for (const rank of [4, 5, 6]) {
-      rivalry.onMark(rank);
+      rivalry.onMark(rank, 1n);
       assert.equal(rivalry.hasGivenWay, rank === 6);
     }
     rivalry.onLease({ rank: 5 }, isCurrent);
@@ -59,13 +59,26 @@ test("a lost race waits for later answers", () => {
   }
 });
 
-test("a process that has just marked a message stops marking, and gives way at a later loss", () => {
-  const rivalry = alone();
-  rivalry.beginMark(0);
-  rivalry.endMark(100);
-  assert(!answer(rivalry, 5000, "taken"));
-  assert(!rivalry.beginMark(15_999));
-  assert(answer(rivalry, 16_000, "taken"));
+test("a lost race decides unless the process may have marked a later message, and then the next one does", () => {
+  for (const id of [4999n, 5001n, undefined]) {
+    const rivalry = alone();
+    rivalry.beginMark();
+    rivalry.endMark(id, 5100);
+    assert.equal(answer(rivalry, 5000, "taken"), id === 4999n);
+    assert(!rivalry.beginMark());
+    assert(rivalry.hasGivenWay || answer(rivalry, 60_000, "taken"));
+  }
+});
+
+test("a mark counts unless the process wins a later race", () => {
+  for (const [outcome, verdict] of Object.entries({ accepted: "send", unknown: "send", refused: "fail", taken: "fail" })) {
+    const [rivalry, later] = [alone(), interactionAt(2)];
+    rivalry.beginAnswer(later, 2);
+    rivalry.onMark(6, 1n);
+    assert(!rivalry.hasGivenWay);
+    rivalry.endAnswer(later, outcome, 1000);
+    assert.deepEqual([rivalry.beginAnswer(interactionAt(3), 1000), rivalry.hasGivenWay], [verdict, verdict === "fail"]);
+  }
 });
 
 /** Processes that are all alone answer the same events, in virtual time. */
@@ -80,10 +93,15 @@ function race(seed) {
   const dispatch = (receive) => processes.forEach((each) => after(below(each.gateway), () => receive(each)));
 
   function post({ rank, rivalry, rest }) {
-    if (!rivalry.beginMark(now)) return;
+    if (!rivalry.beginMark()) return;
     after(below(rest), () => {
-      dispatch((each) => each.rivalry.onMark(rank));
-      after(below(rest), () => rivalry.endMark(now));
+      const id = BigInt(2 * now + 1); // Discord's ids are unique.
+      for (const each of processes) {
+        // Three processes need the marks in their order.
+        each.readAt = Math.max(now + below(each.gateway), processes.length > 2 ? (each.readAt ?? 0) + 1 : 0);
+        after(each.readAt - now, () => each.rivalry.onMark(rank, id));
+      }
+      after(below(rest), () => rivalry.endMark(below(10) === 0 ? undefined : id, now));
     });
   }
 
@@ -109,7 +127,7 @@ function race(seed) {
   for (let count = 0, time = 0; count < 10; count++) {
     const [createdAt, isMessage] = [(time += 1 + below(gap)), below(5) < messageShare];
     after(createdAt, () => dispatch((each) => each.rivalry.hasGivenWay || after(below(lag()), () => {
-      const interaction = interactionAt(createdAt);
+      const interaction = { ...interactionAt(createdAt), id: BigInt(2 * createdAt) };
       if (isMessage) post(each);
       else after(each.rivalry.delayOf(interaction, now), () => attempt(each, interaction));
     })));

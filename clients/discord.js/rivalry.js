@@ -7,7 +7,7 @@ const WAIT_MS = 1000;
 /** A process that has never had a lease is the likelier one to be out of date. */
 const FIRST_WAIT_MS = 1500;
 const WAIT_AGE_MAX_MS = 2000;
-const UNMARKED_MS = 10_000;
+const NO_MARK = { rank: 0, id: -1n };
 /** An answer that is still under way so long after a lost race may have been accepted. */
 const HOLD_MS_MAX = 3000;
 
@@ -22,27 +22,28 @@ const HOLD_MS_MAX = 3000;
 class Rivalry {
   #rank = 0;
   #isAlone = false;
-  #hasGivenWay = false;
-  #highestRank = 0;
+  /** The highest rank that it has read, and the latest message with it. */
+  #topMark = NO_MARK;
   #wait = FIRST_WAIT_MS;
   #marksUnderWay = 0;
-  #markEndedAt = -Infinity;
-  #unmarkedUntil = -Infinity;
+  #latestMarked = -1n;
+  #markFailedAt = -Infinity;
   /** @type {bigint[]} The interaction of each attempt. */
   #answersUnderWay = [];
   /** The latest interaction whose answer may have been accepted. */
   #latestWon = -1n;
+  #latestLost = -1n;
   /** @type {(Interaction & { deadline: number })[]} The lost races that wait for the ends of later answers. */
   #losses = [];
-  /** @type {bigint | undefined} The lost race that has made it give way. */
-  #decisiveLoss;
+  /** @type {bigint | undefined} The message or interaction that has made it give way. */
+  #sign;
 
   get isAlone() {
     return this.#isAlone;
   }
 
   get hasGivenWay() {
-    return this.#hasGivenWay;
+    return this.#sign !== undefined;
   }
 
   /**
@@ -53,33 +54,37 @@ class Rivalry {
     this.#rank = rank ?? 0;
     this.#isAlone = this.#rank > 0 && alone === true;
     if (!this.#isAlone) {
-      [this.#hasGivenWay, this.#losses, this.#decisiveLoss, this.#unmarkedUntil] = [false, [], undefined, -Infinity];
+      [this.#losses, this.#sign, this.#latestLost] = [[], undefined, -1n];
       this.#wait = WAIT_MS;
-      if (isCurrent) this.#highestRank = 0;
+      if (isCurrent) this.#topMark = NO_MARK;
     }
-    this.#compareRanks();
-  }
-
-  /** @param {number} rank in the nonce of one of the bot's messages */
-  onMark(rank) {
-    this.#highestRank = Math.max(this.#highestRank, rank);
-    this.#compareRanks();
+    this.#judgeMark();
   }
 
   /**
-   * @param {number} now
-   * @returns {boolean} whether to mark a message. If so, call `endMark` when its request has ended
+   * @param {number} rank in the nonce of one of the bot's messages
+   * @param {bigint} id of that message
    */
-  beginMark(now) {
-    if (this.#rank === 0 || this.#hasGivenWay || now < this.#unmarkedUntil) return false;
+  onMark(rank, id) {
+    if (rank > this.#topMark.rank || (rank === this.#topMark.rank && id > this.#topMark.id)) this.#topMark = { rank, id };
+    this.#judgeMark();
+  }
+
+  /** @returns {boolean} whether to mark a message. If so, call `endMark` when its request has ended */
+  beginMark() {
+    if (this.#rank === 0 || this.hasGivenWay || this.#latestLost > this.#latestWon) return false;
     this.#marksUnderWay++;
     return true;
   }
 
-  /** @param {number} now */
-  endMark(now) {
+  /**
+   * @param {bigint | undefined} id undefined if the request has failed, so that the message may exist with any id
+   * @param {number} now
+   */
+  endMark(id, now) {
     this.#marksUnderWay--;
-    this.#markEndedAt = now;
+    if (id === undefined) this.#markFailedAt = now;
+    else if (id > this.#latestMarked) this.#latestMarked = id;
   }
 
   /**
@@ -97,7 +102,7 @@ class Rivalry {
    * @returns {"send" | "hold" | "fail"} after "send", call `endAnswer`. After "hold", ask again soon
    */
   beginAnswer(interaction, now) {
-    if (this.#decisiveLoss !== undefined && interaction.id > this.#decisiveLoss) return "fail";
+    if (this.hasGivenWay && interaction.id > this.#sign) return "fail";
     if (this.#losses.some(({ id, deadline }) => interaction.id > id && now < deadline)) return "hold";
     interaction.attempts++;
     this.#answersUnderWay.push(interaction.id);
@@ -114,26 +119,29 @@ class Rivalry {
     this.#answersUnderWay.splice(this.#answersUnderWay.indexOf(id), 1);
     if ((outcome === "accepted" || outcome === "unknown") && id > this.#latestWon) this.#latestWon = id;
     // A second attempt may have overtaken the first, so they are counted only now.
-    if (outcome === "taken" && attempts === 1 && this.#isAlone && !this.#hasGivenWay) {
+    if (outcome === "taken" && attempts === 1 && this.#isAlone && !this.hasGivenWay) {
       this.#losses.push({ ...interaction, deadline: now + HOLD_MS_MAX });
-      this.#unmarkedUntil = now + UNMARKED_MS;
+      if (id > this.#latestLost) this.#latestLost = id;
     }
     this.#judgeLosses(now);
+    this.#judgeMark();
   }
 
-  #compareRanks() {
-    if (this.#isAlone && this.#highestRank > this.#rank) this.#hasGivenWay = true;
+  #judgeMark() {
+    const { rank, id } = this.#topMark;
+    if (!this.#isAlone || rank <= this.#rank || this.hasGivenWay) return;
+    if (this.#latestWon < id && this.#answersUnderWay.every((other) => other < id)) [this.#sign, this.#losses] = [id, []];
   }
 
   #judgeLosses(now) {
     this.#losses = this.#losses.filter((loss) => now < loss.deadline && !this.#mayHaveOustedWinner(loss));
     const loss = this.#losses.find(({ id }) => this.#answersUnderWay.every((other) => other <= id));
-    if (loss) [this.#hasGivenWay, this.#decisiveLoss, this.#losses] = [true, loss.id, []];
+    if (loss) [this.#sign, this.#losses] = [loss.id, []];
   }
 
   /** Whether the winner of this race may give way itself, because of a sign from this process. */
   #mayHaveOustedWinner({ id, createdAt }) {
-    return this.#latestWon > id || this.#marksUnderWay > 0 || this.#markEndedAt >= createdAt - LATE_MS;
+    return this.#latestWon > id || this.#latestMarked > id || this.#marksUnderWay > 0 || this.#markFailedAt >= createdAt - LATE_MS;
   }
 }
 

@@ -87,7 +87,7 @@ class Signs {
     if (!rank) return;
     const shard = this.#shards.get(shardId);
     if (rank !== this.#rank) shard.rivalSightings++;
-    shard.rivalry.onMark(rank);
+    shard.rivalry.onMark(rank, BigInt(data.id));
     this.#apply(shard);
   }
 
@@ -147,11 +147,13 @@ class Signs {
     const body = options.body?.toJSON?.() ?? options.body ?? {};
     if (this.#nonces.isChosen(body)) return request({ ...options, body: withoutMark(body) });
     const rivalry = this.#rank > 0 ? this.#rivalryOf(channel) : undefined;
-    if (!rivalry?.beginMark(performance.now())) return request(options);
+    if (!rivalry?.beginMark()) return request(options);
+    let message;
     try {
-      return await request({ ...options, body: this.#nonces.marked(body, this.#rank) });
+      message = await request({ ...options, body: this.#nonces.marked(body, this.#rank) });
+      return message;
     } finally {
-      rivalry.endMark(performance.now());
+      rivalry.endMark(message?.id ? BigInt(message.id) : undefined, performance.now());
     }
   }
 

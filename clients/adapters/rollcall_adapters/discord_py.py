@@ -108,13 +108,16 @@ def _mark_messages(bot: Any, messageable: Any, signs: Signs) -> None:
         if not creates_message(route.method, route.url):
             return await request(route, **options)
         field = next((each for each in options.get("form") or () if each["name"] == "payload_json"), None)
-        body = json.loads(field["value"]) if field else options.get("json")
-        with signs.marking(route.method, route.url, body, replaces_nonce=asyncio.current_task() in without_nonce) as body:
+
+        async def send_body(body: Any) -> Any:
             if field:
                 options["form"] = [each | {"value": json.dumps(body)} if each is field else each for each in options["form"]]
             elif body:
                 options["json"] = body
             return await request(route, **options)
+
+        body = json.loads(field["value"]) if field else options.get("json")
+        return await signs.post(route.method, route.url, body, send_body, replaces_nonce=asyncio.current_task() in without_nonce)
 
     def find_guild(channel_id: int) -> int | None:
         if (channel := bot._connection.get_channel(channel_id)) is None:

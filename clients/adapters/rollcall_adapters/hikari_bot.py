@@ -107,12 +107,15 @@ def _mark_messages(bot: Any, signs: Signs) -> None:
         field = next((each for each in fields if each[0] == "payload_json"), None)
         # The field has a string, or a payload of aiohttp.
         body = json.loads(getattr(field[1], "_value", field[1])) if field else options.get("json")
-        with signs.marking(method, path, body) as body:
+
+        async def send_body(body: Any) -> Any:
             if field:
                 fields[fields.index(field)] = (field[0], json.dumps(body), *field[2:])
             else:
                 options["json"] = body
             return await request(self, compiled_route, **options)
+
+        return await signs.post(method, path, body, send_body)
 
     def find_guild(channel_id: int) -> int | None:
         if channel := bot.cache.get_guild_channel(channel_id) or bot.cache.get_thread(channel_id):

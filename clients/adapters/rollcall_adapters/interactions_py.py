@@ -72,8 +72,7 @@ def _mark_messages(bot: Any, direct_channel: type, signs: Signs) -> None:
     async def marking_request(route: Any, payload: Any = None, *arguments: Any, **options: Any) -> Any:
         if not creates_message(route.method, route.url):
             return await request(route, payload, *arguments, **options)
-        with signs.marking(route.method, route.url, payload) as payload:
-            return await request(route, payload, *arguments, **options)
+        return await signs.post(route.method, route.url, payload, lambda body: request(route, body, *arguments, **options))
 
     def find_guild(channel_id: int) -> int | None:
         channel = bot.cache.get_channel(channel_id)

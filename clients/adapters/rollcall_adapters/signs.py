@@ -4,13 +4,12 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import re
 import secrets
 import string
 import time
 from collections import OrderedDict
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -76,7 +75,7 @@ class Signs:
 
     def read(self, shard_id: int, message: dict[str, Any], bot_id: str) -> None:
         if message.get("author", {}).get("id") == bot_id and not message.get("webhook_id"):
-            self._rivalries[shard_id].on_mark(rank_in(message.get("nonce")))
+            self._rivalries[shard_id].on_mark(rank_in(message.get("nonce")), int(message["id"]))
             self._apply(shard_id)
 
     def shard_to_mark(self, method: str, url: str) -> int | None:
@@ -91,22 +90,23 @@ class Signs:
         is_handled = shard_id in self._rivalries and self._delivery.is_open(shard_id) and self._is_connected(shard_id)
         return shard_id if is_handled else None
 
-    @contextlib.contextmanager
-    def marking(self, method: str, url: str, body: Any, replaces_nonce: bool = False) -> Iterator[Any]:
-        """Yields the body to send. The block must include the library's retries, so that they keep the nonce."""
+    async def post(self, method: str, url: str, body: Any, send: Callable[[Any], Awaitable[Any]],
+                   replaces_nonce: bool = False) -> Any:
+        """Creates a message. `send` takes the body, and must include the library's retries, so that they keep the nonce."""
         nonce = body.get("nonce") if isinstance(body, dict) else None
         if isinstance(nonce, str) and MARK.fullmatch(nonce):
             # A bot may copy a user's nonce, which must not become a sign. Equal nonces stay equal, for `enforce_nonce`.
             body = {**body, "nonce": f"rx{nonce[2:]}"}
         is_free = isinstance(body, dict) and (replaces_nonce or not isinstance(nonce, str | int))
         shard_id = self.shard_to_mark(method, url) if is_free else None
-        if shard_id is None or not (rivalry := self._rivalries[shard_id]).begin_mark(time.monotonic()):
-            yield body
-            return
+        if shard_id is None or not (rivalry := self._rivalries[shard_id]).begin_mark():
+            return await send(body)
+        message = None
         try:
-            yield {**body, "nonce": new_mark(self._rank)}
+            message = await send({**body, "nonce": new_mark(self._rank)})
+            return message
         finally:
-            rivalry.end_mark(time.monotonic())
+            rivalry.end_mark(int(message["id"]) if isinstance(message, dict) and "id" in message else None, time.monotonic())
 
     async def begin_answer(self, interaction: Interaction) -> bool:
         """Waits until the answer is due, and returns whether to send it. If so, call `end_answer` afterwards."""

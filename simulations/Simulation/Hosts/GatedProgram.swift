@@ -59,8 +59,8 @@ struct GatedProgram {
         var gate: EventGate
         var rivalry = Rivalry()
         var hasSaidDoubled = false
-        /// The ranks in the messages of other processes, with the time of their arrival.
-        var marks: [(rank: UInt64, arrival: UInt64)] = []
+        /// The marked messages of other processes, with the time of their arrival.
+        var marks: [(mark: Rivalry.Mark, arrival: UInt64)] = []
         /// With the time of their arrival, which may lie ahead.
         var events: [(event: Event, arrival: UInt64)] = []
     }
@@ -264,30 +264,30 @@ struct GatedProgram {
     }
 
     /// Another process has posted a marked message in this guild.
-    mutating func receive(rank: UInt64, in guild: Int, at now: UInt64) {
+    mutating func receive(_ mark: Rivalry.Mark, in guild: Int, at now: UInt64) {
         for index in shards.indices
         where guild % count == shards[index].number && shards[index].cut == nil
             && shards[index].connectedAt != nil
         {
-            shards[index].marks.append((rank, now + lag + Self.transit))
+            shards[index].marks.append((mark, now + lag + Self.transit))
         }
     }
 
     /// Answers the events that it has just handled.
     /// - Returns: its marked messages.
     mutating func answer(_ events: [Event], _ discord: inout SimulatedDiscord, at now: UInt64) -> [(
-        rank: UInt64, guild: Int
+        mark: Rivalry.Mark, guild: Int
     )] {
         guard code.answers != .nothing, !isHung, now >= blockedUntil else { return [] }
-        var marks: [(rank: UInt64, guild: Int)] = []
+        var marks: [(mark: Rivalry.Mark, guild: Int)] = []
         for index in shards.indices {
             for event in events where event.guild % count == shards[index].number {
                 var chance = SeededGenerator(seed: UInt64(event.number))
                 if code.answers == .commands || code.answers == .both && chance.below(2) == 0 {
                     chance = SeededGenerator(seed: startedAt << 24 + UInt64(event.number))
                     shards[index].rivalry.answer(event, at: now + code.answerSpan + UInt64(chance.below(300)))
-                } else if code.hasAges {
-                    marks.append((shards[index].rivalry.mark(at: now), event.guild))
+                } else if code.hasAges, let mark = shards[index].rivalry.mark(before: discord.events.count) {
+                    marks.append((mark, event.guild))
                 }
             }
             shards[index].rivalry.advance(&discord, at: now)
@@ -360,8 +360,8 @@ struct GatedProgram {
                 shards[index].gate.receive(
                     EventGate.Event(number: event.number, guild: event.guild, mark: mark), at: now)
             }
-            while let (rank, arrival) = shards[index].marks.first, arrival <= now {
-                shards[index].rivalry.read(rank)
+            while let (mark, arrival) = shards[index].marks.first, arrival <= now {
+                shards[index].rivalry.read(mark)
                 shards[index].marks.removeFirst()
             }
             let hasGivenWay = shards[index].rivalry.hasGivenWay

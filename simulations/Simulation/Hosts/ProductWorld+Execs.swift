@@ -89,10 +89,10 @@ extension ProductWorld {
             mesh.options.settings.shardTerms.asksWitness
             ? program.answer(handled, &hosted.discord, at: time) : []
         hosted[address] = program
-        for (rank, guild) in marks {
+        for (mark, guild) in marks {
             for host in hosted.execs.indices where host != address.host {
                 for place in hosted.execs[host].programs.indices {
-                    hosted.execs[host].programs[place].program.receive(rank: rank, in: guild, at: time)
+                    hosted.execs[host].programs[place].program.receive(mark, in: guild, at: time)
                 }
             }
         }

@@ -1,8 +1,13 @@
 /// The signs of one shard, as docs/reference/channel.md specifies them. Times are true milliseconds, and an event's number is its id.
 struct Rivalry {
+    /// A marked message.
+    struct Mark {
+        var rank: UInt64 = 0
+        /// Its id lies just before that of this event.
+        var nextEvent = 0
+    }
+
     private static let ageMax: UInt64 = 2_000
-    private static let muteSpan: UInt64 = 10_000
-    private static let lateSpan = UInt64(HandledList.lateSpan)
     /// How long Discord takes to answer a request.
     private static let transit: UInt64 = 200
 
@@ -10,29 +15,36 @@ struct Rivalry {
     private var delay: UInt64 = 1_500
     private var rank: UInt64 = 0
     private var isAlone = false
-    private var highestRank: UInt64 = 0
-    private var markedUntil: UInt64 = 0
-    private var mutedUntil: UInt64 = 0
+    /// The latest one with the highest rank that it has read.
+    private var topMark = Mark()
+    private var ownMark = Mark()
     private var waiting: [(event: GatedProgram.Event, dueAt: UInt64)] = []
     private var underWay: [(event: GatedProgram.Event, isAccepted: Bool, endsAt: UInt64)] = []
     private var lastAccepted = -1
-    /// The race that it has lost, while later answers are under way or for good.
-    private var loss: (event: GatedProgram.Event, isFinal: Bool)?
+    private var lastLost = -1
+    /// The first event after the sign to which it has given way.
+    private var firstRefused: Int?
 
-    var hasGivenWay: Bool { isAlone && (highestRank > rank || loss?.isFinal == true) }
+    var hasGivenWay: Bool { firstRefused != nil }
+    /// Whether it has lost a race, and has given no later sign itself.
+    private var isBehind: Bool { lastLost > lastAccepted && lastLost >= ownMark.nextEvent }
 
     mutating func onLease(rank: UInt64, isAlone: Bool) {
         (self.rank, self.isAlone) = (rank, isAlone)
-        if !isAlone { (loss, mutedUntil, delay) = (nil, 0, 1_000) }
+        if !isAlone { (firstRefused, lastLost, delay) = (nil, -1, 1_000) }
+        judge()
     }
 
-    mutating func read(_ rank: UInt64) { highestRank = max(highestRank, rank) }
+    mutating func read(_ mark: Mark) {
+        if (mark.rank, mark.nextEvent) > (topMark.rank, topMark.nextEvent) { topMark = mark }
+        judge()
+    }
 
-    /// - Returns: the rank in the nonce of a message that the bot creates now; zero for none.
-    mutating func mark(at now: UInt64) -> UInt64 {
-        guard now >= mutedUntil, !hasGivenWay else { return 0 }
-        markedUntil = now + Self.transit
-        return rank
+    /// - Returns: the mark of a message that the bot creates now, if it gets one.
+    mutating func mark(before nextEvent: Int) -> Mark? {
+        guard lastLost <= lastAccepted, !hasGivenWay else { return nil }
+        ownMark = Mark(rank: rank, nextEvent: nextEvent)
+        return ownMark
     }
 
     /// The bot answers this interaction at that time.
@@ -46,21 +58,24 @@ struct Rivalry {
         for (event, isAccepted, endsAt) in underWay where endsAt <= now {
             if isAccepted {
                 lastAccepted = max(lastAccepted, event.number)
-            } else if isAlone, loss?.isFinal != true {
-                (loss, mutedUntil) = ((event, false), now + Self.muteSpan)
+            } else if isAlone {
+                lastLost = max(lastLost, event.number)
             }
         }
         underWay.removeAll { $0.endsAt <= now }
-        if let (event, isFinal) = loss, !isFinal,
-            !underWay.contains(where: { $0.event.number > event.number })
-        {
-            loss = lastAccepted < event.number && markedUntil + Self.lateSpan < event.at ? (event, true) : nil
-        }
-        let last = loss?.event.number ?? .max
+        judge()
+        let end = firstRefused ?? (isBehind ? lastLost : .max)
         for (event, dueAt) in waiting
-        where dueAt <= now && event.number < last && now - event.at <= SimulatedDiscord.deadline {
+        where dueAt <= now && event.number < end && now - event.at <= SimulatedDiscord.deadline {
             underWay.append((event, discord.acknowledged.insert(event.number).inserted, now + Self.transit))
         }
-        waiting.removeAll { [loss] in $0.event.number < last ? $0.dueAt <= now : loss?.isFinal == true }
+        waiting.removeAll { [hasGivenWay] in $0.event.number < end ? $0.dueAt <= now : hasGivenWay }
+    }
+
+    /// Whoever has given the latest sign stays.
+    private mutating func judge() {
+        guard isAlone, !hasGivenWay else { return }
+        let next = max(topMark.rank > rank ? topMark.nextEvent : -1, isBehind ? lastLost + 1 : -1)
+        if underWay.map(\.event.number).reduce(lastAccepted, max) < next { firstRefused = next }
     }
 }
