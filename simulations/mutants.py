@@ -1683,9 +1683,17 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "trustsSilence",
         RUNNER + "Host/HostClusters+Processes.swift",
-        "age > Self.silenceMax",
+        "age > silenceMax",
         "age < .zero",
         "--shards --story alone --seed 9",
+        "INV-21",
+    ),
+    Mutant(
+        "trustsAFormerAdapter",
+        RUNNER + "Host/HostClusters+Processes.swift",
+        "? 660 : 210",
+        "? 86_400 : 210",
+        "--shards --story alone --seed 10",
         "INV-21",
     ),
     Mutant(
@@ -1708,7 +1716,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "forgetsTheLostHost",
         INCIDENTS + "Diagnosis.swift",
         "[cluster.home, watch?.origin(of: cluster)]",
-        "[cluster.home, nil]",
+        "[cluster.home, NodeID?.none]",
         "--shards --story incidents --seed 0",
         "INV-17",
     ),

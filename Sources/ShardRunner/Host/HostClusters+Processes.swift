@@ -4,8 +4,10 @@ import Sharding
 
 /// Follows each process from its grant to its end.
 extension HostClusters {
-    /// On a host that has never shown an adapter, a program that is silent for so long counts as having none.
-    private static let silenceMax = Instant.Span.seconds(210)
+    /// A program that is silent for so long counts as having no adapter. On a host that has shown one, a slow start is likelier.
+    private var silenceMax: Instant.Span {
+        .seconds(hasSigns == true || !fallbacks.memory.former.clusters.isEmpty ? 660 : 210)
+    }
 
     mutating func begin(
         _ grants: [ShardGrant], remembered: Holdings.Cluster? = nil, at now: Instant,
@@ -101,9 +103,8 @@ extension HostClusters {
             processes[place].program.runner.run?.health?.hasNotified == true
         {
             rejectIfUnsigned(place, at: now, &outbox)
-        } else if processes[place].isMute, !processes[place].isAttached, age > Self.silenceMax,
-            hasSigns != true, facts?.needsSigns == true,
-            fallbacks.memory.former.clusters.isEmpty
+        } else if processes[place].isMute, !processes[place].isAttached, age > silenceMax,
+            facts?.needsSigns == true
         {
             rejectIfUnsigned(place, at: now, &outbox)
             // Each further try could double for as long.

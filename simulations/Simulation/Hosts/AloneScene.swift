@@ -25,6 +25,8 @@ enum AloneScene: CaseIterable {
     case keptShare
     /// The programs of the other hosts report nothing, so they may lack the adapter.
     case silentSuccessor
+    /// The same, after each host has run a program with the adapter.
+    case removedAdapter
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -37,6 +39,13 @@ enum AloneScene: CaseIterable {
             scene == .wake ? .nothing : GatedProgram.Answers.allCases[Int(seed) / allCases.count % 3]
         world.note("\(scene)", "\(world.hosted.code.answers)")
         world.run(seconds: 15)
+        if scene == .removedAdapter {
+            for host in 0..<3 {
+                world.startExec(host)
+                world.rest(for: 5, within: 100)
+                world.killExec(host)
+            }
+        }
         for host in 0..<3 { world.startExec(host) }
         world.rest(for: 15, within: 100)
         if let first = world.hosted.programs.first?.at, let fault = scene.play(&world, first) {
@@ -81,10 +90,10 @@ enum AloneScene: CaseIterable {
             let dark = world.darkSeconds(within: 100)
             world.hosted.code.hasAges = true
             return dark == 0 ? nil : "the host has not run on"
-        case .silentSuccessor:
+        case .silentSuccessor, .removedAdapter:
             let span = world.hosted.code.startSpan.take()
             world.partition(sides: cut)
-            world.run(seconds: 700)
+            world.run(seconds: self == .silentSuccessor ? 700 : 1_600)
             world.hosted.code.startSpan = span
             return world.hosted.programs.count == 1 ? nil : "a program without signs may double for ever"
         case .crashLoop:
