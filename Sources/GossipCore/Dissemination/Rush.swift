@@ -10,7 +10,8 @@ struct Rush: Sendable {
     private var postponed: [(update: Update, urgency: Update.Urgency)] = []
 
     private static let joinsMin = 16
-    private static let calm = Instant.Span.milliseconds(1_500)
+    /// The first node to have all records must leave the last one time to get them.
+    private static let calm = Instant.Span.seconds(3)
     private static let spanMax = Instant.Span.seconds(10)
 
     /// Whether the last joins were a rush, even if that is over.
