@@ -76,6 +76,7 @@ def test_numbers_after_a_partition_into_three_and_two_nodes(five):
     assert sorted(final[i] for i in waiting) == list(range(16, 22))
 
 
+@pytest.mark.long
 def test_numbers_after_voters_are_killed_during_registrations(five):
     mesh = five
     promises: dict[str, int | None] = {}

@@ -25,7 +25,7 @@ def cut_until_noticed(mesh: CutMesh, lost: int) -> None:
                            lambda: node.members()[other.name] == "dead", within=60)
 
 
-@pytest.mark.parametrize("lost", [0, 1, pytest.param(2, marks=pytest.mark.long)])
+@pytest.mark.parametrize("lost", [0, *(pytest.param(it, marks=pytest.mark.long) for it in (1, 2))])
 def test_only_the_larger_side_of_a_partition_gives_numbers(wired, lost):
     mesh = wired
     assert mesh.nodes[lost].register("a-0", "asia").json()["number"] == 1

@@ -49,6 +49,7 @@ def test_a_pool_grows_from_four_to_eight_shards_and_back(world):
     world.check(began, SWITCH_SECONDS_MAX)
 
 
+@pytest.mark.long
 def test_a_resize_goes_on_when_the_coordinator_dies(world):
     world.add_bots(8)
     world.wait_pool(4, within=60)

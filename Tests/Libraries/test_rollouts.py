@@ -60,8 +60,8 @@ def test_a_host_without_a_cluster_is_ready_only_if_its_program_works(new_bots, l
     check_exact(bots)
 
 
-@pytest.mark.parametrize(("library", "hosts"), [
-    ("discord.py", 1), pytest.param("discord.py", 3, marks=long), pytest.param("discord.js", 2, marks=long)])
+@long
+@pytest.mark.parametrize(("library", "hosts"), [("discord.py", 1), ("discord.py", 3), ("discord.js", 2)])
 def test_a_deploy_and_its_command_outlast_a_restart_of_the_node(new_bots, library, hosts):
     clusters = max(hosts, 2)
     bots = new_bots(library, hosts, clusters, 1)

@@ -22,6 +22,7 @@ def no_alarm(company):
     assert company.webhook.notices[told:] == []
 
 
+@pytest.mark.long
 def test_a_rolling_restart_of_the_nodes(company):
     for i in range(5):
         company.restart(i)
