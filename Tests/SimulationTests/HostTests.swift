@@ -193,8 +193,11 @@ struct HostTests {
 
     @Test(
         "A host without a majority runs on, and gives way on proof",
-        arguments: [0, 2, 3, 4, 5, 6, 7, 8, 9, 10, 12, 23])
+        arguments: [0, 2, 3, 4, 5, 6, 7, 8, 9, 12, 23])
     func alone(seed: UInt64) { #expect(ProductStory.alone.perform(seed: seed).violation == nil) }
+
+    @Test("A successor whose adapter was removed is stopped")
+    func removedAdapter() { #expect(ProductStory.alone.perform(seed: 10).violation == nil) }
 
     @Test("A bot with both messages and commands gives way at its first lost race")
     func mixedAnswers() { #expect(ProductStory.outages.perform(seed: 718).violation == nil) }
