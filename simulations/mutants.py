@@ -141,7 +141,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Election/Election.swift",
         "        next.renewal = nextNumber()\n        askedAt = now\n",
         "        askedAt = now\n",
-        "--shards --story quietPool --seed 1",
+        "--shards --story quietPool",
         "INV-3",
     ),
     Mutant(
@@ -221,9 +221,9 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     # The bot keeps this half of rule 6, so the mutant is a bot of the simulator.
     Mutant(
         "countsFromAnswer",
-        "simulations/Simulation/Shards/ShardWorld+Bots.swift",
-        "max(bots[bot].promiseEnd, bots[bot].sentAt + promise)",
-        "max(bots[bot].promiseEnd, now + promise)",
+        "simulations/Simulation/Shards/ShardBot.swift",
+        "max(promiseEnd, sentAt + promise)",
+        "max(promiseEnd, now + promise)",
         "--shards --story slowAnswer",
         "INV-3",
     ),
@@ -240,7 +240,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Leases/LeaseTable.swift",
         "SlotRegisters(term: term)",
         "SlotRegisters(term: 1)",
-        "--shards --story lateRelease --seed 32",
+        "--shards --story lateRelease",
         "INV-3",
     ),
     Mutant(
@@ -265,7 +265,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Requests/BotRequests.swift",
         "request.asked.contains(sender)",
         "!request.asked.isEmpty",
-        "--shards --seeds 60",
+        "--shards --story falseAnswers",
         "INV-3",
     ),
     # docs/internals/identifies.md
@@ -283,7 +283,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Resizing/Resize.swift",
         "if counts.isFormer(lease.session) != isFormer { return nil }",
         "",
-        "--shards --seeds 60",
+        "--shards --story takeoverInResize",
         "INV-3",
     ),
     Mutant(
@@ -291,7 +291,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Resizing/Resize.swift",
         "isCurrent(record), leases.isRead,",
         "isCurrent(record),",
-        "--shards --seeds 60",
+        "--shards --story takeoverInResize",
         "INV-3",
     ),
     Mutant(

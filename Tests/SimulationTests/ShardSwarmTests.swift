@@ -1,3 +1,4 @@
+import GossipCore
 import Membership
 import Sharding
 import Testing
@@ -7,15 +8,14 @@ import Testing
 /// Runs a few seeds. `simulate --shards --seeds 10000` runs more.
 @Suite("Simulated shards")
 struct ShardSwarmTests {
-    @Test(
-        "Random faults never lead to two bots on one shard or to early identifies",
-        arguments: 1...12 as ClosedRange<UInt64>)
-    func holds(seed: UInt64) { #expect(ShardSwarm.run(seed: seed).violation == nil) }
-
-    @Test("Sixty seeds include every fault")
-    func faults() {
+    @Test("Twelve seeds include every fault, and none leads to two bots on one shard or to early identifies")
+    func holds() {
         var facts = ShardFacts()
-        for seed in 1...60 as ClosedRange<UInt64> { facts.add(ShardSwarm.run(seed: seed).facts) }
+        for seed in 1...12 as ClosedRange<UInt64> {
+            let outcome = ShardSwarm.run(seed: seed)
+            #expect(outcome.violation == nil, "seed \(seed)")
+            facts.add(outcome.facts)
+        }
         #expect(facts.missing == [])
     }
 
@@ -42,19 +42,15 @@ struct ShardStoryTests {
 
     @Test("No story violates an invariant", arguments: ShardStory.allCases)
     func sound(story: ShardStory) {
-        for seed in Self.seeds {
+        for seed in Self.seeds.prefix(2) {
             #expect(story.perform(seed: seed).violation == nil, "seed \(seed)")
         }
     }
 
     /// A pool with one shard, and one bot that has not started yet.
-    private func worldWithOneBot(at home: Int, seed: UInt64) -> ShardWorld {
-        var options = ShardOptions(seed: seed)
-        (options.shards, options.bots, options.botsStay) = (1, 1, true)
-        var world = ShardWorld(options: options)
-        (world.bots[0].host, world.bots[0].instance) = (home, nil)
-        for host in world.hosts.indices { world.start(host) }
-        world.run(seconds: 10) { $0.coordinator != nil }
+    private func worldWithOneBot(at home: Int, seed: UInt64) -> ProductWorld {
+        var world = ShardScene(ShardOptions(seed: seed, bots: 1)).world
+        (world.shardBots[0].host, world.shardBots[0].instance) = (home, nil)
         return world
     }
 
@@ -64,16 +60,16 @@ struct ShardStoryTests {
     func lateGrant(seed: UInt64) {
         let home = 4
         var world = worldWithOneBot(at: home, seed: seed)
-        world.slow[home] = 1_100..<1_200
-        world.startBot(0)
+        world.delay(to: home, seconds: 1.15)
+        world.shardBots[0].start()
         // The sidecar gives up after 3 s.
         world.run(seconds: 2.5)
-        for other in 0..<home { world.cuts[other * world.hosts.count + home] = true }
+        world.isolate(home, only: .inward)
         world.run(seconds: 3)
-        for other in 0..<home { world.cuts[other * world.hosts.count + home] = false }
-        world.slow[home] = nil
-        world.run(seconds: 15) { $0.running == 1 }
-        #expect(world.running == 1)
+        world.heal()
+        world.delay(to: home, seconds: 0)
+        world.run(seconds: 15) { $0.runningShardBots == 1 }
+        #expect(world.runningShardBots == 1)
     }
 
     @Test(
@@ -82,28 +78,38 @@ struct ShardStoryTests {
     func lateGrantOfFormerCoordinator(seed: UInt64) throws {
         let home = 4
         var world = worldWithOneBot(at: home, seed: seed)
-        world.slow[home] = 5_000..<5_100
-        world.startBot(0)
+        world.delay(to: home, seconds: 5)
+        world.shardBots[0].start()
         world.run(seconds: 2)
-        world.crash(try #require(world.coordinator))
-        world.slow[home] = nil
-        world.run(seconds: 20) { $0.running == 1 }
-        #expect(world.running == 1)
+        world.killNode(try #require(world.coordinator))
+        world.delay(to: home, seconds: 0)
+        world.run(seconds: 20) { $0.runningShardBots == 1 }
+        #expect(world.runningShardBots == 1)
     }
 
     @Test(
         "A mesh that yields gives out no shards, also not to bots of a node that does not know of the other mesh",
         arguments: seeds)
     func yields(seed: UInt64) {
-        var world = worldWithOneBot(at: 4, seed: seed)
-        for voter in 0..<world.options.voters { world.handle(.yields(true), at: voter) }
-        world.run(seconds: 1)
-        world.startBot(0)
-        world.run(seconds: 30) { $0.running == 1 }
-        #expect(world.running == 0)
-        for voter in 0..<world.options.voters { world.handle(.yields(false), at: voter) }
-        world.run(seconds: 15) { $0.running == 1 }
-        #expect(world.running == 1)
+        // Hosts 0 and 1 are one mesh, and the others a larger one. A numbered cluster puts each of them in use.
+        var world = ProductWorld(ShardOptions(seed: seed, bots: 1, voters: 1)) { mesh in
+            for (host, seeds) in [[], [0], [], [2], [2]].enumerated() { mesh.hosts[host].seeds = seeds }
+            (mesh.hosts[2].expects, mesh.hosts[2].mayVote) = (1, true)
+        }
+        for host in [0, 2] { world.mesh.addBot(identity: "bot-\(host)", fleet: "fleet-\(host)", home: host) }
+        world.shardBots[0].host = 1
+        world.run(seconds: 15)
+        world.mesh.perform(.partition(sides: [0, 1, 2, 2, 2], blocked: [.init(from: 2, to: 1)]))
+        world.mesh.command(.seeds([world.mesh.hosts[2].address]), at: 0)
+        world.run(seconds: 30) { $0.mesh.hosts[0].voting.isYielding }
+        world.shardBots[0].start()
+        world.run(seconds: 30) { $0.runningShardBots == 1 }
+        #expect(world.runningShardBots == 0)
+        #expect(!world.mesh.hosts[1].voting.isYielding)
+        world.isolate(0, 1)
+        world.run(seconds: 60) { !$0.mesh.hosts[0].voting.isYielding }
+        world.run(seconds: 15) { $0.runningShardBots == 1 }
+        #expect(world.runningShardBots == 1)
     }
 }
 

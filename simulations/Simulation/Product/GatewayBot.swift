@@ -105,7 +105,7 @@ struct GatewayBot {
         life += 1
     }
 
-    /// Follows an order of a live resize. `ShardWorld` checks the timing of the switch; here it takes no time.
+    /// Follows an order of a live resize. `ShardBot` has the timing of the switch; here it takes no time.
     mutating func follow(_ order: Switching.Order, at now: Double) {
         guard var run else { return }
         if case .leave(let reason) = order {

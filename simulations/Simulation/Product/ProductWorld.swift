@@ -21,6 +21,13 @@ struct ProductWorld {
     var calls = BotCalls()
     /// A story has either those bots, which use the routes of single shards, or this one.
     var hosted = HostedBot()
+    /// Or it has these, which use their leases to the very end.
+    var shardBots: [ShardBot] = []
+    var shardCalls: [ShardCall] = []
+    var shardChecker: ShardChecker
+    var liar: ShardLiar?
+    /// How often `shardBots` and the story act: `step`, divided by a power of two.
+    var tick = step
     var twin: FixedShards?
     /// While set, Discord closes every connection with this code.
     var closeCode: CloseCode?
@@ -53,11 +60,13 @@ struct ProductWorld {
     /// - Parameters:
     ///   - hasToken: whether Discord tells its limit once. After that the token is stale.
     ///   - identifies: `--identifies-per-day`.
+    ///   - prepare: changes the hosts before they start.
     init(
         seed: UInt64, hosts count: Int, shards: Int = 2, buckets: Int = 1, hasToken: Bool = false,
         identifies: Int? = nil, growsTo: Int? = nil, geography: Geography? = nil,
         level: FeatureLevel = .current,
-        asksWitness: Bool = false, runsWithoutMajority: Bool = false
+        asksWitness: Bool = false, runsWithoutMajority: Bool = false,
+        prepare: (inout World) -> Void = { _ in }
     ) {
         (self.shards, self.buckets, self.geography) = (shards, buckets, geography)
         random = SeededGenerator(seed: seed)
@@ -74,12 +83,14 @@ struct ProductWorld {
         mesh = World(options: options)
         geography?.place(&mesh.hosts)
         for host in 0..<count { mesh.hosts[host].level = level }
+        prepare(&mesh)
         mesh.startAll()
+        shardChecker = ShardChecker(buckets: buckets)
         operations = Array(repeating: NodeOperations(), count: count)
         hosts = Array(repeating: HostTruth(), count: count)
     }
 
-    /// Runs until the time is over, a check fails, or `isReached` holds after a step.
+    /// Runs until the time is over, a check fails, or `isReached` holds after a tick.
     mutating func run(seconds: Double, until isReached: (ProductWorld) -> Bool = { _ in false }) {
         let end = now + seconds
         while now < end, checker.violation == nil {
@@ -93,11 +104,20 @@ struct ProductWorld {
     }
 
     private mutating func advance() {
-        now += Self.step
-        if hosted.execs.isEmpty { mesh.run(for: .seconds(Self.step)) } else { for _ in 0..<5 { stepExecs() } }
+        now += tick
+        if !shardBots.isEmpty {
+            mesh.run(until: .seconds(now))
+            runShardBots()
+            guard now.truncatingRemainder(dividingBy: Self.step) == 0 else { return }
+        } else if hosted.execs.isEmpty {
+            mesh.run(for: .seconds(Self.step))
+        } else {
+            for _ in 0..<5 { stepExecs() }
+        }
         deliverChanges()
-        if hosted.execs.isEmpty { runBots() }
-        for host in hosts.indices { operations[host].step(at: host, in: &mesh) }
+        if hosted.execs.isEmpty, shardBots.isEmpty { runBots() }
+        // Nothing reads the judges in a story of `shardBots`.
+        for host in hosts.indices where shardBots.isEmpty { operations[host].step(at: host, in: &mesh) }
         observeHosts()
         checker.observe(bots, at: now)
         if var bounds = bounds.take() {

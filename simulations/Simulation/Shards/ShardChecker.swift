@@ -69,10 +69,5 @@ struct ShardChecker {
         identified[bucket] = time
     }
 
-    /// Reports a run whose messages cause ever more messages.
-    mutating func reportTooManyEvents(at time: UInt64) {
-        violation = violation ?? "INV-8: too many events at \(Self.text(time))"
-    }
-
     static func text(_ time: UInt64) -> String { "\(Double(time / 1_000_000) / 1_000) s" }
 }

@@ -7,8 +7,6 @@ package struct ShardOutcome: Sendable {
     package var digest: UInt64
     /// Seconds from the last fault until every living bot ran a shard, or nil if that took too long.
     package var settledAfter: Double?
-    /// The state of all bots, hosts and registers at the end of a failed run.
-    package var finalState: [String] = []
 
     package var passed: Bool { violation == nil }
 }

@@ -4,26 +4,57 @@ import Sharding
 
 /// A run with faults that are drawn from a seed. Each run leaves most kinds of fault out (swarm testing).
 struct ShardRun {
-    var options: ShardOptions
-    private var faults: [(at: UInt64, fault: ShardWorld.Fault)] = []
-    private var faultsEnd: UInt64
+    enum Fault: String, CaseIterable {
+        case crash, restart, lostDisk, allCrash, pause, pauseBeforeAnswer, partition, falseDeath, slowHost
+        case coordinatorCrashes, coordinatorPauses, coordinatorCutOff, coordinatorStops, coordinatorResigns
+        /// The coordinator hears nothing for a moment, so it does not learn whether its change was decided.
+        case unknownOutcome
+        case resize, botRestarts, botMoves, botLeaves
+    }
 
-    /// Draws the size, the settings and the faults.
-    init(seed: UInt64) {
+    private enum Step {
+        case fault(Fault)
+        case crash(Int)
+        case start(Int)
+        case startBot(Int)
+        case endDelay(Int)
+        case heal
+    }
+
+    private var options: ShardOptions
+    private var world: ProductWorld
+    /// In the order of time.
+    private var plan: [(at: Double, step: Step)] = []
+    /// Seconds by which the promise of a host is longer. Each start picks one of these, as if the operator changed
+    /// the setting node by node. Bots follow the promise in each answer.
+    private let promisesLonger: [Int]
+
+    /// The time after which the shard of a silent session is free.
+    private var hold: Double {
+        (options.terms.promise + options.terms.grace).seconds + Double(promisesLonger.max() ?? 0)
+    }
+
+    static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
+        SignatureScheme.$current.withValue(.double) {
+            var run = ShardRun(seed: seed)
+            run.world.sink = sink
+            run.injectFaults()
+            return run.settle()
+        }
+    }
+
+    private init(seed: UInt64) {
         var random = SeededGenerator(seed: seed ^ 0x5348_4152_4453)
         func chance(_ count: Int) -> Bool { random.below(count) == 0 }
-        options = ShardOptions(seed: seed)
-        options.hosts = 3 + random.below(4)
-        options.voters = [1, 3, 3, 5][random.below(4)]
-        if options.voters > options.hosts { options.voters = 3 }
+        options = ShardOptions(seed: seed, hosts: 3 + random.below(4), hasSpareVoter: true, botsRoam: true)
+        options.voters = [1, 3, 3, options.hosts < 5 ? 3 : 5][random.below(4)]
         options.bots = 2 + random.below(5)
         // In half of the runs there may be fewer shards than bots.
         options.shards = chance(2) ? 1 + random.below(options.bots) : options.bots + random.below(3)
         options.buckets = 1 + random.below(3)
         options.terms.promise = .seconds([10, 10, 20, 60][random.below(4)])
         options.terms.grace = .seconds([3, 5, 10][random.below(3)])
-        if seed % 7 == 1 { options.promisesLonger = [0, 0, 10, 50] }
-        options.hasLiar = seed % 5 == 2
+        promisesLonger = seed % 7 == 1 ? [0, 0, 10, 50] : [0]
         if chance(4) {
             // There is one beat in each promise.
             let period = Int(options.terms.promise.nanoseconds / 1_000_000) * 9 / 10
@@ -31,160 +62,162 @@ struct ShardRun {
         } else {
             options.failsOverFast = seed % 3 == 0
         }
-        if chance(2) { options.lossPerMille = random.below(200) }
-        if chance(3) { options.duplicationPerMille = random.below(200) }
-        if chance(3) { options.replayPerMille = random.below(50) }
-        if chance(3) { options.delayMeanMilliseconds = 1 + random.below(60) }
-        if chance(2) { options.unknownPerMille = random.below(200) }
-        let term = UInt64(options.longestHold.nanoseconds)
-        faultsEnd = 5 * term + 20_000_000_000
-        for host in 0..<options.hosts { faults.append((0, .start(host))) }
-        for bot in 0..<options.bots {
-            faults.append((UInt64(random.below(5_000)) * 1_000_000, .startBot(bot)))
+        let hasLiar = seed % 5 == 2
+        if hasLiar { options.hosts = max(options.hosts, options.voters + 2) }
+        world = ProductWorld(options) { $0.options.voting = Options.quickVoting }
+        if hasLiar { world.liar = ShardLiar(host: options.hosts - 1) }
+        var network = NetworkConditions()
+        if chance(2) { network.loss = Double(random.below(200)) / 1_000 }
+        if chance(3) { network.duplication = Double(random.below(200)) / 1_000 }
+        if chance(3) { network.replay = Double(random.below(50)) / 1_000 }
+        if chance(2) { network.reordering = Double(random.below(100)) / 1_000 }
+        network.reorderingMax = .seconds(chance(2) ? 2 : 120)
+        network.delayMean = .milliseconds(chance(3) ? 1 + random.below(60) : 2)
+        world.mesh.perform(.conditions(network))
+        for bot in world.shardBots.indices {
+            if chance(3) { world.shardBots[bot].instance = nil }
+            world.shardBots[bot].hasHook = chance(2)
+            world.shardBots[bot].canSwitch = world.shardBots[bot].hasHook && !chance(3)
+            schedule(.startBot(bot), after: draw(5))
         }
-        draw(&random, term)
-        faults.append((faultsEnd, .heal))
     }
 
-    /// Kills one of five hosts with its bot, without any other fault.
-    /// - Parameter kill: the index of the host and of its bot.
-    init(killing kill: Int, seed: UInt64) {
-        options = ShardOptions(seed: seed)
-        options.hosts = 5
-        options.bots = 6
-        options.shards = 5
-        faultsEnd = 120_000_000_000
-        for host in 0..<5 { faults.append((0, .start(host))) }
-        for bot in 0..<5 { faults.append((UInt64(bot) * 100_000_000, .startBot(bot))) }
-        // The sixth bot waits for a shard, on another host.
-        faults.append((60_000_000_000, .moveBot(5, to: (kill + 1) % 5)))
-        faults.append((60_000_000_000, .startBot(5)))
-        faults.append((faultsEnd, .killBot(kill)))
-        faults.append((faultsEnd, .crash(kill)))
+    private mutating func below(_ count: Int) -> Int { world.random.below(count) }
+    private mutating func draw(_ seconds: Double) -> Double { Double(below(Int(seconds * 1_000))) / 1_000 }
+
+    private mutating func schedule(_ step: Step, after seconds: Double) {
+        let at = world.now + seconds
+        plan.insert((at, step), at: plan.firstIndex { $0.at > at } ?? plan.count)
     }
 
-    private mutating func draw(_ random: inout SeededGenerator, _ term: UInt64) {
-        let hosts = options.hosts
-        func moment(_ random: inout SeededGenerator) -> UInt64 {
-            UInt64(random.below(Int(faultsEnd / 1_000_000))) * 1_000_000
+    private mutating func injectFaults() {
+        let end = 5 * hold + 20
+        for fault in Fault.allCases where below(2) == 0 {
+            for _ in 0...below(4) { schedule(.fault(fault), after: draw(end)) }
         }
-        func span(_ random: inout SeededGenerator) -> UInt64 {
-            UInt64(random.below(Int(term * 3 / 2 / 1_000_000))) * 1_000_000
-        }
-        for kind in 0..<17 where random.below(2) == 0 {
-            for _ in 0..<1 + random.below(4) {
-                let at = moment(&random)
-                let (host, rest) = (random.below(hosts), span(&random))
-                switch kind {
-                case 0: faults += [(at, .crash(host)), (at + rest, .start(host))]
-                case 1: faults += [(at, .crash(host)), (at + rest / 20, .start(host))]
-                case 2: faults += [(at, .loseDisk(host)), (at + rest / 4, .start(host))]
-                case 3: faults.append((at, .pause(host, nanoseconds: rest, beforeSaying: false)))
-                case 4: faults.append((at, .pause(host, nanoseconds: rest, beforeSaying: true)))
-                case 5:
-                    let side = Set((0..<hosts).filter { _ in random.below(2) == 0 })
-                    let isOneWay = random.below(3) == 0
-                    faults += [(at, .partition(side, isOneWay: isOneWay)), (at + rest, .healPartition)]
-                case 6: faults.append((at, .voters))
-                case 7:
-                    for each in 0..<hosts {
-                        faults += [
-                            (at, .crash(each)), (at + rest / UInt64(2 + random.below(9)), .start(each)),
-                        ]
-                    }
-                case 8:
-                    for other in 0..<hosts where random.below(2) == 0 {
-                        faults.append((at, .opinion(of: other, about: host, isDead: true)))
-                    }
-                case 9: faults.append((at, .coordinator(.crash(backAfter: rest / 4))))
-                case 10:
-                    let beforeSaying = random.below(2) == 0
-                    faults.append((at, .coordinator(.pause(nanoseconds: rest, beforeSaying: beforeSaying))))
-                case 11: faults += [(at, .coordinator(.cutOff)), (at + rest, .healPartition)]
-                case 12: faults.append((at, .coordinator(.stop(backAfter: rest / 20))))
-                case 13: faults.append((at, .coordinator(.resign)))
-                case 14:
-                    let most = 1 + random.below(6_000)
-                    faults += [
-                        (at, .slow(to: host, milliseconds: most / 2..<most + 1)),
-                        (at + rest, .slow(to: host, milliseconds: nil)),
-                    ]
-                case 15:
-                    let shards = options.shards
-                    let next = [shards, 2 * shards, 3 * shards, (shards + 1) / 2, 1 + random.below(8)]
-                    let number = next[random.below(next.count)]
-                    let isLive = number > shards && number % shards == 0 && random.below(3) > 0
-                    faults.append((at, .resize(to: number, at: host, isLive ? .live : .restartingAll)))
-                default:
-                    let bot = random.below(options.bots)
-                    switch random.below(3) {
-                    case 0: faults += [(at, .killBot(bot)), (at + rest / 10, .startBot(bot))]
-                    case 1: faults += [(at, .moveBot(bot, to: host)), (at + rest / 10, .startBot(bot))]
-                    default: faults.append((at, .leaveBot(bot)))
-                    }
-                }
+        while let next = plan.first, next.at < end, world.checker.violation == nil {
+            plan.removeFirst()
+            world.run(seconds: next.at - world.now)
+            world.sink?("\(world.now) \(next.step)")
+            switch next.step {
+            case .fault(let fault): inject(fault, seconds: draw(hold * 1.5))
+            case .crash(let host): world.killNode(host)
+            case .start(let host): start(host)
+            case .startBot(let bot): world.shardBots[bot].start()
+            case .endDelay(let host): world.delay(to: host, seconds: 0)
+            case .heal: world.heal()
             }
         }
-        faults.removeAll { $0.at >= faultsEnd }
+        world.run(seconds: end - world.now)
     }
 
-    /// - Parameter bound: the seconds after the last fault within which every bot that can get a shard must run it.
-    func perform(bound: Double? = nil, sink: ((String) -> Void)? = nil) -> ShardOutcome {
-        var world = ShardWorld(options: options)
-        world.sink = sink
-        for (at, fault) in faults.sorted(by: { $0.at < $1.at }) { world.schedule(.fault(fault), after: at) }
-        world.run(until: faultsEnd)
-        // A simulated bot has one request at a time, so a beat sometimes makes it miss its turn to identify.
-        // Each shard that a resize moves may have to wait for a whole promise.
-        let moves = Double(world.record?.size?.shards ?? 0) + 3
-        let limit = bound ?? Double(options.bots) * 18 + options.longestHold.seconds * moves + 60
-        var settled: Double?
-        var step: UInt64 = 0
-        while settled == nil, Double(step) / 2 < limit, world.checker.violation == nil {
-            step += 1
-            world.run(until: faultsEnd + step * 500_000_000)
-            if world.isSettled { settled = Double(step) / 2 }
+    private mutating func inject(_ fault: Fault, seconds: Double) {
+        var (host, bot) = (below(options.hosts), below(options.bots))
+        switch fault {
+        case .coordinatorCrashes, .coordinatorPauses, .coordinatorCutOff, .coordinatorStops,
+            .coordinatorResigns,
+            .unknownOutcome:
+            guard let elected = world.electedHost, world.mesh.hosts[elected].isHealthy else { return }
+            host = elected
+        case .lostDisk:
+            host = options.hosts - 1
+            if world.mesh.hosts[host].mayVote { return }
+        case .resize: guard world.mesh.hosts[host].isHealthy else { return }
+        default: break
         }
-        if settled == nil, world.checker.violation == nil {
-            world.checker.violation =
-                "liveness: \(world.running) of \(options.bots) bots run after \(limit) s"
+        world.note(fault.rawValue, "host \(host), bot \(bot), \(seconds) s")
+        switch fault {
+        case .crash: crash(host, for: seconds)
+        case .restart: crash(host, for: seconds / 20)
+        case .coordinatorCrashes: crash(host, for: seconds / 4)
+        case .allCrash: for host in 0..<options.hosts { crash(host, for: seconds / Double(2 + below(9))) }
+        case .lostDisk:
+            crash(host, for: seconds / 4)
+            world.mesh.perform(.loseIdentity(host))
+        case .coordinatorPauses where below(2) == 0, .pause: world.mesh.pause(host, for: .seconds(seconds))
+        case .coordinatorPauses, .pauseBeforeAnswer: world.pauseBeforeAnswer(host, seconds: seconds)
+        case .partition:
+            let sides = (0..<options.hosts).map { _ in UInt8(below(2)) }
+            world.partition(sides: sides, only: below(3) == 0 ? .outward : nil)
+            schedule(.heal, after: seconds)
+        case .coordinatorCutOff:
+            // It still reaches the hosts that do not vote.
+            let sides: [UInt8] = (0..<options.hosts).map {
+                $0 == host ? 1 : world.voters.contains($0) ? 2 : 0
+            }
+            world.mesh.perform(
+                .partition(sides: sides, blocked: [.init(from: 1, to: 2), .init(from: 2, to: 1)]))
+            schedule(.heal, after: seconds)
+        case .unknownOutcome:
+            let record = world.acceptedRecord
+            world.run(seconds: 1) { $0.acceptedRecord != record }
+            world.isolate(host, only: .inward)
+            schedule(.heal, after: 1 + draw(3))
+        case .coordinatorStops:
+            world.stopNode(host)
+            schedule(.crash(host), after: draw(0.4))
+            schedule(.start(host), after: 0.4 + seconds / 20)
+        case .coordinatorResigns: world.resign(host)
+        case .falseDeath: world.mesh.attack(host, with: .accusations, count: 3)
+        case .slowHost:
+            world.delay(to: host, seconds: draw(6))
+            schedule(.endDelay(host), after: seconds)
+        case .resize: resize(at: host)
+        case .botRestarts, .botMoves:
+            world.shardBots[bot].kill()
+            if fault == .botMoves { world.shardBots[bot].host = host }
+            schedule(.startBot(bot), after: seconds / 10)
+        case .botLeaves: world.shardBots[bot].isLeaving = true
+        }
+    }
+
+    private mutating func resize(at host: Int) {
+        let shards = options.shards
+        let next = [shards, 2 * shards, 3 * shards, (shards + 1) / 2, 1 + below(8)][below(5)]
+        let isLive = next > shards && next % shards == 0 && below(3) > 0
+        world.mesh.send(
+            .resize(ProductWorld.application, shards: next, isLive ? .live : .restartingAll), to: host)
+    }
+
+    private mutating func crash(_ host: Int, for seconds: Double) {
+        world.killNode(host)
+        schedule(.start(host), after: seconds)
+    }
+
+    private mutating func start(_ host: Int) {
+        let longer = promisesLonger[below(promisesLonger.count)]
+        world.mesh.options.settings.shardTerms.promise = options.terms.promise + .seconds(longer)
+        world.startNode(host)
+    }
+
+    /// Ends all faults. Then every bot must get a shard, or every shard a bot. If a resize lacks bots, the others run.
+    private mutating func settle() -> ShardOutcome {
+        world.heal()
+        world.mesh.perform(.conditions(NetworkConditions()))
+        for host in 0..<options.hosts {
+            world.delay(to: host, seconds: 0)
+            start(host)
+        }
+        for bot in 0..<options.bots { world.shardBots[bot].start() }
+        // Each shard that a resize moves may have to wait for a whole promise.
+        let moves = Double(world.acceptedRecord?.size?.shards ?? 0) + 3
+        let (start, limit) = (world.now, Double(options.bots) * 18 + hold * moves + 60)
+        var settled: Double?
+        world.run(seconds: limit) {
+            guard let record = $0.record, let size = record.size,
+                $0.runningShardBots >= min(size.shards, record.formerShards ?? .max, $0.shardBots.count)
+            else { return false }
+            settled = ($0.now - start).rounded(.up)
+            return true
+        }
+        if settled == nil {
+            world.checker.fail("liveness: \(world.runningShardBots) of \(options.bots) bots run", world.now)
         }
         // Runs on for a while, to see late messages.
-        if bound == nil { world.run(until: world.time + 20_000_000_000) }
-        return world.outcome(settledAfter: settled)
-    }
-}
-
-extension ShardWorld {
-    func outcome(settledAfter: Double?) -> ShardOutcome {
-        ShardOutcome(
-            seed: options.seed, violation: checker.violation, facts: facts, digest: digest,
-            settledAfter: settledAfter, finalState: checker.violation == nil ? [] : finalState)
-    }
-
-    /// The number of bots that run a shard.
-    var running: Int { bots.count { if case .running = $0.state { true } else { false } } }
-
-    /// The state of all bots, hosts and registers, for the report of a failed run.
-    var finalState: [String] {
-        bots.enumerated().map { index, bot in
-            "bot \(index) on \(bot.host), target \(bot.target): \(bot.state), shard \(bot.shard.map { "\($0.number) of \($0.count)" } ?? "-")"
-        }
-            + hosts.map { host in
-                let isVoter = voters.contains(host.id) ? "voter" : ""
-                return
-                    "host \(host.index) \(isVoter), up \(host.shards != nil), paused \(host.pausedUntil > time)"
-            }
-            + registers.sorted { $0.key < $1.key }.map { key, value in
-                let slots = SlotBlock(encoded: value).map { "\($0.term): \($0.slots.compactMap(\.session))" }
-                return "register \(slots ?? "\(String(describing: PoolRecord(encoded: value)))")"
-            }
-    }
-
-    /// Whether every living bot runs a shard, or every shard has a bot. If a resize lacks bots, the others run.
-    var isSettled: Bool {
-        guard let record, let size = record.size else { return false }
-        let shards = min(size.shards, record.formerShards ?? size.shards)
-        return running >= min(shards, bots.count { if case .down = $0.state { false } else { true } })
+        world.run(seconds: 20)
+        var outcome = world.outcome(seed: options.seed)
+        outcome.facts.add(world.mesh.facts, terms: world.acceptedRecord?.term ?? 0)
+        outcome.settledAfter = settled
+        return outcome
     }
 }

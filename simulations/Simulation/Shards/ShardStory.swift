@@ -8,7 +8,7 @@ import Sharding
 enum ShardStory: String, CaseIterable, Sendable {
     /// The coordinator is cut off from the other voters, but not from the bot beside it.
     case loneCoordinator
-    /// For 5 to 11 s only renewals change the register `pool`. Then the coordinator is cut off.
+    /// For a while only renewals change the register `pool`. Then the coordinator is cut off.
     case quietPool
     /// A voter takes over, but learns of it only after it has asked again for seconds.
     case unheardTakeover
@@ -28,6 +28,8 @@ enum ShardStory: String, CaseIterable, Sendable {
     case lateAnswers
     /// An answer takes nearly as long as the sidecar waits for it.
     case slowAnswer
+    /// A member that was not asked answers before the coordinator.
+    case falseAnswers
     /// The operator shortens the promise host by host, and the coordinator dies before its turn.
     case shorterPromise
     /// A coordinator asks to free a slot and resigns. The change is decided after the next one has renewed the
@@ -38,6 +40,8 @@ enum ShardStory: String, CaseIterable, Sendable {
     case lostGrant
     /// A pool grows while the bot is cut off, and a former `connect` of that bot arrives at the new coordinator.
     case lateConnectInResize
+    /// A pool grows while the bot is cut off, and then the coordinator dies.
+    case takeoverInResize
     /// A pool grows while its bot runs on. The coordinator dies just after that bot has chosen when to begin.
     case liveResize
     /// A bot ends its session before its turn to identify, and another one gets the turn. Then the coordinator crashes.
@@ -59,10 +63,8 @@ enum ShardStory: String, CaseIterable, Sendable {
 
     private func options(seed: UInt64) -> ShardOptions {
         var options = ShardOptions(seed: seed)
-        (options.shards, options.bots) = (1, 4)
         options.terms.promise = .seconds(10)
         options.terms.grace = .seconds(1)
-        options.botsStay = true
         switch self {
         case .loneCoordinator, .unheardResignation, .lateAnswers: options.beatMilliseconds = 900..<1_100
         case .quietPool:
@@ -79,26 +81,27 @@ enum ShardStory: String, CaseIterable, Sendable {
             options.terms.grace = .milliseconds(200)
         case .shorterPromise, .lateShortConnect, .inheritedShortLease, .lapseAndLostGrant:
             options.terms.promise = .seconds(60)
-        case .lostGrant, .lateConnectInResize: options.terms.promise = .seconds(30)
+        case .lostGrant, .lateConnectInResize, .takeoverInResize: options.terms.promise = .seconds(30)
         case .turnTakenBack: options.shards = 4
         case .liveResize: options.buckets = 4
-        case .quickRestart, .lateRequests, .grantWithoutBeat, .ownTakeover: break
+        case .quickRestart, .lateRequests, .grantWithoutBeat, .ownTakeover, .falseAnswers: break
         }
         return options
     }
 
     func perform(seed: UInt64, sink: ((String) -> Void)? = nil) -> ShardOutcome {
-        var world = ShardWorld(options: options(seed: seed))
-        world.sink = sink
-        world.play(self)
-        // All promises end in this time, and another bot gets the shard.
-        world.run(seconds: 100)
-        if world.running == 0, world.checker.violation == nil {
-            world.checker.violation = "story: the shard is lost"
+        SignatureScheme.$current.withValue(.double) {
+            let options = options(seed: seed)
+            var scene = ShardScene(options, sink: sink)
+            scene.play(self)
+            var world = scene.world
+            // All promises end in this time, and another bot gets the shard.
+            world.run(seconds: options.terms.promise.seconds + 40)
+            if world.runningShardBots == 0 { world.checker.fail("story: the shard is lost", world.now) }
+            if self == .liveResize, world.acceptedRecord?.formerShards != nil {
+                world.checker.fail("story: the resize does not end", world.now)
+            }
+            return world.outcome(seed: seed)
         }
-        if self == .liveResize, world.record?.formerShards != nil, world.checker.violation == nil {
-            world.checker.violation = "story: the resize does not end"
-        }
-        return world.outcome(settledAfter: nil)
     }
 }

@@ -21,7 +21,7 @@ package enum ShardSwarm {
         let story = story.flatMap(ShardStory.init(rawValue:))
         func perform() -> ShardOutcome {
             if let productStory { return productStory.perform(seed: seed, sink: sink) }
-            return story?.perform(seed: seed, sink: sink) ?? ShardRun(seed: seed).perform(sink: sink)
+            return story?.perform(seed: seed, sink: sink) ?? ShardRun.run(seed: seed, sink: sink)
         }
         var outcome = perform()
         guard sink == nil, seed % twiceEvery == 0, outcome.violation == nil else { return outcome }
