@@ -36,8 +36,4 @@ package enum ShardInput: Sendable {
     case undrain
     /// This node stops: another voter can take over at once.
     case resign
-
-    package static func request(_ id: RequestID, _ request: ShardRequest, fresh: SessionID) -> ShardInput {
-        .requests([(id, request, fresh)])
-    }
 }
