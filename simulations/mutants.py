@@ -1697,6 +1697,22 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-21",
     ),
     Mutant(
+        "alwaysSkipsATurn",
+        RUNNER + "FailOpen/OwnTurns.swift",
+        "held.shards.count > share / 2",
+        "held.shards.count > 0",
+        "--shards --story outages --seed 1498",
+        "INV-21",
+    ),
+    Mutant(
+        "asksOutOfStep",
+        RUNNER + "FailOpen/OwnTurns.swift",
+        "now + Self.contestSpan",
+        "now",
+        "--shards --story outages --seed 2375",
+        "INV-21",
+    ),
+    Mutant(
         "ignoresVersions",
         SHARDS + "Placement/Placement.swift",
         "otherVersion == nil ? 0 : 1",

@@ -199,6 +199,9 @@ struct HostTests {
     @Test("A successor whose adapter was removed is stopped")
     func removedAdapter() { #expect(ProductStory.alone.perform(seed: 10).violation == nil) }
 
+    @Test("Hosts that boot apart share one identify bucket", arguments: [1522, 2375])
+    func sharedBucket(seed: UInt64) { #expect(ProductStory.outages.perform(seed: seed).violation == nil) }
+
     @Test("A bot with both messages and commands gives way at its first lost race")
     func mixedAnswers() { #expect(ProductStory.outages.perform(seed: 718).violation == nil) }
 

@@ -11,13 +11,13 @@ struct OwnTurns: Sendable {
         var isOfProgram: Bool
         var endsAt: Instant
         var hasFailed = false
+        /// Whether its end has yet to move to one of the `TurnSlots`.
+        var needsSlot = false
     }
 
     private static let window = Instant.Span.milliseconds(5_250)
     private static let shardSpan = Instant.Span.milliseconds(500)
-    /// In milliseconds. A refused identify may restart Discord's window, so all hosts take their further turns at multiples of
-    /// this on Discord's clock. Then one of them gets in each time.
-    private static let slot: UInt64 = 6_000
+    private static let contestSpan = Instant.Span.seconds(120)
     /// Turns of several hosts can collide, so a node that only restarts is waited for.
     private static let patience = Instant.Span.seconds(8)
 
@@ -27,6 +27,8 @@ struct OwnTurns: Sendable {
     private var recent: [Turn] = []
     /// When each shard has had its last own turn, so that one that keeps failing goes last.
     private var givenAt: [Int: Instant] = [:]
+    /// Discord has refused a coordinator's turn, perhaps because of a host that runs alone.
+    private var contest: (slots: TurnSlots, until: Instant)?
     /// For the only voter's host, which has no mandate under `stop`.
     private var pool = (buckets: 1, available: 0)
 
@@ -60,6 +62,7 @@ struct OwnTurns: Sendable {
     mutating func serve(_ processes: inout [ClusterProcess], at now: Instant, _ outbox: inout HostOutbox)
         -> [(place: Int, shard: Int?)]
     {
+        keepInStep(processes, outbox.facts, at: now)
         recent.removeAll { $0.endsAt <= now }
         if areInUse { exchangeProgramTurns(&processes) }
         let places = processes.indices.filter { Self.isEntitled(processes[$0].program.runner.held, at: now) }
@@ -75,6 +78,26 @@ struct OwnTurns: Sendable {
         }
         return wishes.sorted { order($0) < order($1) }.filter {
             begin($1, of: &processes[$0], at: now, &outbox)
+        }
+    }
+
+    /// Whether the host may ask the coordinator for a turn now.
+    func allowsQuestions(at now: Instant) -> Bool {
+        contest.map { now >= $0.until || $0.slots.next(from: now) == now } ?? true
+    }
+
+    private mutating func keepInStep(_ processes: [ClusterProcess], _ facts: HostFacts?, at now: Instant) {
+        for (index, turn) in recent.enumerated() where !turn.isOfProgram {
+            guard let runner = processes.first(where: { $0.program.id == turn.process })?.program.runner,
+                let slots = TurnSlots(of: runner)
+            else { continue }
+            if exchange(&recent[index].needsSlot, with: false) {
+                recent[index].endsAt = slots.next(from: turn.endsAt)
+            }
+            let mayHaveRival = facts?.needsSigns == true || runner.held.warrant.mandate?.kind == .run
+            if mayHaveRival, !areInUse, runner.wantedTurns.contains(turn.shards[0]) {
+                contest = (slots, now + Self.contestSpan)
+            }
         }
     }
 
@@ -107,10 +130,13 @@ struct OwnTurns: Sendable {
         let share =
             held.warrant.mandate?.identifies
             ?? Mandate.share(of: pool.available, for: held.shards.count, among: held.terms.shards)
-        // A shard that asks again at once may have met the turn of another host, so the next turn is left to that.
-        for index in recent.indices where recent[index].shards == shards && !recent[index].hasFailed {
+        // A shard that asks again at once may have met the turn of another host. Leaving the next turn to that saves
+        // identifies, but wastes the turn if all do it.
+        let isShort = held.warrant.ownTurns + held.shards.count > share / 2
+        for index in recent.indices
+        where isShort && recent[index].shards == shards && !recent[index].hasFailed {
             (recent[index].endsAt, recent[index].hasFailed) = (
-                recent[index].endsAt + .milliseconds(Int(Self.slot)), true
+                recent[index].endsAt + .milliseconds(TurnSlots.period), true
             )
         }
         let taken = recent.flatMap(\.shards).map { $0 % buckets }
@@ -125,11 +151,7 @@ struct OwnTurns: Sendable {
         }
         givenAt[shards[0]] = now
         add(shards, of: id, isOfProgram: shard == nil, at: now)
-        if now >= held.warrant.keptUntil, let clock = process.program.runner.run?.gate.clock, clock.isSet {
-            let end = now + Self.window
-            let aligned = end + .milliseconds(Int(Self.slot - clock.time(at: end) % Self.slot))
-            recent[recent.count - 1].endsAt = max(end + Self.shardSpan, aligned)
-        }
+        recent[recent.count - 1].needsSlot = shard != nil && now >= held.warrant.keptUntil
         return true
     }
 
@@ -137,7 +159,9 @@ struct OwnTurns: Sendable {
     {
         guard !shards.isEmpty else { return }
         recent.removeAll { $0.process == process && $0.isOfProgram }
-        let span = isOfProgram ? .seconds(IdentifyPermit.seconds(for: shards.count)) : Self.shardSpan
+        let span =
+            isOfProgram
+            ? .seconds(IdentifyPermit.seconds(for: shards.count)) : Self.shardSpan
         recent.append(
             Turn(process: process, shards: shards, isOfProgram: isOfProgram, endsAt: now + span + Self.window)
         )

@@ -210,7 +210,9 @@ struct HostClusters: Sendable {
         }
         if phase != .running { dismissLeftovers(at: now, &outbox) }
         advanceAlone(at: now, &outbox)
-        hand(line.advance(processes, at: now, &outbox), at: now, &outbox)
+        if fallbacks.turns.allowsQuestions(at: now) {
+            hand(line.advance(processes, at: now, &outbox), at: now, &outbox)
+        }
         for place in processes.indices.reversed() where processes[place].program.runner.hasEnded {
             restless.remove(processes[place].program.id)
             intake.ownTurns += processes[place].program.runner.held.warrant.ownTurns
