@@ -1203,7 +1203,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Requests/BotRequests.swift",
         "if requests[key]?.isHeldBack == true,",
         "if requests[key]?.isHeldBack == nil,",
-        "--shards --story failover --seed 8",
+        "--shards --story failover --seed 23",
         "INV-16",
     ),
     Mutant(
