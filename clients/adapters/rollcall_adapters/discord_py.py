@@ -117,7 +117,8 @@ def _mark_messages(bot: Any, messageable: Any, signs: Signs) -> None:
             return await request(route, **options)
 
         body = json.loads(field["value"]) if field else options.get("json")
-        return await signs.post(route.method, route.url, body, send_body, replaces_nonce=asyncio.current_task() in without_nonce)
+        is_made_up = asyncio.current_task() in without_nonce
+        return await signs.post(route.method, route.url, body, send_body, replaces_nonce=is_made_up)
 
     def find_guild(channel_id: int) -> int | None:
         if (channel := bot._connection.get_channel(channel_id)) is None:
