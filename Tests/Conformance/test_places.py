@@ -57,7 +57,7 @@ def test_a_cluster_that_cannot_start_is_down_and_named(host):
     node, broken = host.node_with(2), host.directory / "broken"
     flaw = f"import os, time\nif os.path.exists({str(broken)!r}): time.sleep(2); exit(1)"
     places = host.run(flaw + BOT, "--processes", "auto")
-    eventually("both are up", lambda: len(host.guilds()) == 2, within=30)
+    eventually("both have told their guilds", lambda: sorted(host.guilds().values()) == [10, 11], within=30)
     name = f"asia #{node.numbers()['shard-1'][1]} (11 guilds) keeps failing"
     broken.touch()
     os.kill(places.programs()["shard-1"], signal.SIGKILL)
