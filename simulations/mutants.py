@@ -1231,6 +1231,14 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "INV-16",
     ),
     Mutant(
+        "loadsAllAtOnce",
+        RUNNER + "Host/HostClusters+Loading.swift",
+        "* 100 > percent",
+        "* 100 > percent * 100",
+        "--shards --story large --seed 5",
+        "INV-16",
+    ),
+    Mutant(
         "usesALatePermit",
         RUNNER + "Host/TurnLine.swift",
         "> IdentifyPacer.delivery",

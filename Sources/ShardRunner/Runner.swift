@@ -50,6 +50,8 @@ package struct Runner: Sendable {
     package private(set) var hasCrashed = false
     /// Whether the program is known to ask for each turn on its channel. Then it needs no turn to start.
     package var mayStartEarly = false
+    /// Whether such a program lets another one load first (`HostClusters.waitsToLoad`).
+    var waitsToLoad = false
     /// A cluster in back-off does not start before this.
     var notBefore = Instant.zero
     /// Nor does a standby before this, unless it gets a shard meanwhile.
@@ -263,7 +265,7 @@ package struct Runner: Sendable {
                 return nil
             }
             if mayStartEarly || shards.standsBy {
-                return start(on: settled, at: now)
+                return waitsToLoad ? nil : start(on: settled, at: now)
             }
             outbox.log(
                 .info, "Got \(shards[settled].names). The program starts when it may identify with Discord.")
@@ -274,7 +276,7 @@ package struct Runner: Sendable {
             case .valid:
                 return start(on: permit.grants, at: now)
             case .expired: return .awaitingTurn(IdentifyPermit(for: permit.grants, of: shards, at: now))
-            case .waiting where mayStartEarly:
+            case .waiting where mayStartEarly && !waitsToLoad:
                 return start(on: permit.grants, awaiting: permit, at: now)
             case .waiting: state = .awaitingTurn(permit)
             }

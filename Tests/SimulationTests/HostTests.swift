@@ -337,6 +337,21 @@ struct HostTests {
     @Test("A large bot starts near Discord's limit, and its traffic stays small")
     func large() { #expect(ProductStory.large.perform(seed: 3).violation == nil) }
 
+    @Test("A large bot starts near Discord's limit even if its programs outnumber the processors")
+    func fewProcessors() { #expect(ProductStory.large.perform(seed: 5).violation == nil) }
+
+    @Test("Programs that wait minutes for the processor are not taken for hung")
+    func longLoading() {
+        var world = ProductWorld(seed: 1, hosts: 1, shards: 48, buckets: 1)
+        world.hosted.execs = [SimulatedExec(name: "host-0", shards: 1)]
+        (world.hosted.execs[0].hasOneProcessor, world.hosted.code.startSpan) = (true, 4_900)
+        world.run(seconds: 20)
+        world.startExec(0)
+        world.run(seconds: 48 * 6 + 15)
+        #expect(world.hosted.programs.count { !$1.served.isEmpty } == 48)
+        #expect(world.facts.counts["starts"] == 48 && world.checker.violation == nil)
+    }
+
     @Test("A short cut causes no storm of datagrams, and leaves the coordinator in place")
     func cuts() { #expect(ProductStory.cuts.perform(seed: 2).violation == nil) }
 

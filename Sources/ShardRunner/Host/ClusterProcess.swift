@@ -30,6 +30,11 @@ struct ClusterProcess: Sendable {
     }
     /// Whether its program runs, or is about to.
     var takesRoom: Bool { program.runner.outcome == nil }
+    /// Whether its cluster waits for its program to reach the login.
+    var isUnloaded: Bool {
+        takesRoom && !program.hasSaidHello && !program.runner.hasRun
+            && !program.runner.held.shards.allSatisfy(\.grant.isStandby)
+    }
     private var told: (state: HostedCluster.State, hasFigures: Bool)?
     private var upSince: Instant?
     /// As the log has it.

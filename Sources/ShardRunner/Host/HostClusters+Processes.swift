@@ -47,16 +47,6 @@ extension HostClusters {
         hand(isWanted ? .tick : .end, to: processes.count - 1, at: now, &outbox)
     }
 
-    /// Standbys that share a bucket identify one after the other anyway. Loading all at once would only slow the running bots.
-    private func standbyStart(of shards: [Int], at now: Instant) -> Instant {
-        guard let count = share.buckets else { return now }
-        let buckets = Set(shards.map { $0 % count })
-        return processes.filter {
-            $0.takesRoom && $0.shards.contains { buckets.contains($0 % count) }
-        }
-        .reduce(now) { max($0, $1.program.runner.standsByFrom + .seconds(5)) }
-    }
-
     mutating func hand(
         _ input: Runner.Input, to place: Int, at now: Instant, _ outbox: inout HostOutbox
     ) {
@@ -78,6 +68,7 @@ extension HostClusters {
             // An adapter asks for each turn, so its program needs none to start. A new version may lack the adapter.
             processes[place].program.runner.mayStartEarly =
                 hasAdapter && (record?.wasSilent != true || record?.isMute != true && silentStarts.areAllowed)
+            processes[place].program.runner.waitsToLoad = waitsToLoad(processes[place], at: now)
         }
         processes[place].program.common.isRoomComing = !ending.isEmpty
         processes[place].program.common.hostLoad = hostLoad

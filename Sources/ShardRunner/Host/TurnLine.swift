@@ -41,6 +41,9 @@ struct TurnLine: Sendable {
             } else if case .identify = call.request, processes[place].program.metrics != nil {
                 // The program has started ahead of its turn, and asks for those of its shards itself.
                 replies.append(NodeReply(to: call, .done))
+            } else if processes[place].program.metrics == nil, processes[place].program.runner.waitsToLoad {
+                // Its turn would block the buckets until it has loaded.
+                entries[ticket] = Entry(call: call, dueAt: now.nextMultiple(of: Self.period))
             } else {
                 call.madeAt = now
                 entries[ticket] = Entry(call: call, dueAt: nil)

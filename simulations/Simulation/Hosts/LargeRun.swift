@@ -5,6 +5,7 @@ import Sharding
 
 /// A large bot with 16 shards a process starts, goes through faults, is deployed, and grows by an uneven step. The seeds 1024
 /// and 4096 have so many shards, and all others 320. Seed 64 has as many hosts as 4096, for comparison. Odd seeds have short leases.
+/// Seed 5 has hosts with one processor, and ends after the start.
 struct LargeRun {
     /// Datagrams a second for each host, over any ten seconds. That covers a new coordinator, which reads all slots once.
     private static let trafficMax = 75
@@ -22,9 +23,11 @@ struct LargeRun {
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 16) }
         (world.sink, world.checker.identifiesMax) = (sink, shards * 5)
         (world.hosted.hasShortLeases, world.hosted.code.startSpan) = (!seed.isMultiple(of: 2), 4_000)
+        for host in 0..<hosts { world.hosted.execs[host].hasOneProcessor = seed == 5 }
         world.run(seconds: 30)
         var run = LargeRun(world: world)
         run.start()
+        if seed == 5 { return run.world.outcome(seed: seed) }
         run.cut()
         run.starve()
         run.delayPermit()

@@ -20,6 +20,9 @@ extension ProductWorld {
         guard hosted.execs[host].host == nil else { return }
         hosted.execs[host].host = ShardRunner.Host(hosted.execs[host].settings, run: random.next())
         hosted.execs[host].wasServed = false
+        guard hosted.execs[host].hasOneProcessor else { return }
+        let reading = MachineReading(memory: 64 << 30, freeMemory: 64 << 30, processors: 1, idleSeconds: nil)
+        hand(.machine(reading), to: host)
     }
 
     /// The guards end the programs, and the kernel closes the lifelines.
@@ -83,6 +86,10 @@ extension ProductWorld {
         }
         program.setUplink(
             isSilent: hosted.execs[address.host].isUplinkSilent, refused: hosted.refusedShards, at: time)
+        if hosted.execs[address.host].hasOneProcessor, !program.hasSaidHello {
+            let loading = hosted.execs[address.host].programs.count { !$0.program.hasSaidHello }
+            program.code.startSpan? += 100 - 100 / UInt64(loading)
+        }
         for event in events { program.receive(event) }
         let (messages, handled) = program.step(at: time, clock: clock)
         let marks =

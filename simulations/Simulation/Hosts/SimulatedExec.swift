@@ -31,6 +31,8 @@ struct SimulatedExec {
     var abandoned: [Request] = []
     /// By process: the sessions, and the run of the node that watches each.
     var lifelines: [Int: [SessionID: Int32]] = [:]
+    /// Whether the programs that are loading share one processor. Otherwise each has its own.
+    var hasOneProcessor = false
     /// Until then `exec` stands still, and its events wait.
     var pausedUntil: UInt64 = 0
     var waiting: [ShardRunner.Host.Event] = []
