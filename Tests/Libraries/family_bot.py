@@ -39,7 +39,8 @@ def forward(*_):
 if role in ("forwarding", "silent"):
     program = subprocess.Popen(sys.argv[2:])
     signal.signal(signal.SIGTERM, forward if role == "forwarding" else signal.SIG_DFL)
-    sys.exit(program.wait())
+    # The launcher gets its signal now. `sys.exit` would remove the handler first.
+    os._exit(program.wait())
 
 signal.signal(signal.SIGTERM, on_signal)
 if role != "child":
