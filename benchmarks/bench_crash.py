@@ -7,7 +7,7 @@ Method
   encrypt, and use their profile `lan`. The table has the medians of all rounds.
 - lone: the processor time of a node with a new state, until its interface first answers. This happens five times in a round.
 - start: all processes are started at once. The time ends when every node's interface has listed all nodes as alive. The
-  processor time is that of all processes until then.
+  processor time is that of all processes until then. A start that takes over a minute ends its round, and counts as the slowest.
 - settled: 8 s later.
   Rollcall has then also chosen its voters, and spread the announcements that it postpones in a mass start.
 - idle: processor time and IP bytes on the loopback interface in 10 s, after the mesh has settled.
@@ -22,9 +22,11 @@ Method
 from __future__ import annotations
 
 import argparse
+import math
 import os
 import random
 import shutil
+import signal
 import statistics
 import sys
 import time
@@ -38,6 +40,7 @@ from meshes import Mesh, Rollcall, Serf, wait_until
 IDLE_SECONDS = 10
 PAUSE_SECONDS = 3
 REGISTRATIONS = 8
+START_SECONDS_MAX = 60
 ROWS = {
     "lone": "a lone node starts: processor time, ms",
     "start": "all start at once, until all list all, s",
@@ -107,13 +110,33 @@ def lone_start(kind: type[Mesh], program: str) -> float:
         return mesh.processor_seconds() * 1e3
 
 
-def measure(mesh: Mesh, count: int, figures: Figures, *, only_start: bool) -> None:
+class UnfinishedError(Exception):
+    """Not a TimeoutError, which `wait_until` takes for "not yet"."""
+
+
+def mass_start(mesh: Mesh, count: int) -> tuple[float, float]:
+    """The seconds and the processor seconds. Both are infinite if the start does not finish in time."""
+    def give_up(*_: object) -> None:
+        raise UnfinishedError
+
+    signal.signal(signal.SIGALRM, give_up)
+    signal.alarm(START_SECONDS_MAX)
     begin = time.monotonic()
-    mesh.add(count)
-    mesh.wait_until_all_list_all()
-    figures["start"].append(time.monotonic() - begin)
-    figures["start cost"].append(mesh.processor_seconds())
-    if only_start:
+    try:
+        mesh.add(count)
+        mesh.wait_until_all_list_all()
+        return time.monotonic() - begin, mesh.processor_seconds()
+    except UnfinishedError:
+        return math.inf, math.inf
+    finally:
+        signal.alarm(0)
+
+
+def measure(mesh: Mesh, count: int, figures: Figures, *, only_start: bool) -> None:
+    seconds, cost = mass_start(mesh, count)
+    figures["start"].append(seconds)
+    figures["start cost"].append(cost)
+    if only_start or math.isinf(seconds):
         return
     settle(mesh)
     figures["settling cost"].append(mesh.processor_seconds())
@@ -130,6 +153,8 @@ def measure(mesh: Mesh, count: int, figures: Figures, *, only_start: bool) -> No
 
 
 def text(figure: float) -> str:
+    if math.isinf(figure):
+        return "unfinished"
     return f"{figure:,.0f}" if figure >= 100 else f"{figure:.2f}"
 
 
@@ -158,7 +183,8 @@ def main() -> None:
             continue
         own = statistics.median(figures[Rollcall][row])
         other = statistics.median(figures[Serf][row]) if figures[Serf][row] else None
-        cells = ("", text(own), "") if other is None else (text(other), text(own), f"{own / other:.2f}")
+        ratio = f"{own / other:.2f}" if other is not None and math.isfinite(own + other) else ""
+        cells = ("" if other is None else text(other), text(own), ratio)
         print(f"| {title} | {' | '.join(cells)} |")
 
 

@@ -78,6 +78,10 @@ class Mesh(ABC):
             node.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={})
 
     def close(self) -> None:
+        # A process needs the processor to die, so the others must not keep running meanwhile.
+        for node in self.nodes:
+            if node.process is not None:
+                node.process.kill()
         for node in self.nodes:
             node.kill()
 
