@@ -17,7 +17,12 @@ struct Rush: Sendable {
     /// Whether the last joins were a rush, even if that is over.
     var hasBegun: Bool { joins >= Self.joinsMin }
 
-    func isOn(at now: Instant) -> Bool { hasBegun && now < min(endsAt, beganAt + Self.spanMax) }
+    func isOn(at now: Instant) -> Bool {
+        guard hasBegun, now < min(endsAt, beganAt + Self.spanMax) else { return false }
+        // Where the joins came quickly, the other nodes are not far behind.
+        let (silence, length) = (Self.calm - (endsAt - now), endsAt - beganAt - Self.calm)
+        return silence < max(length, .seconds(1))
+    }
 
     mutating func onJoin(at now: Instant) {
         if now >= endsAt { (joins, beganAt) = (0, now) }
