@@ -7,7 +7,8 @@ Method
   encrypt, and use their profile `lan`. The table has the medians of all rounds.
 - lone: the processor time of a node with a new state, until its interface first answers. This happens five times in a round.
 - start: all processes are started at once. The time ends when every node's interface has listed all nodes as alive. The
-  processor time is that of all processes until then. A start that takes over a minute ends its round, and counts as the slowest.
+  processor time is that of all processes until then. A start that takes over a minute ends its round,
+  and counts as the slowest.
 - settled: 8 s later.
   Rollcall has then also chosen its voters, and spread the announcements that it postpones in a mass start.
 - idle: processor time and IP bytes on the loopback interface in 10 s, after the mesh has settled.
