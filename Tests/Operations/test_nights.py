@@ -73,6 +73,7 @@ def test_a_host_is_cut_off(company):
     company.mesh.cut(4)
     company.wait_problem("Node node-4 is dead", within=20, nodes=company.mesh.nodes[:4])
     company.wait_problem(" voting nodes", within=30, nodes=company.mesh.nodes[4:])
+    eventually("its bot has stopped", lambda: len(company.fake.live()) == 4, within=60)
     company.mesh.heal(4)
     company.wait_all_live(within=120)
     company.wait_well(within=120)
