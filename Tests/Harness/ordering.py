@@ -15,12 +15,12 @@ from planes import ROOT
 
 
 class Ordering(Moving):
-    guilds = 32
-
-    def __init__(self, directory: Path, hosts: int, checkout: Path = ROOT) -> None:
+    def __init__(self, directory: Path, hosts: int, checkout: Path = ROOT, shards_each: int = 2) -> None:
         # With the usual profile of tests, nodes on a busy machine call each other dead.
-        super().__init__(directory, "discord.js", hosts, 4, 2, command=self.version_of(checkout), profile="lan")
-        self.wait_calm(4)
+        super().__init__(directory, "discord.js", hosts, 2 * shards_each, shards_each, command=self.version_of(checkout),
+                         profile="lan")
+        self.guilds = 8 * self.count
+        self.wait_calm(self.count)
         self.wait_all(2)
 
     @staticmethod

@@ -72,8 +72,10 @@ def test_a_deploy_leads_to_todays_adapter_and_back(own, tmp_path, checkout, libr
 
 
 @pytest.mark.long
-def test_both_adapters_carry_out_each_others_orders_in_a_deploy_and_back(own, tmp_path, checkout):
-    bots = own(Ordering(tmp_path / "bots", hosts=1, checkout=checkout))
+@pytest.mark.parametrize(("checkout", "shards_each"), [("0.5.0", 1), ("0.6.0", 2)], indirect=["checkout"])
+def test_both_adapters_carry_out_each_others_orders_in_a_deploy_and_back(own, tmp_path, checkout, shards_each):
+    """The adapter of 0.5.0 offers its shards for calls one by one, so with several, a broadcast can miss some."""
+    bots = own(Ordering(tmp_path / "bots", hosts=1, checkout=checkout, shards_each=shards_each))
     for version in ROOT, checkout:
         bots.version.write_text(Ordering.version_of(version))
         bots.order_during("restart", "--all", "--soak", "3s")
