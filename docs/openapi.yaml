@@ -214,7 +214,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Configuration"}
               example:
-                {"fleet": true, "namespace": "discord", "version": "0.7.0", "auth_required": true,
+                {"fleet": true, "namespace": "discord", "version": "0.8.0", "auth_required": true,
                 "analytics_enabled": false, "interval": 15}
         "401": {$ref: "#/components/responses/UnauthorizedText"}
         "429": {$ref: "#/components/responses/TooManyText"}
@@ -614,7 +614,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Node"}
               example:
-                {"name": "tokyo-1", "node_id": "de525a02eab7cadccf29a856997f4182", "version": "0.7.0", "region": "asia",
+                {"name": "tokyo-1", "node_id": "de525a02eab7cadccf29a856997f4182", "version": "0.8.0", "region": "asia",
                 "started_at": "2026-12-17T12:53:22.677Z", "members": {"alive": 1, "suspect": 0, "dead": 0, "left": 0},
                 "epoch": 1, "voters": ["tokyo-1"], "has_majority": true, "without_majority": "stop",
                 "lineage": "96044eec6e6a50b2f06737db70465371", "is_voter": true, "is_resigned": false, "is_closed": true, "is_founding": false, "founder": null, "quarrel": null,
@@ -641,7 +641,7 @@ paths:
               schema: {type: array, items: {$ref: "#/components/schemas/Member"}}
               example:
                 [{"name": "tokyo-1", "node_id": "de525a02eab7cadccf29a856997f4182", "address": "127.0.0.1:9189",
-                "http": "127.0.0.1:9190", "region": "asia", "version": "0.7.0", "state": "alive", "incarnation": 1,
+                "http": "127.0.0.1:9190", "region": "asia", "version": "0.8.0", "state": "alive", "incarnation": 1,
                 "voter": true, "admitted": true, "since": "2026-12-17T12:53:22.677Z", "rtt_seconds": null, "max_seconds": 60.0,
                 "lease_grace": 10.0, "group_keys": ["5ab3958b"]}]
         "304": {$ref: "#/components/responses/NotModified"}
@@ -697,7 +697,7 @@ paths:
               schema: {$ref: "#/components/schemas/Overview"}
               example:
                 {"generated_at": "2026-12-17T12:53:24.080Z", "cursor": "2jwfckvylo7wu-6", "node": "tokyo-1",
-                "region": "asia", "version": "0.7.0", "started_at": "2026-12-17T12:53:22.677Z", "heartbeat_interval": 15.0,
+                "region": "asia", "version": "0.8.0", "started_at": "2026-12-17T12:53:22.677Z", "heartbeat_interval": 15.0,
                 "ingest_token_needed": true, "synchronised": true, "has_majority": true, "without_majority": "stop",
                 "members": {"alive": 1, "suspect": 0, "dead": 0, "left": 0}, "elsewhere": [],
                 "bots": "down", "headline": ["The bot is partly down: 1 of 2 shards runs"], "problem_count": 1,

@@ -10,7 +10,7 @@ import Testing
 /// `Tests/Releases/record state` took these from the `alarms.json` of running nodes.
 @Suite("The open alarms of a release are read whole")
 struct ReleasedAlarmsTests {
-    @Test(arguments: ["0.4.0", "0.5.0", "0.6.0"])
+    @Test(arguments: ["0.4.0", "0.5.0", "0.6.0", "0.7.0"])
     func deadNode(release: String) throws {
         let tests = #filePath.split(separator: "/").dropLast(2).joined(separator: "/")
         let file = URL(filePath: "/\(tests)/Releases/alarms/\(release).json")

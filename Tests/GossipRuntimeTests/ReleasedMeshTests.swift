@@ -61,7 +61,7 @@ struct ReleasedMeshTests {
         }
     }
 
-    @Test(arguments: ["0.4.0", "0.5.0", "0.6.0"])
+    @Test(arguments: ["0.4.0", "0.5.0", "0.6.0", "0.7.0"])
     func released(release: String) async throws {
         defer { try? files.removeItem(atPath: scratch) }
         try files.copyItem(atPath: "\(Self.recordings)/\(release)", toPath: scratch)

@@ -18,6 +18,7 @@ from pathlib import Path
 import pytest
 from debian import run
 from fakes import PROGRAMS, TOKEN
+from library_pool import interpreter
 from planes import ROOT, free_port
 from waiting import eventually
 
@@ -102,9 +103,8 @@ def test_from_the_wheels_to_a_bot_that_answers(user, follow):
 
 
 def test_from_the_npm_packages_to_a_bot_that_answers(user, follow):
-    modules = Path(os.environ.get("NODE_PATH", ""))
-    if not (modules / "discord.js").is_dir():
-        pytest.skip("needs discord.js in NODE_PATH")
+    interpreter("discord.js")  # Skips the test if the library is missing.
+    modules = next(folder for folder in os.environ["NODE_PATH"].split(os.pathsep) if Path(folder, "discord.js").is_dir())
     user.environment["NODE_PATH"] = str(shutil.copytree(modules, user.home / "library/node_modules"))
     user.run("npm init --yes")
     shutil.copy(PROGRAMS / "towards_fake.js", user.home)

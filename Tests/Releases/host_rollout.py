@@ -23,9 +23,6 @@ class HostRollout(Rollout):
     def __init__(self, directory: Path, note: Callable[[str, Any], None], shards_each: int) -> None:
         super().__init__(directory, note, hosts=HOSTS, shard_count=HOSTS * shards_each)
         self.shards_each = shards_each
-        # Each evacuated `exec` is still that of 0.6.0, which waits only a second for late messages
-        # (docs/operating/upgrades.md).
-        self.fake.control("set", json={"disorder_ms": 900})
 
     def upgrade(self, node: Node, release: Release) -> None:
         """Evacuates the node's host, exchanges the node and `exec`, and takes the drain back."""

@@ -1,4 +1,4 @@
-"""Runs the agent of a release, and records its interface or its state directories."""
+"""Runs the agent of a release, and records its interface, its state directories or the file of `exec`."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def write_interface(directory: Path, release: str, checkout: Path) -> Path:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="Tests/Releases/record", description=__doc__)
-    parser.add_argument("what", choices=["interface", "state"])
+    parser.add_argument("what", choices=["interface", "state", "clusters"])
     parser.add_argument("release", help="its version or commit, for the name of the file")
     parser.add_argument("agent", type=Path, help="its member-agent")
     parser.add_argument("--checkout", type=Path, default=ROOT, help="its sources (default: this checkout)")
@@ -65,6 +65,8 @@ def main() -> None:
     with TemporaryDirectory() as directory:
         if given.what == "interface":
             print(write_interface(Path(directory), given.release, given.checkout.resolve()))
+        elif given.what == "clusters":
+            print(stored.write_clusters(Path(directory), given.release))
         else:
             with closing(Mesh(Path(directory), {"ttl_factor": 600})) as mesh:
                 offered = set(interface.of_command_line())

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import socket
+import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -31,6 +32,9 @@ READS = ["/api/fleet/view", "/api/fleet/cluster?fleet=asia&number=1", "/api/flee
          "/readyz", "/readyz/joined", "/v1/action", "/v1/action/check?kind=drain",
          "/v1/action/check?kind=restart&all=true", "/"]
 HISTORY_READS = ["/v1/history", "/v1/availability"]
+LOAD_READS = ["/v1/shards", "/v1/scale", "/v1/cluster?identity=shard-0", "/v1/overview", "/v1/fleet?name=default",
+              "/v1/history"]
+LOADED_BOT = Path(__file__).with_name("loaded_bot.py")
 DRY_RUN_ARGUMENTS = {"restart": ["--all"], "resize": ["8"], "forget": ["lost"]}
 
 
@@ -46,7 +50,8 @@ def number(node: Node, identity: str, fleet: str = "asia") -> int:
 class Showcase(Stage):
     """`main` sees all kinds of trouble, `founder` waits for other nodes, and `rival` has met another mesh.
 
-    `operated` has bots that report their connection, and an operator's actions behind it.
+    `operated` has bots that report their connection, and an operator's actions behind it. `loaded` has a cluster of
+    `exec` with a crash behind it, its load, and a standby.
     """
 
     def __init__(self, directory: Path) -> None:
@@ -56,10 +61,13 @@ class Showcase(Stage):
         self.heartbeats = self.own(Heartbeats(seconds=0.5))
         self.events: list[tuple[str, Any]] = []
         self.operated: Node | None = None
+        self.loaded: Node | None = None
         self.lines = set(interface.of_command_line())
         """The interface as far as it is seen only once: the help, and answers to requests that change something."""
 
     def build(self) -> Showcase:
+        if "command exec flag --max-memory VALUE" in self.lines:
+            self._start_load()
         self._stage_troubles()
         self.founder = self._mesh(bootstrap_expect=3, max_shards=2).add("founder")
         self._call(self.founder, "POST /fleet/register", 200, json={"identity": "pending", "fleet": "asia"})
@@ -73,6 +81,8 @@ class Showcase(Stage):
         self._stage_operations()
         if "command run flag --tls-key-file VALUE" in self.lines:
             self._read_certificate()
+        if self.loaded:
+            self._stage_standby(self.loaded)
         eventually("a cluster is down", lambda: self.main.full_clusters()["silent"]["status"] == "down")
         eventually("the webhooks are called", lambda: self.webhook.bodies and self.discord_webhook.bodies, within=30)
         return self
@@ -84,6 +94,8 @@ class Showcase(Stage):
             lines.update(self._read(node, READS))
         if self.operated:
             lines.update(self._read(self.operated, READS + HISTORY_READS))
+        if self.loaded:
+            lines.update(self._read(self.loaded, LOAD_READS))
         for line in self.lines:
             if line.endswith(" flag --json"):
                 command = line.split()[1]
@@ -190,6 +202,20 @@ class Showcase(Stage):
         eventually("the cluster is up again", lambda: (it := node.native(failure))["cluster"]["status"] == "up"
                    and it.get("output"), within=60, every=0.5)
         self.lines.update(self._read(node, [failure, "/v1/guild?id=4194304", "/v1/shards", "/v1/cluster?identity=shard-0"]))
+
+    def _start_load(self) -> None:
+        self.loaded = self._mesh(max_shards=1, max_concurrency=1).add("loaded")
+        self.add_bot(self.loaded, prefix=under_exec("--processes=2"), command=[sys.executable, str(LOADED_BOT)],
+                     CRASH_ONCE=str(self.directory / "crashed"))
+
+    def _stage_standby(self, node: Node) -> None:
+        def pool() -> dict[str, Any]:
+            return node.native("/v1/shards")["applications"][0]
+        eventually("the history tells of the crash", within=60, every=1,
+                   probe=lambda: {"story", "told_by"} <= set().union(*node.native("/v1/history")["events"]))
+        eventually("the load is measured", lambda: pool()["clusters"][0]["events_per_second"] and pool()["hosts"], within=60)
+        self._call(node, "POST /v1/shards/default/restart", 202, params={"shard": 0}, token=node.host_token)
+        eventually("there is a standby", lambda: pool()["standby_processes"], within=30)
 
     def _answer_calls(self, node: Node) -> None:
         """Serves shard 0 on a connection for calls, and records the node's lines."""

@@ -1,9 +1,11 @@
-"""Writes and restores the state directories of three nodes, together with what these nodes knew."""
+"""Writes and restores the state directories of three nodes, together with what these nodes knew, and the file of `exec`."""
 
 from __future__ import annotations
 
 import json
+import shutil
 import sqlite3
+import sys
 import time
 from contextlib import closing
 from datetime import datetime
@@ -15,7 +17,8 @@ import shards
 from background import Heartbeats, Receiver
 from mesh import Mesh
 from planes import Node
-from showcase import number
+from showcase import LOADED_BOT, number
+from stage import Stage, under_exec
 from waiting import eventually
 
 STATES = Path(__file__).resolve().parent / "states"
@@ -126,6 +129,21 @@ def write(mesh: Mesh, release: str, *, has_shards: bool, has_history: bool) -> P
         alarms = [alarm for file in mesh.directory.glob("*/state/alarms.json") for alarm in json.loads(file.read_text())]
         (STATES.parent / "alarms" / f"{release}.json").write_text(json.dumps(alarms, indent=1, sort_keys=True) + "\n")
     return path
+
+
+def write_clusters(directory: Path, release: str) -> Path:
+    """Keeps the file in which an `exec` of the fleet `asia` notes its two clusters."""
+    state = directory / "exec"
+    settings = {"region": "asia", "without_majority": "witness", "failover": "fast"}
+    with closing(Stage(directory, nodes=3, shard_count=2, **settings)) as stage:
+        bot = stage.add_bot(prefix=under_exec("--processes=2"), command=[sys.executable, str(LOADED_BOT)],
+                            STATE_DIRECTORY=str(state))
+        eventually("the witness is on", within=60, every=1,
+                   probe=lambda: "Without a majority, the bot runs on" in shards.operate(stage.node, "doctor").stdout)
+        time.sleep(10)  # Nothing shows when `exec` has noted the renewals.
+        bot.kill()
+    [file] = state.glob("clusters-*")
+    return Path(shutil.copyfile(file, STATES.parent / "clusters" / release))
 
 
 def restore(mesh: Mesh, path: Path, wrong_clock: Path) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from moving import Moving
 from ordering import Ordering
 from planes import ROOT
 
-COMMITS = {"0.5.0": "af3f4e1b", "0.6.0": "17b0c1f8"}
+COMMITS = {"0.5.0": "af3f4e1b", "0.6.0": "17b0c1f8", "0.7.0": "983e2df5"}
 
 
 @pytest.fixture(params=COMMITS)
@@ -44,7 +44,7 @@ def start(own, tmp_path: Path, checkout: Path, library: str) -> Moving:
     return bots
 
 
-@pytest.mark.parametrize("library", ["discord.py", pytest.param("discord.js", marks=pytest.mark.long)])
+@pytest.mark.parametrize("library", ["discord.py", "discord.js"])
 def test_a_bot_starts_and_a_standby_takes_over(own, tmp_path, checkout, library):
     bots = start(own, tmp_path, checkout, library)
     assert "Standbys will take over without a gap" in bots.command("restart", "--shard", "0", "--soak", "1s")
@@ -72,7 +72,7 @@ def test_a_deploy_leads_to_todays_adapter_and_back(own, tmp_path, checkout, libr
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("checkout", "shards_each"), [("0.5.0", 1), ("0.6.0", 2)], indirect=["checkout"])
+@pytest.mark.parametrize(("checkout", "shards_each"), [("0.5.0", 1), ("0.6.0", 2), ("0.7.0", 2)], indirect=["checkout"])
 def test_both_adapters_carry_out_each_others_orders_in_a_deploy_and_back(own, tmp_path, checkout, shards_each):
     """The adapter of 0.5.0 offers its shards for calls one by one, so with several, a broadcast can miss some."""
     bots = own(Ordering(tmp_path / "bots", hosts=1, checkout=checkout, shards_each=shards_each))

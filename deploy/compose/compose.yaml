@@ -10,7 +10,7 @@
 #   docker compose up --detach
 services:
   rollcall:
-    image: rollcall:0.7.0
+    image: rollcall:0.8.0
     command: run --config /etc/rollcall/rollcall.json
     # Nodes on other hosts must reach this one at its own address.
     network_mode: host

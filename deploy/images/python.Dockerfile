@@ -1,6 +1,6 @@
 # The image of a Python bot, with member-agent and the adapter. Copy this file into the bot's folder as Dockerfile, list
 # .env in .dockerignore, and run `docker build --tag bot .`. See docs/operating/containers.md.
-FROM rollcall:0.7.0 AS rollcall
+FROM rollcall:0.8.0 AS rollcall
 
 # member-agent is static, so the base image can also be Alpine.
 FROM python:3.13-slim-bookworm

@@ -72,7 +72,7 @@ spec:
       initContainers:
         # A sidecar: it starts before the bot, and ends after it.
         - name: rollcall
-          image: rollcall:0.7.0 # in your registry
+          image: rollcall:0.8.0 # in your registry
           restartPolicy: Always
           env:
             - {name: ROLLCALL_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -118,7 +118,7 @@ job "bot" {
       }
 
       config {
-        image        = "rollcall:0.7.0" # in your registry
+        image        = "rollcall:0.8.0" # in your registry
         network_mode = "host"
       }
 

@@ -1,4 +1,4 @@
 /// The release that this program belongs to.
 package enum Release {
-    package static let version = "0.7.0"
+    package static let version = "0.8.0"
 }

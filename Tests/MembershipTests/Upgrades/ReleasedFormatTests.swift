@@ -23,7 +23,7 @@ struct ReleasedFormatTests {
         }
     }
 
-    static let releases = ["8cb815e", "0.4.0", "0.5.0", "0.6.0"]
+    static let releases = ["8cb815e", "0.4.0", "0.5.0", "0.6.0", "0.7.0"]
 
     /// Checks each datagram, and returns what they held.
     private func read(_ release: String) throws -> (
@@ -143,8 +143,10 @@ struct ReleasedFormatTests {
         let application = ShardApplication().id
         let pool = try #require(registers[ShardRegisters.pool(application)])
         let record = try #require(PoolRecord(encoded: pool))
-        // The voter of these recordings had given its vote away before the resize. Only that of 0.5.0 took part in the first number.
-        let isEarly = ["0.5.0", "0.6.0"].contains(release)
+        // The voter of these recordings had given its vote away before the resize. Only those of 0.5.0 and 0.7.0 took part in
+        // the first number.
+        let isEarly = ["0.5.0", "0.6.0", "0.7.0"].contains(release)
+        let numbered = ["0.5.0", "0.7.0"].contains(release) ? 3 : 2
         #expect(record.encoded == pool)
         #expect((record.size?.shards, record.formerShards) == (isEarly ? (4, nil) : (8, 4)))
         let slots = try #require(registers[ShardRegisters.slots(0, of: application)])
@@ -156,6 +158,6 @@ struct ReleasedFormatTests {
 
         #expect(
             numbers.sorted { $0.first < $1.first }.flatMap(\.items)
-                == ["node-0", "node-1", "node-2"].suffix(release == "0.5.0" ? 3 : 2).map { Array($0.utf8) })
+                == ["node-0", "node-1", "node-2"].suffix(numbered).map { Array($0.utf8) })
     }
 }
