@@ -237,28 +237,34 @@ let package = Package(
             swiftSettings: strict),
         // The load generator of benchmarks/bench_argus.py.
         .executableTarget(name: "load", path: "simulations/load"),
+        .target(name: "TestTraits", path: "Tests/TestTraits", swiftSettings: strict),
         .testTarget(
-            name: "GossipCoreTests", dependencies: ["GossipCore", "Simulation", "CRollcallSodium"],
+            name: "GossipCoreTests",
+            dependencies: ["GossipCore", "Simulation", "CRollcallSodium", "TestTraits"],
             swiftSettings: testing),
         .testTarget(
             name: "GossipRuntimeTests",
-            dependencies: ["GossipCore", "GossipRuntime", .product(name: "Logging", package: "swift-log")],
+            dependencies: [
+                "GossipCore", "GossipRuntime", "TestTraits", .product(name: "Logging", package: "swift-log"),
+            ],
             swiftSettings: testing),
         .testTarget(
             name: "ShardRunnerTests",
-            dependencies: ["GossipCore", "GossipRuntime", "ShardRunner", "Sharding"], swiftSettings: testing),
+            dependencies: ["GossipCore", "GossipRuntime", "ShardRunner", "Sharding", "TestTraits"],
+            swiftSettings: testing),
         .testTarget(
-            name: "CallsTests", dependencies: ["Calls", "GossipCore", "Membership", "Sharding"],
+            name: "CallsTests",
+            dependencies: ["Calls", "GossipCore", "Membership", "Sharding", "TestTraits"],
             swiftSettings: testing),
         .testTarget(name: "ShardingTests", dependencies: ["GossipCore", "Sharding"], swiftSettings: testing),
         .testTarget(
             name: "MembershipTests",
-            dependencies: ["Membership", "Operations", "GossipCore", "Sharding", "Simulation"],
+            dependencies: ["Membership", "Operations", "GossipCore", "Sharding", "Simulation", "TestTraits"],
             resources: [.copy("Fixtures")],
             swiftSettings: testing),
         .testTarget(
             name: "OperationsTests",
-            dependencies: ["Membership", "Operations", "GossipCore", "Sharding", "Simulation"],
+            dependencies: ["Membership", "Operations", "GossipCore", "Sharding", "Simulation", "TestTraits"],
             swiftSettings: testing),
         .testTarget(
             name: "ViewerHTTPTests",
@@ -277,7 +283,7 @@ let package = Package(
             dependencies: [
                 "AgentClient", "AgentExec", "AgentSettings", "Console", "GossipCore", "GossipRuntime",
                 "Integrations", "Membership", "Operations", "ShardRunner", "Sharding", "ViewerHTTP",
-                "member-agent",
+                "member-agent", "TestTraits",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "AsyncHTTPClient", package: "async-http-client"),
                 .product(name: "Logging", package: "swift-log"),
@@ -289,13 +295,14 @@ let package = Package(
             swiftSettings: testing),
         .testTarget(
             name: "FuzzingTests",
-            dependencies: ["Fuzzing", .product(name: "NIOPosix", package: "swift-nio")],
+            dependencies: ["Fuzzing", "TestTraits", .product(name: "NIOPosix", package: "swift-nio")],
             resources: [.copy("Corpus")],
             swiftSettings: testing),
         .testTarget(
             name: "SimulationTests",
             dependencies: [
                 "Simulation", "simulate", "GossipCore", "Membership", "Operations", "Sharding", "ShardRunner",
+                "TestTraits",
             ],
             swiftSettings: testing),
     ]

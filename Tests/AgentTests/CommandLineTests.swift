@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestTraits
 import Testing
 
 @testable import AgentClient
@@ -33,7 +34,7 @@ struct CommandLineTests {
     }
 
     @Test(
-        "Wrong usage ends with 2",
+        "Wrong usage ends with 2", .slow,
         arguments: [
             ["--nonsense"], ["nonsense"], ["run", "--gossip"], ["forget"], ["--gossip", "x"],
             ["--max-seconds", "4"], ["--max-shards", "0"], ["--max-shards", "other=4"],
@@ -46,7 +47,7 @@ struct CommandLineTests {
         #expect(exitCode(line) == 2)
     }
 
-    @Test("Help and version end with 0", arguments: [["--help"], ["run", "--help"], ["--version"]])
+    @Test("Help and version end with 0", .slow, arguments: [["--help"], ["run", "--help"], ["--version"]])
     func help(line: [String]) {
         #expect(exitCode(line) == 0)
     }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import AgentSettings
@@ -20,7 +21,7 @@ struct LostStateTests {
     }
 
     @Test(
-        "After it has met other nodes it looks for them, and founds nothing until the note is removed",
+        "After it has met other nodes it looks for them, and founds nothing until the note is removed", .slow,
         arguments: [
             [], ["--join", "10.0.0.1:9189"], ["--bootstrap-expect", "1"], ["--bootstrap-expect", "3"],
         ])

@@ -1,4 +1,5 @@
 import ArgumentParser
+import TestTraits
 import Testing
 
 @testable import AgentSettings
@@ -6,7 +7,7 @@ import Testing
 
 @Suite("The plain command line of run")
 struct RunFlagsTests {
-    @Test("It reads each flag as the argument parser does", arguments: Setting.allCases)
+    @Test("It reads each flag as the argument parser does", .slow, arguments: Setting.allCases)
     func eachFlag(setting: Setting) {
         let forms = [
             [setting.flag], [setting.flag, "a=b c"], [setting.flag + "=a=b"], ["--" + setting.rawValue, "a"],

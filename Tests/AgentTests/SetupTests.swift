@@ -1,5 +1,6 @@
 import ArgumentParser
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import AgentSettings
@@ -245,7 +246,7 @@ struct SetupTests {
 
     private static let lineage = Lineage(high: 1, low: 2)
 
-    @Test("A further node on a host is like the first one, with a name and ports of its own")
+    @Test("A further node on a host is like the first one, with a name and ports of its own", .slow)
     func instances() throws {
         let directory = try TemporaryDirectory()
         #expect(throws: Failure.self) {

@@ -2,6 +2,7 @@ import ArgumentParser
 import GossipCore
 import Membership
 import Sharding
+import TestTraits
 import Testing
 
 @testable import AgentSettings
@@ -38,7 +39,7 @@ struct TypedInputTests {
     }
 
     @Test(
-        "Quotes and blanks are no part of a variable",
+        "Quotes and blanks are no part of a variable", .slow,
         arguments: ["X\r", " X ", "\"X\"\r", "'X'", "\u{201C}X\u{201D}", "\u{FEFF}X"])
     func variables(form: String) throws {
         let plain = ["MAX_SECONDS": "30", "ROLLCALL_TOKEN": "a,b", "BOT_TOKEN": "t", "ARGUS_FLEET_PORT": "7"]
@@ -61,7 +62,7 @@ struct TypedInputTests {
     }
 
     @Test(
-        "An error in a file names file, line and cause, but no secret",
+        "An error in a file names file, line and cause, but no secret", .slow,
         arguments: [
             ("{\n\"token\": \"hunter2\"\n\"name\": \"n\"}", "comma"),
             ("{\n\"token\": \u{201C}hunter2\u{201D}}", "curly"),
@@ -108,7 +109,7 @@ struct TypedInputTests {
         #expect(read.shards.applications[0].secrets == [Secret("t")] && read.http.port == 9190)
     }
 
-    @Test("Argus's address yields to ours, but not to the image's preset")
+    @Test("Argus's address yields to ours, but not to the image's preset", .slow)
     func address() throws {
         #expect(try settings(["ARGUS_FLEET_HOST": "::"]).http.description == "[::]:9190")
         var variables = ["ARGUS_FLEET_PORT": "7", "ROLLCALL_HTTP": "0.0.0.0:9190"]

@@ -2,6 +2,7 @@ import Foundation
 import GossipCore
 import Membership
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Calls
@@ -157,7 +158,7 @@ struct SwitchboardTests {
         #expect(exchange.call(from: 0, #""shard":2"#).contains(#""complete":true"#))
     }
 
-    @Test("A process that never reads takes bounded memory, and loses only its own connection")
+    @Test("A process that never reads takes bounded memory, and loses only its own connection", .slow)
     func deaf() {
         var exchange = three()
         exchange.bots[1].reads = false
@@ -184,6 +185,7 @@ struct SwitchboardTests {
 
     @Test(
         "While shards move and connections break, each call ends, runs at most once, and is whole only if it is",
+        .slow,
         arguments: 1...30)
     func faults(seed: UInt64) throws {
         var (random, exchange) = (SeededGenerator(seed: seed), Exchange(nodes: 4, shards: 6))

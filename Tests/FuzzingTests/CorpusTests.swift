@@ -1,10 +1,11 @@
 import Foundation
 import Fuzzing
 import NIOPosix
+import TestTraits
 import Testing
 
 /// `scripts/fuzz` found these inputs. A crash ends all tests; CONTRIBUTING.md says how to find its input.
-@Suite("No input of the fuzzer crashes a node")
+@Suite("No input of the fuzzer crashes a node", .slow)
 struct CorpusTests {
     @Test("Inputs that reached new code", arguments: FuzzTarget.allCases)
     func corpus(_ target: FuzzTarget) async throws {

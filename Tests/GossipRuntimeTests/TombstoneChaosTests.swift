@@ -1,5 +1,6 @@
 import FoundationEssentials
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import GossipRuntime
@@ -46,13 +47,15 @@ struct TombstoneChaosTests {
         return world.members[0].node.fingerprint
     }
 
-    @Test("No removed key returns, and no live key is lost", arguments: 1...seeds)
+    @Test("No removed key returns, and no live key is lost", .slow, arguments: 1...seeds)
     func chaos(seed: UInt64) throws { _ = try run(seed: seed, steps: 200) }
 
     @Test("The same seed gives the same run")
     func determinism() throws { #expect(try run(seed: 0, steps: 50) == run(seed: 0, steps: 50)) }
 
-    @Test("A reader that falls behind skips keys that came and went, but no removal of a key that it knows")
+    @Test(
+        "A reader that falls behind skips keys that came and went, but no removal of a key that it knows",
+        .slow)
     func slowReader() throws {
         let board: MeshBoard = try World().add().board
         board.take(SharedValue(key: "known", value: []))

@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import GossipRuntime
@@ -180,7 +181,7 @@ struct TombstoneStoryTests {
         world.settle(on: ["kept": [1], "early": [2]])
     }
 
-    @Test("A member whose map is crowded still takes the ledger, and refuses new keys with an error")
+    @Test("A member whose map is crowded still takes the ledger, and refuses new keys with an error", .slow)
     func crowded() throws {
         for number in 0..<Limits.unreservedEntriesMax {
             let key = EntryKey(space: Keyspace(rawValue: 100), bytes: Array("\(number)".utf8))

@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import ShardRunner
@@ -6,7 +7,8 @@ import Testing
 @Suite("exec in virtual time")
 struct RunnerTests {
     @Test(
-        "A program runs for an hour on one lease, with a beat every 5 s, and its shard is given back when it ends"
+        "A program runs for an hour on one lease, with a beat every 5 s, and its shard is given back when it ends",
+        .slow
     )
     func ordinaryRun() {
         var stage = Stage()
@@ -198,7 +200,8 @@ struct RunnerTests {
         #expect(stage.signals == [1] && stage.exitCode == 129 && stage.starts.count == 1)
     }
 
-    @Test("Whatever goes wrong, the program runs only on promised shards, and SIGTERM leaves none held")
+    @Test(
+        "Whatever goes wrong, the program runs only on promised shards, and SIGTERM leaves none held", .slow)
     func faults() {
         var starts = 0
         for seed in UInt64(1)...100 {

@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Simulation
@@ -21,14 +22,14 @@ struct CheckerTests {
         return Set(run.perform().violations.map(\.invariant))
     }
 
-    @Test("A run without a mutant violates no invariant")
+    @Test("A run without a mutant violates no invariant", .slow)
     func sound() {
         #expect(violated(by: nil, replay: true) == [])
         #expect(violated(by: nil, extra: [Step(.seconds(12), .pause(3, for: .seconds(20)))]) == [])
     }
 
     @Test(
-        "Each mutant violates the invariant that it breaks",
+        "Each mutant violates the invariant that it breaks", .slow,
         arguments: [
             (.allAreFirst, "INV-1"), (.numbersSkip, "INV-2"), (.incarnationFalls, "INV-5"),
             (.forgottenReturns, "INV-6"), (.datagramsTooLong, "INV-8"), (.freshIsReplay, "INV-9"),
@@ -38,12 +39,12 @@ struct CheckerTests {
         #expect(violated(by: mutant).contains(invariant))
     }
 
-    @Test("A partition that does not heal violates INV-12")
+    @Test("A partition that does not heal violates INV-12", .slow)
     func neverEqual() {
         #expect(violated(by: nil, extra: [Step(.seconds(12), .split(10, first: 5))]) == ["INV-12"])
     }
 
-    @Test("A false death without a known fault violates INV-13")
+    @Test("A false death without a known fault violates INV-13", .slow)
     func secretLoss() {
         let cut = [
             Step(.seconds(12), .lose(3, out: 1, into: 1)), Step(.seconds(32), .lose(3, out: 0, into: 0)),

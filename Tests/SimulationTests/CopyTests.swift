@@ -1,4 +1,5 @@
 @testable import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -88,7 +89,7 @@ struct CopyTests {
         #expect(answer.isBefore(later, 2, uptime: 500))
     }
 
-    @Test("The one that started later ends, also where the node is the whole mesh", arguments: [2, 6])
+    @Test("The one that started later ends, also where the node is the whole mesh", .slow, arguments: [2, 6])
     func laterEnds(hosts: Int) {
         for seed in 1...5 as ClosedRange<UInt64> {
             for copyFirst in [false, true] {

@@ -1,10 +1,11 @@
 import GossipCore
 import Membership
+import TestTraits
 import Testing
 
 @testable import Simulation
 
-@Suite("Traffic of an ordinary node")
+@Suite("Traffic of an ordinary node", .slow)
 struct CostTests {
     /// The bytes that a node sends in one second if it is not a voter, with headers. One bot at each node sends a
     /// heartbeat every 15 s.

@@ -1,8 +1,9 @@
+import TestTraits
 import Testing
 
 @testable import Simulation
 
-@Suite("First scenario: 50 hosts, 10 % loss, a crash, a partition that heals")
+@Suite("First scenario: 50 hosts, 10 % loss, a crash, a partition that heals", .slow)
 struct FirstPathTests {
     @Test("All maps become equal in time after the faults")
     func converges() throws {

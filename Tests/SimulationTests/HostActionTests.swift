@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -7,7 +8,7 @@ import Testing
 @testable import ShardRunner
 @testable import Simulation
 
-@Suite("Deploys and resizes at their limits")
+@Suite("Deploys and resizes at their limits", .slow)
 struct HostActionTests {
     private func world(
         hosts: Int = 1, shards: Int, each size: Int = 1, _ prepare: (inout HostedBot) -> Void = { _ in }

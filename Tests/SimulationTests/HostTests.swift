@@ -1,6 +1,7 @@
 import GossipCore
 import Operations
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -40,7 +41,7 @@ extension ProductWorld {
     }
 }
 
-@Suite("Hosts run clusters")
+@Suite("Hosts run clusters", .slow)
 struct HostTests {
     @Test("Hosts that start within seconds share the pool evenly, in whole blocks", arguments: [1, 4])
     func spread(size: Int) {

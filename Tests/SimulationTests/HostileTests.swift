@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import TestTraits
 import Testing
 
 @testable import Simulation
@@ -19,7 +20,7 @@ struct HostileTests {
             faultsEnd: .seconds(60), bound: .seconds(10))
     }
 
-    @Test("Invalid datagrams change no state", arguments: Attack.allCases.filter(\.isVoid))
+    @Test("Invalid datagrams change no state", .slow, arguments: Attack.allCases.filter(\.isVoid))
     func void(attack: Attack) {
         // INV-9 compares the state before and after each datagram.
         let outcome = run([attack]).perform()
@@ -28,7 +29,7 @@ struct HostileTests {
         #expect(outcome.facts.falseDeaths == 0)
     }
 
-    @Test("Nobody believes that a healthy member is dead, and invented members are soon called dead")
+    @Test("Nobody believes that a healthy member is dead, and invented members are soon called dead", .slow)
     func accused() {
         var run = run([.accusations, .members, .counters, .accusations, .members])
         run.expectation = { world in
@@ -44,7 +45,7 @@ struct HostileTests {
         #expect(outcome.facts.falseDeaths == 0)
     }
 
-    @Test("Forged registrations, reports and candidacies change neither numbers nor voters")
+    @Test("Forged registrations, reports and candidacies change neither numbers nor voters", .slow)
     func entries() {
         var run = run([.entries, .numbers, .entries, .numbers])
         run.expectation = { world in
@@ -59,7 +60,7 @@ struct HostileTests {
         #expect(outcome.facts.numbersGiven == 6)
     }
 
-    @Test("Unknown records are skipped, and datagrams of another wire version are not opened")
+    @Test("Unknown records are skipped, and datagrams of another wire version are not opened", .slow)
     func versions() {
         var run = run([.unknownRecords, .foreignVersion])
         run.expectation = { world in

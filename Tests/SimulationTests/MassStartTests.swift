@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -6,7 +7,7 @@ import Testing
 @Suite("Many nodes start at once")
 struct MassStartTests {
     @Test(
-        "All list each other before most notices are checked, and then get those too",
+        "All list each other before most notices are checked, and then get those too", .slow,
         arguments: 1...3 as ClosedRange<UInt64>)
     func recordsFirst(seed: UInt64) {
         var world = World(options: Scenario.options(seed, 60))

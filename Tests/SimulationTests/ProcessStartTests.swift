@@ -1,4 +1,5 @@
 import Membership
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -6,7 +7,7 @@ import Testing
 @testable import Simulation
 
 /// Processes with several shards that ask for their turns as `exec` does.
-@Suite("The start of a process with several shards")
+@Suite("The start of a process with several shards", .slow)
 struct ProcessStartTests {
     private static let application = ProductWorld.application
 

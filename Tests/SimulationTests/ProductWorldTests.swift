@@ -1,5 +1,6 @@
 import Membership
 import Operations
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -20,16 +21,19 @@ struct ProductWorldTests {
         return world
     }
 
-    @Test("Random faults violate no invariant", arguments: 1...4 as ClosedRange<UInt64>)
+    @Test("Random faults violate no invariant", .slow, arguments: 1...4 as ClosedRange<UInt64>)
     func holds(seed: UInt64) { #expect(ProductStory.product.perform(seed: seed).violation == nil) }
 
-    @Test("The judge errs in no scene", arguments: 1...48 as ClosedRange<UInt64>)
+    @Test("The judge errs in no scene", .slow, arguments: 1...48 as ClosedRange<UInt64>)
     func scenes(seed: UInt64) { #expect(ProductStory.scenes.perform(seed: seed).violation == nil) }
 
-    @Test("Shards leave a host that Discord's REST API bans, unless most hosts are banned", arguments: 1...6)
+    @Test(
+        "Shards leave a host that Discord's REST API bans, unless most hosts are banned", .slow,
+        arguments: 1...6)
     func bans(seed: UInt64) { #expect(ProductStory.bans.perform(seed: seed).violation == nil) }
 
-    @Test("A crashed host takes all shards of its process along, and every node judges without a reader")
+    @Test(
+        "A crashed host takes all shards of its process along, and every node judges without a reader", .slow)
     func crashedHost() {
         var world = installation()
         #expect(world.spares.map(\.host) == [1, 1] && world.voters == [0, 1, 2])
@@ -46,7 +50,7 @@ struct ProductWorldTests {
     }
 
     @Test(
-        "The stop of a node is a mere notice at first, unless a shard there was dark before",
+        "The stop of a node is a mere notice at first, unless a shard there was dark before", .slow,
         arguments: [false, true])
     func stoppedNode(wasDark: Bool) {
         var world = installation()
@@ -62,7 +66,7 @@ struct ProductWorldTests {
         }
     }
 
-    @Test("Voters with full disks decide nothing, and learn of the error and of its end")
+    @Test("Voters with full disks decide nothing, and learn of the error and of its end", .slow)
     func fullDisks() {
         var world = installation()
         for host in 1...2 { world.fillDisk(host) }
@@ -76,7 +80,7 @@ struct ProductWorldTests {
     }
 
     @Test(
-        "After a partition, every node has its majority again, and notices a crash in time",
+        "After a partition, every node has its majority again, and notices a crash in time", .slow,
         arguments: 1...6 as ClosedRange<UInt64>)
     func afterPartition(seed: UInt64) {
         var world = ProductWorld(seed: seed, hosts: seed.isMultiple(of: 2) ? 3 : 8)
@@ -154,7 +158,7 @@ struct ProductWorldTests {
         #expect(world.bots.map { $0.run != nil } == [false, false, true, true, false])
     }
 
-    @Test("The bounds notice a spare that does not take over, but only while it reaches a majority")
+    @Test("The bounds notice a spare that does not take over, but only while it reaches a majority", .slow)
     func bounds() {
         for isCutOff in [false, true] {
             var world = installation()

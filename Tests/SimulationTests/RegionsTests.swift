@@ -1,12 +1,13 @@
 import Membership
 import Operations
+import TestTraits
 import Testing
 
 @testable import GossipCore
 @testable import Simulation
 
 /// `simulate --shards --story regions` runs random faults.
-@Suite("A bot in several regions")
+@Suite("A bot in several regions", .slow)
 struct RegionsTests {
     private func world(_ counts: [Int], main: String? = nil, shards: Int = 1) -> ProductWorld {
         let geography = Geography(

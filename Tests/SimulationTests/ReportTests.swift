@@ -1,9 +1,10 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Simulation
 
-@Suite("Reports of the simulator")
+@Suite("Reports of the simulator", .slow)
 struct ReportTests {
     @Test(
         "A failure report has the seed, the violation, the last relevant events, and the command to replay it"

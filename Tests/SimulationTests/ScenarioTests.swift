@@ -1,10 +1,11 @@
 @testable import GossipCore
 import Membership
+import TestTraits
 import Testing
 
 @testable import Simulation
 
-/// `scripts/test` runs the scenarios themselves, with a release build.
+/// `scripts/test-more` runs the scenarios themselves, with a release build.
 @Suite("Named scenarios")
 struct ScenarioTests {
     @Test("The scenarios for known failures of other systems exist")
@@ -48,7 +49,7 @@ struct ScenarioTests {
         #expect(world.hosts.allSatisfy { $0.voting.lineage == lineage })
     }
 
-    @Test("Twelve random runs have faults and violate no invariant")
+    @Test("Twelve random runs have faults and violate no invariant", .slow)
     func swarm() {
         var total = Facts()
         for seed in 1...12 as ClosedRange<UInt64> {

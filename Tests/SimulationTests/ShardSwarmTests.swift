@@ -1,12 +1,13 @@
 import GossipCore
 import Membership
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Simulation
 
 /// Runs a few seeds. `simulate --shards --seeds 10000` runs more.
-@Suite("Simulated shards")
+@Suite("Simulated shards", .slow)
 struct ShardSwarmTests {
     @Test("Twelve seeds include every fault, and none leads to two bots on one shard or to early identifies")
     func holds() {
@@ -28,7 +29,7 @@ struct ShardSwarmTests {
 }
 
 /// `scripts/mutants` shows that each story fails without its rule.
-@Suite("Stories of shards")
+@Suite("Stories of shards", .slow)
 struct ShardStoryTests {
     private static let seeds: ClosedRange<UInt64> = 1...5
 

@@ -1,9 +1,10 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Sharding
 
-@Suite("A host's last claim can be older than the end of its program")
+@Suite("A host's last claim can be older than the end of its program", .slow)
 struct StaleClaimTests {
     @Test("A restarted cluster waits for its host, which has fewer shards than it has claimed")
     func restartedCluster() {

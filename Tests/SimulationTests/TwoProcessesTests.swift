@@ -1,9 +1,10 @@
 import Foundation
+import TestTraits
 import Testing
 
 /// Checks INV-14 across processes. Each process hashes sets and dictionaries with its own seed. If code depends on
 /// their order, only a comparison of two processes shows it.
-@Suite("Two processes", .enabled(if: simulate != nil, "there is no simulate beside the tests"))
+@Suite("Two processes", .slow, .enabled(if: simulate != nil, "there is no simulate beside the tests"))
 struct TwoProcessesTests {
     @Test(
         "One seed gives the same trace in two processes, to the byte",

@@ -1,9 +1,10 @@
+import TestTraits
 import Testing
 
 @testable import Simulation
 
 /// Runs a few seeds. `simulate --voting --seeds 10000` runs more.
-@Suite("Simulated voters")
+@Suite("Simulated voters", .slow)
 struct VotingSwarmTests {
     @Test("Random faults include every kind and violate no invariant")
     func holds() {

@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -43,7 +44,7 @@ struct CandidacyTests {
         for host in world.hosts where host.isUp { #expect(host.candidates == Set(host.voting.voters)) }
     }
 
-    @Test("With fifty nodes that may found, the map has only eight candidacies")
+    @Test("With fifty nodes that may found, the map has only eight candidacies", .slow)
     func foundersAreFew() {
         // All of them wait for a fifty-first node, so none founds voters.
         var world = World(50, expecting: 51)
@@ -155,7 +156,7 @@ struct CandidacyTests {
         #expect(next().voters?.count == 3)
     }
 
-    @Test("A host that is replaced again and again leaves no candidacies behind")
+    @Test("A host that is replaced again and again leaves no candidacies behind", .slow)
     func replacedAgainAndAgain() {
         var world = World(4, expecting: 4)
         world.hosts[3].mayVote = false

@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -56,7 +57,7 @@ struct FairShareTests {
         }
     }
 
-    @Test("A member that writes as much as it can leaves half of the map to the others")
+    @Test("A member that writes as much as it can leaves half of the map to the others", .slow)
     func entries() throws {
         try SignatureScheme.$current.withValue(.double) {
             var mesh = try Mesh()

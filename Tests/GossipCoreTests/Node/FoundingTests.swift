@@ -1,11 +1,12 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Simulation
 
 @Suite("Founding by the first seed")
 struct FoundingTests {
-    @Test("Whatever the order of the starts, there is one mesh with voters", arguments: 0..<20)
+    @Test("Whatever the order of the starts, there is one mesh with voters", .slow, arguments: 0..<20)
     func anyOrder(seed: Int) {
         var world = World.joined(7, seed: seed)
         var order = SeededGenerator(seed: UInt64(seed))

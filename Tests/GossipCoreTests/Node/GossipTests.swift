@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -45,7 +46,7 @@ struct GossipTests {
         #expect(solo.sent.last?.entries.count == 1)
     }
 
-    @Test("An idle node sends no gossip, only a ping and an ack in each period")
+    @Test("An idle node sends no gossip, only a ping and an ack in each period", .slow)
     func idle() {
         // They wait for one more node, so there are no voters, which would send more.
         var world = World(20, expecting: 21)
@@ -129,7 +130,7 @@ struct GossipTests {
     }
 
     @Test(
-        "Two nodes with many differences agree within seconds, and stay within their quota",
+        "Two nodes with many differences agree within seconds, and stay within their quota", .slow,
         arguments: [30, 2_000])
     func reconciles(count: Int) {
         var world = World.settled(2)

@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -61,7 +62,7 @@ struct JoiningTests {
         #expect(solo.sent.isEmpty)
     }
 
-    @Test("A partition heals, and no living member is called dead afterwards")
+    @Test("A partition heals, and no living member is called dead afterwards", .slow)
     func heals() {
         var world = World.settled(12)
         let odd = Set(stride(from: 1, to: 12, by: 2))

@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -51,7 +52,7 @@ struct LeavingTests {
         #expect(solo.state(2) == .alive)
     }
 
-    @Test("A member that left is forgotten after a day, and its tombstone is dropped after 30 more")
+    @Test("A member that left is forgotten after a day, and its tombstone is dropped after 30 more", .slow)
     func tombstones() {
         var solo = Solo(peers: 2)
         solo.hear([.member(solo.peers[1].record(.left))], from: 1)

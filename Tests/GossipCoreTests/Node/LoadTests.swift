@@ -1,9 +1,10 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
 @testable import Simulation
 
-@Suite("Load and deaf hosts cause few false alarms")
+@Suite("Load and deaf hosts cause few false alarms", .slow)
 struct LoadTests {
     private func settled(_ hosts: Int) -> World {
         var world = World.joined(hosts, seed: 1)

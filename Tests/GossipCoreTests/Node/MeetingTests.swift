@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -70,7 +71,7 @@ struct MeetingTests {
         #expect(world.decide("a", "y", at: try voter(world, in: 0..<4)) == "x")
     }
 
-    @Test("Several meshes that gave out nothing become one, whenever they meet", arguments: 0..<20)
+    @Test("Several meshes that gave out nothing become one, whenever they meet", .slow, arguments: 0..<20)
     func several(seed: Int) {
         var world = World(4, expecting: 1, seed: UInt64(seed))
         for host in 0..<4 { world.hosts[host].seeds = [] }
@@ -85,7 +86,7 @@ struct MeetingTests {
     }
 
     @Test(
-        "Of two meshes in use, only the smaller one gives out no shards, and both say so",
+        "Of two meshes in use, only the smaller one gives out no shards, and both say so", .slow,
         arguments: [1, 2, 3])
     func yielding(others: Int) throws {
         var world = meshes(4, others)
@@ -114,7 +115,7 @@ struct MeetingTests {
         #expect(!world.hosts[4].voting.isYielding && world.hosts[4].voting.quarrel == nil)
     }
 
-    @Test("All nodes follow when an operator moved a majority of their voters, whatever they hold")
+    @Test("All nodes follow when an operator moved a majority of their voters, whatever they hold", .slow)
     func following() throws {
         var world = meshes(3, 5)
         #expect(world.decide("a", "x", at: try voter(world, in: 0..<3)) == "x")
@@ -137,6 +138,7 @@ struct MeetingTests {
 
     @Test(
         "A crash while a node goes over leaves it in one of the two meshes, and it comes over all the same",
+        .slow,
         arguments: 0..<10)
     func crash(seed: Int) throws {
         var world = meshes(3, 1, seed: UInt64(seed))

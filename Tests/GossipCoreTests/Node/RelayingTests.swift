@@ -1,9 +1,10 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Simulation
 
-@Suite("How an entry reaches all nodes")
+@Suite("How an entry reaches all nodes", .slow)
 struct RelayingTests {
     private static let hosts = 100
     private static let payload = [UInt8](repeating: 7, count: 500)

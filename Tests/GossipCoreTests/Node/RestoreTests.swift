@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Simulation
@@ -26,7 +27,9 @@ struct RestoreTests {
         #expect(world.run(atMost: .seconds(5)) { $0.hosts[host].voting.isResigned })
     }
 
-    @Test("It votes again in a new epoch, and has the decisions that its backup lacked", arguments: 0..<3)
+    @Test(
+        "It votes again in a new epoch, and has the decisions that its backup lacked", .slow, arguments: 0..<3
+    )
     func heals(host: Int) throws {
         var world = voters(3, seed: UInt64(host))
         let backup = world.hosts[host].disk.copy
@@ -43,7 +46,7 @@ struct RestoreTests {
         #expect(world.decide("b", "y", at: host) == "y")
     }
 
-    @Test("Beside a dead voter it heals, too, so five voters do not shrink to three")
+    @Test("Beside a dead voter it heals, too, so five voters do not shrink to three", .slow)
     func besideDead() {
         var world = voters(5)
         let backup = world.hosts[3].disk.copy

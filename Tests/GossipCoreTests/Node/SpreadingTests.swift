@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Simulation
@@ -12,7 +13,7 @@ struct SpreadingTests {
         world.settle(voters: 5, atMost: .seconds(10))
     }
 
-    @Test("A dead voter is replaced within 30 s, but not one that restarts")
+    @Test("A dead voter is replaced within 30 s, but not one that restarts", .slow)
     func replaced() throws {
         var world = World.joined(6, seed: 2)
         world.startAll()
@@ -33,7 +34,7 @@ struct SpreadingTests {
         #expect(isReplaced)
     }
 
-    @Test("In an old mesh, a node that lives for less than a minute never votes")
+    @Test("In an old mesh, a node that lives for less than a minute never votes", .slow)
     func shortLived() {
         var world = World.joined(5, seed: 3)
         for host in 0..<3 { world.start(host) }
@@ -45,7 +46,7 @@ struct SpreadingTests {
         #expect(world.hosts[0].voting.epoch == epoch)
     }
 
-    @Test("Voters move to regions that come later, until no move would help")
+    @Test("Voters move to regions that come later, until no move would help", .slow)
     func regions() {
         var world = World.joined(9, seed: 4)
         for host in 0..<9 { world.hosts[host].region = host < 5 ? "asia" : host < 7 ? "us" : "europe" }

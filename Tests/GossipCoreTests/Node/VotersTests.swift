@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Simulation
@@ -59,7 +60,8 @@ struct VotersTests {
         #expect(world.decide("a", "x", at: 1) == nil)
     }
 
-    @Test("As many nodes as expected found the voters, in whatever order they start", arguments: 0..<20)
+    @Test(
+        "As many nodes as expected found the voters, in whatever order they start", .slow, arguments: 0..<20)
     func expecting(seed: Int) {
         var world = World(3, expecting: 3, seed: UInt64(seed))
         var order = SeededGenerator(seed: UInt64(seed))
@@ -84,6 +86,7 @@ struct VotersTests {
 
     @Test(
         "Four nodes that expect three have the same voters, though two of them did not hear each other",
+        .slow,
         arguments: 0..<20)
     func twoFounders(seed: Int) {
         var world = World(4, expecting: 3, seed: UInt64(seed))
@@ -146,7 +149,7 @@ struct VotersTests {
         #expect(machines(world) == 3)
     }
 
-    @Test("A voter that shares its host gives way to a node on another host, and then nothing changes")
+    @Test("A voter that shares its host gives way to a node on another host, and then nothing changes", .slow)
     func spreading() throws {
         var world = crowded(7)
         world.placeInOneRegion()
@@ -196,7 +199,7 @@ struct VotersTests {
             })
     }
 
-    @Test("More nodes than expected start at once, and still agree on a founder", arguments: 0..<30)
+    @Test("More nodes than expected start at once, and still agree on a founder", .slow, arguments: 0..<30)
     func crowd(seed: Int) {
         var world = World(4, expecting: 3, seed: UInt64(seed))
         world.startAll()

@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -26,7 +27,7 @@ struct ReconcilerTests {
     }
 
     @Test(
-        "Two replicas with few differences are equal after one exchange of at most seven frames",
+        "Two replicas with few differences are equal after one exchange of at most seven frames", .slow,
         arguments: [0, 1, 10, 100, 1_000, 20_000], [1, 5, 20])
     func fewDifferences(count: Int, differing: Int) {
         var exchange = Exchange(peers: pair(count: count, differing: min(differing, count), seed: 1))
@@ -40,7 +41,7 @@ struct ReconcilerTests {
     }
 
     @Test(
-        "Replicas that differ in every entry become equal in a limited number of exchanges",
+        "Replicas that differ in every entry become equal in a limited number of exchanges", .slow,
         arguments: [10, 300, 5_000, 20_000])
     func manyDifferences(count: Int) {
         var exchange = Exchange(peers: pair(count: count, differing: count, seed: 2))
@@ -69,7 +70,7 @@ struct ReconcilerTests {
         #expect(exchanges <= 5_000 / Reconciler.sendMax + 1)
     }
 
-    @Test("Three replicas that compare themselves at random become equal, though frames are lost")
+    @Test("Three replicas that compare themselves at random become equal, though frames are lost", .slow)
     func three() {
         var random = SeededGenerator(seed: 3)
         for _ in 0..<20 {

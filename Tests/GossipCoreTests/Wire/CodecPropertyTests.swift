@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -79,7 +80,7 @@ struct CodecPropertyTests {
         #expect(refused > 1_000)
     }
 
-    @Test("100,000 mutated plaintexts decode to records or to an error (INV-10)")
+    @Test("100,000 mutated plaintexts decode to records or to an error (INV-10)", .slow)
     func mutatedPlaintexts() {
         var generator = RecordGenerator(seed: 4)
         var (read, refused) = (0, 0)
@@ -115,7 +116,7 @@ struct CodecPropertyTests {
         #expect(checked > 500)
     }
 
-    @Test("100,000 random and 100,000 mutated datagrams are dropped (INV-9, INV-10)")
+    @Test("100,000 random and 100,000 mutated datagrams are dropped (INV-9, INV-10)", .slow)
     func datagrams() throws {
         var fixture = try SealingFixture()
         var generator = RecordGenerator(seed: 6)

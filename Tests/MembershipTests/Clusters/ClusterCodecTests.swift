@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -44,7 +45,7 @@ struct ClusterCodecTests {
         }
     }
 
-    @Test("Any bytes decode to an entry or to nothing (INV-10)")
+    @Test("Any bytes decode to an entry or to nothing (INV-10)", .slow)
     func garbage() throws {
         var generator = SeededGenerator(seed: 10)
         for _ in 0..<20_000 {

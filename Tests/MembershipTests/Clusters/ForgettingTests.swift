@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -69,7 +70,8 @@ struct ForgettingTests {
     }
 
     @Test(
-        "A cluster that is down for too long is forgotten, also if its home is gone, and a living one is not")
+        "A cluster that is down for too long is forgotten, also if its home is gone, and a living one is not",
+        .slow)
     func retention() {
         var settings = Settings()
         settings.retentionDays = 2
@@ -101,7 +103,7 @@ struct ForgettingTests {
         #expect(shown(world)[1] == ["living"])
     }
 
-    @Test("One wrong clock forgets nothing")
+    @Test("One wrong clock forgets nothing", .slow)
     func wrongClock() {
         var settings = Settings()
         settings.retentionDays = 2

@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -34,7 +35,7 @@ struct KeyRotationStoryTests {
         hosts.allSatisfy { keys(world, $0) == [new?.hint] }
     }
 
-    @Test("All nodes have the new key within seconds, and no datagram is lost", arguments: [1, 5, 60])
+    @Test("All nodes have the new key within seconds, and no datagram is lost", .slow, arguments: [1, 5, 60])
     func rotation(hosts: Int) throws {
         var world = world(hosts)
         let request = try rotate(&world, at: try voter(world))
@@ -67,7 +68,7 @@ struct KeyRotationStoryTests {
         for host in 0..<5 { #expect(keys(world, host).first == world.keyring.sealing.hint) }
     }
 
-    @Test("Nodes that were off, cut off or restarted meanwhile get the key when they are back")
+    @Test("Nodes that were off, cut off or restarted meanwhile get the key when they are back", .slow)
     func away() throws {
         var world = world(9)
         let voter = try voter(world, except: [6, 7, 8])
@@ -103,7 +104,7 @@ struct KeyRotationStoryTests {
         #expect(world.run(atMost: .seconds(30)) { $0.isConverged && keys($0, 4) == keys($0, 0) })
     }
 
-    @Test("A node that is shut out hears nothing more, also under another name")
+    @Test("A node that is shut out hears nothing more, also under another name", .slow)
     func shutOut() throws {
         var world = world(7)
         let lost = 5
@@ -127,7 +128,7 @@ struct KeyRotationStoryTests {
         for host in others { #expect(world.hosts[host].node?.member(world.hosts[lost].id) == nil) }
     }
 
-    @Test("Who was shut out stays out when the key changes again")
+    @Test("Who was shut out stays out when the key changes again", .slow)
     func staysOut() throws {
         var world = world(5)
         let lost = 4

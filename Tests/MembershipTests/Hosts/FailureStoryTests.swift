@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -75,7 +76,7 @@ struct FailureStoryTests {
         for host in [0, 2] { #expect(try output(at: host, &world) == .output(.notKept)) }
     }
 
-    @Test("A crash loop takes one entry, which expires")
+    @Test("A crash loop takes one entry, which expires", .slow)
     func bounds() {
         var world = world()
         for serial: UInt64 in 1...12 { fail(serial, at: 0, &world) }

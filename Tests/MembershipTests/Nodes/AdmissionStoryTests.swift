@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -26,13 +27,13 @@ struct AdmissionStoryTests {
         return Set(voters.compactMap { world.hostOfID[$0] })
     }
 
-    @Test("Without a choice, any node can replace a voter")
+    @Test("Without a choice, any node can replace a voter", .slow)
     func open() throws {
         var (world, voters) = try world()
         #expect(!votersAfterLoss(&world, of: voters.suffix(2)).isSubset(of: voters))
     }
 
-    @Test("After the choice, only admitted nodes replace lost voters")
+    @Test("After the choice, only admitted nodes replace lost voters", .slow)
     func closed() throws {
         var (world, voters) = try world()
         let region = world.hosts[voters[3]].region

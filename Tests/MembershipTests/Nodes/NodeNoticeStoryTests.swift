@@ -1,4 +1,5 @@
 import Sharding
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -43,7 +44,8 @@ struct NodeNoticeStoryTests {
     }
 
     @Test(
-        "The group key of a mesh is changed in three steps. All nodes see each step, and no datagram is lost")
+        "The group key of a mesh is changed in three steps. All nodes see each step, and no datagram is lost",
+        .slow)
     func rotation() throws {
         var world = self.world(3, "0.3.0")
         world.run(for: .seconds(10))
@@ -66,7 +68,7 @@ struct NodeNoticeStoryTests {
         for node in 0..<3 { #expect(world.picture(node)?.status.traffic[.unknownKey] == 0) }
     }
 
-    @Test("Every node learns how each action ended, also one that was down meanwhile")
+    @Test("Every node learns how each action ended, also one that was down meanwhile", .slow)
     func lastAction() throws {
         var world = self.world(3, "0.5.0")
         world.run(for: .seconds(10))

@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -28,7 +29,7 @@ struct NodeNoticeTests {
         return notice
     }
 
-    @Test("A notice round-trips, and what a later version adds is skipped")
+    @Test("A notice round-trips, and what a later version adds is skipped", .slow)
     func roundTrip() {
         var generator = SeededGenerator(seed: 21)
         for _ in 0..<500 {
@@ -62,7 +63,7 @@ struct NodeNoticeTests {
         }
     }
 
-    @Test("Any bytes decode to a notice or to nothing (INV-10)")
+    @Test("Any bytes decode to a notice or to nothing (INV-10)", .slow)
     func garbage() {
         var generator = SeededGenerator(seed: 22)
         for _ in 0..<20_000 {

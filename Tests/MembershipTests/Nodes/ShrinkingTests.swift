@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -18,7 +19,7 @@ struct ShrinkingTests {
         world.assessment(host)?.judgement.problems.filter { $0.severity > .notice } ?? []
     }
 
-    @Test("Five nodes leave down to one, which still gives numbers", arguments: [5, 2_000])
+    @Test("Five nodes leave down to one, which still gives numbers", .slow, arguments: [5, 2_000])
     func leaving(commitMilliseconds: Int) {
         var world = World(5)
         world.run(for: .seconds(5))
@@ -37,7 +38,7 @@ struct ShrinkingTests {
         #expect(problems(world, 4) == [])
     }
 
-    @Test("Two of three voters leave at the same moment", arguments: 1...10 as ClosedRange<UInt64>)
+    @Test("Two of three voters leave at the same moment", .slow, arguments: 1...10 as ClosedRange<UInt64>)
     func together(seed: UInt64) {
         var world = World(3, seed: seed)
         world.run(for: .seconds(5))
@@ -94,7 +95,7 @@ struct ShrinkingTests {
     }
 
     @Test(
-        "25 nodes that die together are one problem within 15 s", arguments: [3, 10, 25],
+        "25 nodes that die together are one problem within 15 s", .slow, arguments: [3, 10, 25],
         1...5 as ClosedRange<UInt64>)
     func massDeath(survivors: Int, seed: UInt64) {
         var world = World(options: Options(seed: seed, hosts: survivors + 25))

@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -47,7 +48,7 @@ struct NumberAuthorityTests {
         #expect(world.peers[0].authority.wantCount == 0)
     }
 
-    @Test("Five hundred clusters at a hundred homes get 1 to 500 from one proposer, within 3 s")
+    @Test("Five hundred clusters at a hundred homes get 1 to 500 from one proposer, within 3 s", .slow)
     func burst() throws {
         var world = NumberWorld(count: 100, voters: 5, seed: 2)
         for number in 0..<500 { world.want(number % 100, asia, try identity(number)) }
@@ -58,7 +59,7 @@ struct NumberAuthorityTests {
         #expect(world.proposals < 40)
     }
 
-    @Test("Slow voters are not taken for dead: a hundred homes wait, and nobody duels")
+    @Test("Slow voters are not taken for dead: a hundred homes wait, and nobody duels", .slow)
     func slowVoters() throws {
         var world = NumberWorld(count: 100, voters: 3, seed: 3)
         world.delayMilliseconds = 200
@@ -168,6 +169,7 @@ struct NumberAuthorityTests {
     /// INV-1, INV-2 and INV-15, as far as the domain is to answer for them.
     @Test(
         "After any cuts, crashes, elections and lost outcomes no number is double, missing or another than told",
+        .slow,
         arguments: 0..<150 as Range<UInt64>)
     func faults(seed: UInt64) throws {
         var random = SeededGenerator(seed: seed)

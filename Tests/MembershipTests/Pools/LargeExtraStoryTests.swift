@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -60,7 +61,9 @@ struct LargeExtraStoryTests {
         [34] + (0..<bytes - 2).map { UInt8(97 + ($0 + seed) % 23) } + [34]
     }
 
-    @Test("The first look at any node shows it, and later ones show its changes", arguments: [513, 16_384])
+    @Test(
+        "The first look at any node shows it, and later ones show its changes", .slow,
+        arguments: [513, 16_384])
     func everywhere(bytes: Int) throws {
         var stage = try Stage()
         for seed in [0, 5] {
@@ -83,7 +86,7 @@ struct LargeExtraStoryTests {
         #expect(stage.world.picture(coordinator)?.isComplete == false)
     }
 
-    @Test("It arrives although a fifth of all datagrams is lost")
+    @Test("It arrives although a fifth of all datagrams is lost", .slow)
     func loss() throws {
         var stage = try Stage()
         stage.world.lose(0.2)
@@ -93,7 +96,7 @@ struct LargeExtraStoryTests {
         #expect(stage.shown(at: reader) == [Self.text(0), Self.text(1)])
     }
 
-    @Test("It is not sent while nobody looks, nor again while it stays the same")
+    @Test("It is not sent while nobody looks, nor again while it stays the same", .slow)
     func traffic() throws {
         var stage = try Stage()
         func cost(_ extra: (Int, Int) -> [UInt8]) -> UInt64 {

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import TestTraits
 import Testing
 
 @Suite("Pages of a cluster's report")
@@ -180,7 +181,7 @@ struct ClusterReportTests {
         #expect(throws: error) { try ClusterReport.decode(page: page) }
     }
 
-    @Test("100,000 random and mutated pages give a page or an error, and pages give finite reports")
+    @Test("100,000 random and mutated pages give a page or an error, and pages give finite reports", .slow)
     func fuzz() throws {
         var generator = SeededGenerator(seed: 5)
         let seeds = (0..<50).map { _ in report(shards: generator.below(30), &generator).encode()[0] }

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import TestTraits
 import Testing
 
 @Suite("The language of bodies is Python's JSON")
@@ -118,7 +119,7 @@ struct JSONScannerTests {
         }
     }
 
-    @Test("100,000 mutated heartbeats give a finite digest or an error")
+    @Test("100,000 mutated heartbeats give a finite digest or an error", .slow)
     func mutations() throws {
         let seeds = try Fixture.all().map(\.heartbeat).filter { $0.count < 2_500 }
         #expect(seeds.count > 20)

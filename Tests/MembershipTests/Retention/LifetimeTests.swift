@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -5,7 +6,7 @@ import Testing
 @testable import Operations
 @testable import Simulation
 
-@Suite("State grows with what is alive")
+@Suite("State grows with what is alive", .slow)
 struct LifetimeTests {
     private func skip(_ world: inout World, days: Int, times: Int = 1) {
         for _ in 0..<times {

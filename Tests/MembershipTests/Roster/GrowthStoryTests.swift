@@ -1,6 +1,7 @@
 import Foundation
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -61,7 +62,7 @@ struct GrowthStoryTests {
     }
 
     /// `ROLLCALL_GROWTH_WEEKS=3` simulates three weeks, with growth only at night. That takes an hour.
-    @Test("From 8,000 to 40,000 guilds the pool grows step by step, and no shard gets too full")
+    @Test("From 8,000 to 40,000 guilds the pool grows step by step, and no shard gets too full", .slow)
     func grows() {
         let weeks = ProcessInfo.processInfo.environment["ROLLCALL_GROWTH_WEEKS"].flatMap { Int($0) }
         var world = self.world(growHours: weeks == nil ? nil : "2-6")
@@ -73,7 +74,7 @@ struct GrowthStoryTests {
     }
 
     @Test(
-        "A pool grows neither beyond its limit, nor to a size that Discord refuses",
+        "A pool grows neither beyond its limit, nor to a size that Discord refuses", .slow,
         arguments: [(78_000.0, 32), (200_000.0, 4)])
     func limit(guilds: Double, shards: Int) {
         var world = self.world()
@@ -81,7 +82,7 @@ struct GrowthStoryTests {
         #expect(world.picture(0)?.pools.first?.size?.shards == shards)
     }
 
-    @Test("A pool grows until no bot's event loop is late")
+    @Test("A pool grows until no bot's event loop is late", .slow)
     func late() {
         var world = self.world()
         run(&world, hours: 1, delay: { $0 > 300 ? 800_000 : 5_000 }) { _ in 2_000 }
@@ -103,7 +104,7 @@ struct GrowthStoryTests {
         #expect(wished() == 7)
     }
 
-    @Test("A pool grows only at the hours that the operator chose")
+    @Test("A pool grows only at the hours that the operator chose", .slow)
     func hours() {
         // All runs begin at midnight.
         var world = self.world(growHours: "1-3")

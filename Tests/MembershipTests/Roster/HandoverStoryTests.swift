@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -65,7 +66,7 @@ struct HandoverStoryTests {
         #expect(try connect(&world, 0, resumes: true).handover.isEmpty)
     }
 
-    @Test("After a minute it is too late")
+    @Test("After a minute it is too late", .slow)
     func late() throws {
         var world = self.world()
         let first = try connect(&world, 0, resumes: true)

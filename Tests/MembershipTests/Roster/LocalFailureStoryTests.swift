@@ -1,11 +1,12 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
 @testable import Sharding
 @testable import Simulation
 
-@Suite("One process or one host with most shards is no outage of Discord")
+@Suite("One process or one host with most shards is no outage of Discord", .slow)
 struct LocalFailureStoryTests {
     private static let cut = GatewayState.disconnected(CloseCode(4_000))
 

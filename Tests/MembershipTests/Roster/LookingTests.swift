@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -40,7 +41,7 @@ struct LookingTests {
         #expect(world.picture(others[1])?.fleets[0].clustersUp == 2)
     }
 
-    @Test("A look brings them within some milliseconds, and then they are live for a minute")
+    @Test("A look brings them within some milliseconds, and then they are live for a minute", .slow)
     func looks() throws {
         var (world, voter, others) = try self.world()
         let began = world.now
@@ -61,7 +62,7 @@ struct LookingTests {
         #expect(world.cluster(others[1], "20")?.metrics?.guilds == 25)
     }
 
-    @Test("The history of what is looked at comes along, of a cluster, of a fleet and of all")
+    @Test("The history of what is looked at comes along, of a cluster, of a fleet and of all", .slow)
     func histories() throws {
         var (world, voter, others) = try self.world()
         for _ in 0..<8 {
@@ -82,7 +83,7 @@ struct LookingTests {
         #expect(picture.trend.points.dropLast().allSatisfy { $0.metrics.guilds == 30 && $0.clustersUp == 2 })
     }
 
-    @Test("Without a voter in reach a look ends after a second, and the copy says its age")
+    @Test("Without a voter in reach a look ends after a second, and the copy says its age", .slow)
     func unreachable() throws {
         var (world, _, others) = try self.world()
         #expect(world.look(others[1]) == .look(.live))
@@ -98,7 +99,7 @@ struct LookingTests {
         }
     }
 
-    @Test("A voter that restarts has all reports within a second, and the histories soon after")
+    @Test("A voter that restarts has all reports within a second, and the histories soon after", .slow)
     func restartedVoter() throws {
         var (world, voter, others) = try self.world()
         beat(&world, voter, others, times: 6)

@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -57,6 +58,7 @@ struct NetworkStoryTests {
 
     @Test(
         "Nodes behind a path that drops large datagrams catch up, name the cause, and notice the repair",
+        .slow,
         arguments: [(548, Int.max), (548, 548)])
     func narrowPath(inward: Int, outward: Int) {
         var world = tunnel(in: inward, out: outward)
@@ -68,7 +70,7 @@ struct NetworkStoryTests {
         #expect((0..<5).allSatisfy { problems(world, $0).isEmpty })
     }
 
-    @Test("A node that cannot catch up says so, until it has")
+    @Test("A node that cannot catch up says so, until it has", .slow)
     func outOfSync() {
         var world = tunnel(in: 400, out: .max, identityBytes: 250, cutSeconds: 1.5)
         // A node judges once a second.
@@ -83,7 +85,7 @@ struct NetworkStoryTests {
     }
 
     @Test(
-        "Loss, constant news and a partition are none of these faults",
+        "Loss, constant news and a partition are none of these faults", .slow,
         arguments: 1...3 as ClosedRange<UInt64>)
     func noFalseAlarm(seed: UInt64) {
         var world = World(3, seed: seed)

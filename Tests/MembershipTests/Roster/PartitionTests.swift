@@ -1,10 +1,11 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
 @testable import Simulation
 
-@Suite("Rosters under faults")
+@Suite("Rosters under faults", .slow)
 struct PartitionTests {
     /// Checks that every node shows so many clusters, each with the number that its client was told, from 1 on and
     /// without gaps.

@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -22,7 +23,7 @@ struct PrometheusStoryTests {
         shards: (0..<200).map { DiscordShard(id: "\($0)", isUp: false, latencySeconds: $0 == 0 ? nil : 0.25) }
     )
 
-    @Test("They reach every node, and end when no more come", arguments: [5, nil] as [Double?])
+    @Test("They reach every node, and end when no more come", .slow, arguments: [5, nil] as [Double?])
     func expiry(pushed: Double?) throws {
         var world = world()
         if let pushed { world.beat(6, "bot", guilds: pushed) }
@@ -72,7 +73,7 @@ struct PrometheusStoryTests {
 
     enum Snapshots: CaseIterable { case alwaysUp, none, downOnce }
 
-    @Test("No sample moves a shard, though a spare waits", arguments: Snapshots.allCases)
+    @Test("No sample moves a shard, though a spare waits", .slow, arguments: Snapshots.allCases)
     func failover(snapshots: Snapshots) throws {
         var settings = Settings()
         let application = ShardApplication(shards: 1, buckets: 1)

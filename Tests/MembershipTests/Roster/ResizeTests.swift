@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -81,7 +82,7 @@ struct ResizeTests {
         }
     }
 
-    @Test("A live resize stops no bot, and its standbys begin when the former bot says")
+    @Test("A live resize stops no bot, and its standbys begin when the former bot says", .slow)
     func live() throws {
         var world = world(seed: 7)
         var bots = ["a", "b"].map { Bot(name: $0, switching: Switching(shards: 2)) }
@@ -112,7 +113,7 @@ struct ResizeTests {
         #expect(world.picture(0)?.pools.first?.resize == nil)
     }
 
-    @Test("A live resize says which bots cannot take part, and becomes an ordinary one")
+    @Test("A live resize says which bots cannot take part, and becomes an ordinary one", .slow)
     func unable() throws {
         var world = world(seed: 8)
         var bots = [Bot(name: "a", switching: Switching(shards: 2)), Bot(name: "old")]
@@ -130,7 +131,7 @@ struct ResizeTests {
         Set(bots.filter { $0.session != nil }.map { "\($0.shard) of \($0.shards)" })
     }
 
-    @Test("Shards move when there are enough bots, and back by the same command")
+    @Test("Shards move when there are enough bots, and back by the same command", .slow)
     func growsAndShrinks() throws {
         var world = world(seed: 1)
         var bots = ["a", "b"].map { Bot(name: $0) }
@@ -156,7 +157,7 @@ struct ResizeTests {
         #expect(live(&world, &bots, atMost: 120) { Self.places($0) == ["0 of 2", "1 of 2"] })
     }
 
-    @Test("A resize goes on when the coordinator dies", arguments: 2...4 as ClosedRange<UInt64>)
+    @Test("A resize goes on when the coordinator dies", .slow, arguments: 2...4 as ClosedRange<UInt64>)
     func coordinatorDies(seed: UInt64) throws {
         var world = world(seed: seed)
         var bots = ["a", "b", "c", "d"].map { Bot(name: $0) }

@@ -1,4 +1,5 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -59,7 +60,7 @@ struct ShardStateStoryTests {
         }
     }
 
-    @Test("A bot that does not report is held: not up, no problem, and never moved")
+    @Test("A bot that does not report is held: not up, no problem, and never moved", .slow)
     func held() throws {
         var stage = try Stage()
         #expect(stage.beat([nil, nil], seconds: 150, spares: [1]) == [])
@@ -68,7 +69,8 @@ struct ShardStateStoryTests {
     }
 
     @Test(
-        "A disconnected shard is a problem, and goes to the spare at another node once its holder has stopped"
+        "A disconnected shard is a problem, and goes to the spare at another node once its holder has stopped",
+        .slow
     )
     func moves() throws {
         var stage = try Stage()
@@ -100,14 +102,14 @@ struct ShardStateStoryTests {
         #expect(stage.connect(1)?.shard == 1)
     }
 
-    @Test("Without a spare, a disconnected bot keeps trying, and a hung one is stopped")
+    @Test("Without a spare, a disconnected bot keeps trying, and a hung one is stopped", .slow)
     func noSpare() throws {
         var stage = try Stage()
         #expect(stage.beat([.connected, .disconnected(nil)], seconds: 60) == [])
         #expect(stage.beat([.connected, .hung(seconds: 10)], seconds: 25) == [1])
     }
 
-    @Test("A set-up that blocks the event loop gets the time of a start")
+    @Test("A set-up that blocks the event loop gets the time of a start", .slow)
     func slowSetUp() throws {
         var stage = try Stage()
         stage.beat([.connected, .starting], seconds: 2)
@@ -115,7 +117,7 @@ struct ShardStateStoryTests {
         #expect(stage.beat([.connected, .hung(seconds: 105)], seconds: 30, spares: [1]) == [1])
     }
 
-    @Test("A fatal close code moves nothing, and is named also after its bot has exited")
+    @Test("A fatal close code moves nothing, and is named also after its bot has exited", .slow)
     func fatal() throws {
         var stage = try Stage()
         #expect(stage.beat([.connected, .disconnected(CloseCode(4_004))], seconds: 90, spares: [1]) == [])
@@ -124,7 +126,7 @@ struct ShardStateStoryTests {
         #expect(stage.problem(.shardDisconnected).contains("4004: its token is invalid, or was reset"))
     }
 
-    @Test("A reporting bot is silent within 15 s, and a start that lasts is a problem")
+    @Test("A reporting bot is silent within 15 s, and a start that lasts is a problem", .slow)
     func silentAndStarting() throws {
         var stage = try Stage()
         stage.beat([.starting, .connected], seconds: 65)
@@ -133,7 +135,7 @@ struct ShardStateStoryTests {
         #expect(stage.problem(.shardStarting).hasPrefix("Shard 0 is still starting"))
     }
 
-    @Test("An Argus snapshot gives the state of a bot that reports none itself")
+    @Test("An Argus snapshot gives the state of a bot that reports none itself", .slow)
     func snapshot() throws {
         var stage = try Stage()
         stage.world.register(0, "bot")
@@ -202,7 +204,7 @@ struct ShardStateStoryTests {
         #expect(stage.world.assessment(others[0])?.judgement.bots == .up)
     }
 
-    @Test("A crash loop is named with its node")
+    @Test("A crash loop is named with its node", .slow)
     func crashLoop() throws {
         var stage = try Stage()
         for _ in 0..<6 {
@@ -232,7 +234,7 @@ struct ShardStateStoryTests {
         #expect(stage.world.answer(1, request) == .resize(ResizeReply(.accepted, from: 2, to: 1)))
     }
 
-    @Test("A resize stops no further bot while a moved shard does not connect, and says so")
+    @Test("A resize stops no further bot while a moved shard does not connect, and says so", .slow)
     func stalls() throws {
         var stage = try Stage(ShardApplication(shards: 4, buckets: 1))
         stage.beat(Array(repeating: .connected, count: 4), seconds: 30)

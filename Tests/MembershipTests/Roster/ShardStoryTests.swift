@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -109,7 +110,8 @@ struct ShardStoryTests {
     }
 
     @Test(
-        "Nodes restart one after the other and sessions go on: no bot has to identify again", arguments: 1...6
+        "Nodes restart one after the other and sessions go on: no bot has to identify again", .slow,
+        arguments: 1...6
     )
     func nodesRestart(seed: UInt64) throws {
         var world = self.world(seed: seed)
@@ -161,6 +163,7 @@ struct ShardStoryTests {
 
     @Test(
         "If bots run on without a majority, they keep their sessions until the voters are back, and no bot gets a shard",
+        .slow,
         arguments: 1...4)
     func runsOn(seed: UInt64) throws {
         var world = self.world(seed: seed, runsWithoutMajority: true)
@@ -185,7 +188,7 @@ struct ShardStoryTests {
     }
 
     @Test(
-        "The coordinator dies: beats are answered again within 8 s, and nobody loses a shard",
+        "The coordinator dies: beats are answered again within 8 s, and nobody loses a shard", .slow,
         arguments: 1...4)
     func coordinatorDies(seed: UInt64) throws {
         var world = self.world(seed: seed)
@@ -215,7 +218,7 @@ struct ShardStoryTests {
         #expect(world.answer(other, .beat(pool, session, SessionReport())) == Self.renewed)
     }
 
-    @Test("One node asks Discord, all learn the size, and the day's budget is kept")
+    @Test("One node asks Discord, all learn the size, and the day's budget is kept", .slow)
     func discord() throws {
         let asking = ShardApplication(hasToken: true)
         var world = self.world([asking])
@@ -325,7 +328,7 @@ struct ShardStoryTests {
         #expect(abs(try turn() - turns[7]) < 1)
     }
 
-    @Test("A member that invents applications does not fill the voters' registers")
+    @Test("A member that invents applications does not fill the voters' registers", .slow)
     func inventedApplications() throws {
         var world = self.world()
         world.options.settings.applications = (0..<NodeNotice.applicationsMax).map {

@@ -1,4 +1,5 @@
 import Sharding
+import TestTraits
 import Testing
 
 @testable import GossipCore
@@ -39,7 +40,8 @@ struct UpgradeStoryTests {
     }
 
     @Test(
-        "The level waits for the last node and the rollback window, at each level, and survives a restart of all"
+        "The level waits for the last node and the rollback window, at each level, and survives a restart of all",
+        .slow
     )
     func rolling() {
         var world = oldMesh(6)
@@ -57,7 +59,7 @@ struct UpgradeStoryTests {
         #expect(levels(world) == [FeatureLevel.current.number])
     }
 
-    @Test("A node that goes back holds the level, and is named")
+    @Test("A node that goes back holds the level, and is named", .slow)
     func rollback() throws {
         var world = oldMesh(3)
         install(2, on: 0..<3, &world)
@@ -68,7 +70,7 @@ struct UpgradeStoryTests {
         #expect(UpgradeProgress(try #require(world.picture(0))).waiting.first?.nodes == ["host-1"])
     }
 
-    @Test("A voter that is away holds the level")
+    @Test("A voter that is away holds the level", .slow)
     func absentVoter() {
         var world = oldMesh(3)
         world.crash(2)
@@ -77,7 +79,9 @@ struct UpgradeStoryTests {
         #expect(levels(world) == [1])
     }
 
-    @Test("A voter that returns outdated is named, and replaced if another node can vote", arguments: [5, 6])
+    @Test(
+        "A voter that returns outdated is named, and replaced if another node can vote", .slow,
+        arguments: [5, 6])
     func outdated(hosts: Int) throws {
         var world = World(hosts)
         world.run(for: .seconds(5))

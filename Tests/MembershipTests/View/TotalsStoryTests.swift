@@ -1,11 +1,12 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
 @testable import Simulation
 
-@Suite("Totals count each shard once")
+@Suite("Totals count each shard once", .slow)
 struct TotalsStoryTests {
     private let pool = ShardApplication().id
 

@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -32,7 +33,7 @@ struct DeployStoryTests {
     }
 
     @Test(
-        "A spare whose node restarts is retired only if it stays silent, and is never a problem",
+        "A spare whose node restarts is retired only if it stays silent, and is never a problem", .slow,
         arguments: [true, false], [true, false])
     func restart(leaves: Bool, runsOn: Bool) {
         var world = World(4)
@@ -53,7 +54,7 @@ struct DeployStoryTests {
         #expect(world.cluster(0, "spare")?.isUp == runsOn && world.cluster(0, "spare")?.isRetired == !runsOn)
     }
 
-    @Test("The history tells each time that a cluster retires with its host, and comes back")
+    @Test("The history tells each time that a cluster retires with its host, and comes back", .slow)
     func returns() {
         var stage = OperationsStage(bots: [])
         stage.world.mesh.register(3, "spare")
@@ -73,7 +74,7 @@ struct DeployStoryTests {
             records.sorted { $0.start < $1.start }.map(\.what) == ["up", "retired", "up", "retired", "up"])
     }
 
-    @Test("A host that stalls during a decision loses no majority, and voters whose disks hang do")
+    @Test("A host that stalls during a decision loses no majority, and voters whose disks hang do", .slow)
     func stall() throws {
         var settings = Settings()
         settings.applications = [ShardApplication(shards: 4, buckets: 4)]

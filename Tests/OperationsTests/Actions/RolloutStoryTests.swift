@@ -1,11 +1,12 @@
 import GossipCore
+import TestTraits
 import Testing
 
 @testable import Membership
 @testable import Operations
 @testable import Simulation
 
-@Suite("Restarts and evacuations take one shard at a time")
+@Suite("Restarts and evacuations take one shard at a time", .slow)
 struct RolloutStoryTests {
     private let all = Rollout.Goal.restart(application: OperationsStage.application, shard: nil)
 

@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -7,7 +8,7 @@ import Testing
 @testable import Simulation
 
 /// `simulate --shards --story actions` tries random actions.
-@Suite("Actions check before they act")
+@Suite("Actions check before they act", .slow)
 struct StepCheckStoryTests {
     private static let name = OperationsStage.application
     private let all = Rollout.Goal.restart(application: name, shard: nil)

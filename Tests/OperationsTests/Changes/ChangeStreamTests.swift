@@ -1,12 +1,13 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
 @testable import Operations
 @testable import Simulation
 
-@Suite("The stream of changes tells only what a node has watched")
+@Suite("The stream of changes tells only what a node has watched", .slow)
 struct ChangeStreamTests {
     /// One host's stream, with a look each second.
     private struct Reader {

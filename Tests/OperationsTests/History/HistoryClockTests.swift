@@ -1,12 +1,13 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
 @testable import Operations
 @testable import Simulation
 
-@Suite("A step of a wall clock neither invents an outage nor erases the history")
+@Suite("A step of a wall clock neither invents an outage nor erases the history", .slow)
 struct HistoryClockTests {
     private static let hours: Int64 = 3 * 3_600_000
     private static let years: Int64 = 3_000 * 86_400_000

@@ -1,12 +1,13 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
 @testable import Operations
 @testable import Simulation
 
-@Suite("The history tells what happened")
+@Suite("The history tells what happened", .slow)
 struct HistoryStoryTests {
     @Test(
         "The outage of a dead host has its start, end and cause at every node", arguments: [false, true],

@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -84,6 +85,7 @@ struct LogbookTests {
 
     @Test(
         "A copy is complete despite loss, reordering and a narrow path, and after its source has lost its file",
+        .slow,
         arguments: 1...5 as ClosedRange<UInt64>, [false, true])
     func copy(seed: UInt64, isNarrow: Bool) {
         var random = SeededGenerator(seed: seed)

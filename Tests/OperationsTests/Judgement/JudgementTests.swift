@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -58,7 +59,7 @@ struct JudgementTests {
         #expect(judgement.bots == .none && judgement.isHealthy)
     }
 
-    @Test("The first line says whether the bot runs, at every node, and since when it does not")
+    @Test("The first line says whether the bot runs, at every node, and since when it does not", .slow)
     func bot() throws {
         var world = self.world()
         let sessions = [try connect(&world, 0), try connect(&world, 1)]
@@ -84,7 +85,8 @@ struct JudgementTests {
     }
 
     @Test(
-        "Two bots with one identity are a problem, wherever the second one is; a bot that was replaced is none"
+        "Two bots with one identity are a problem, wherever the second one is; a bot that was replaced is none",
+        .slow
     )
     func sharedIdentity() throws {
         for other in [0, 1] {
@@ -131,7 +133,7 @@ struct JudgementTests {
         #expect(judgement(&world).problems.first?.why.plain.contains("Last heard at host-0") == true)
     }
 
-    @Test("A node that nobody asked before tells an old problem at once")
+    @Test("A node that nobody asked before tells an old problem at once", .slow)
     func oldProblem() throws {
         var world = self.world()
         let sessions = [try connect(&world, 0), try connect(&world, 1)]
@@ -143,7 +145,7 @@ struct JudgementTests {
         }
     }
 
-    @Test("A new coordinator does not call the bots silent that it has not heard yet")
+    @Test("A new coordinator does not call the bots silent that it has not heard yet", .slow)
     func handover() throws {
         var world = self.world()
         let sessions = [try connect(&world, 0), try connect(&world, 1)]
@@ -186,7 +188,7 @@ struct JudgementTests {
             problems.first?.consequences.map(\.plain) == ["asia #1 is not heard", "Shard 1 is not heard"])
     }
 
-    @Test("A node that is stopped for a moment is a notice, and a problem when it does not come back")
+    @Test("A node that is stopped for a moment is a notice, and a problem when it does not come back", .slow)
     func stoppedNode() {
         var world = self.world()
         world.register(2, "asia-1")

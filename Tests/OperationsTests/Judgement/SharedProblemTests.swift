@@ -1,5 +1,6 @@
 import GossipCore
 import Sharding
+import TestTraits
 import Testing
 
 @testable import Membership
@@ -99,7 +100,7 @@ struct SharedProblemTests {
         #expect(told(&world) == [["Voter host-2 does not vote", "No node sends alerts any more"]])
     }
 
-    @Test("Losing the last spare is a problem for an hour; never having had one is none")
+    @Test("Losing the last spare is a problem for an hour; never having had one is none", .slow)
     func spares() throws {
         var world = world(1)
         let id = world.options.settings.applications[0].id
@@ -123,7 +124,7 @@ struct SharedProblemTests {
         #expect(told(&world) == [[]])
     }
 
-    @Test("A node that restarts learns from the voters since when another one is dead")
+    @Test("A node that restarts learns from the voters since when another one is dead", .slow)
     func restartedReader() throws {
         var world = world(5)
         let crashedAt = try #require(world.picture(0)).generatedAt
