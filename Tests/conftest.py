@@ -12,6 +12,7 @@ import pytest
 
 pytest.register_assert_rewrite("library_pool", "sites", "stage")
 
+import goals  # noqa: E402
 from fakes import Fake  # noqa: E402
 from mesh import Mesh  # noqa: E402
 
@@ -21,6 +22,8 @@ PROCESSOR_SECONDS = pytest.StashKey[float]()
 
 def pytest_addoption(parser):
     parser.addoption("--long", action="store_true", help="also run the tests that are marked as long")
+    parser.addoption("--goals", action="store_true",
+                     help="run only the tests with goals for rates and times, long ones too, and fail those that miss one")
     parser.addoption("--default-seconds", action="store_true",
                      help="Discord: run the acceptance tests with MAX_SECONDS 60 and a grace of 10 s, which takes minutes")
     parser.addoption("--times", type=Path, help="write each test's duration and processor time to this file")
@@ -29,9 +32,12 @@ def pytest_addoption(parser):
 
 @pytest.hookimpl(tryfirst=True)  # Before xdist reads the groups.
 def pytest_collection_modifyitems(config, items):
-    if not config.getoption("--long"):
-        config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("long")])
-        items[:] = [item for item in items if not item.get_closest_marker("long")]
+    def is_wanted(item) -> bool:
+        if config.getoption("--goals"):
+            return item.get_closest_marker("goals") is not None
+        return config.getoption("--long") or not item.get_closest_marker("long")
+    config.hook.pytest_deselected(items=[item for item in items if not is_wanted(item)])
+    items[:] = filter(is_wanted, items)
     # Tests that share a module's fixture may build on each other, so one worker runs them in order.
     for item in items:
         if any(definitions[-1].scope == "module" for definitions in item._fixtureinfo.name2fixturedefs.values()):
@@ -70,6 +76,19 @@ def processor_seconds() -> float:
 @pytest.hookimpl(tryfirst=True)
 def pytest_runtest_protocol(item):
     item.stash[PROCESSOR_SECONDS] = processor_seconds()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item):
+    goals.noted.clear()
+    try:
+        yield
+    finally:
+        item.user_properties += [(goal.what, str(goal)) for goal in goals.noted]
+    assert not goals.noted or item.get_closest_marker("goals"), "without the mark `goals`, nothing would check its goals"
+    if item.config.getoption("--goals"):
+        missed = [f"{goal.what}: {goal}" for goal in goals.noted if not goal.is_met]
+        assert not missed, "\n".join(missed)
 
 
 @pytest.hookimpl(wrapper=True)

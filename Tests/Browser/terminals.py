@@ -15,7 +15,7 @@ from collections.abc import Callable
 import pyte
 
 from planes import agent_binary, clean_environment
-from waiting import eventually
+from waiting import BUSY, eventually
 
 
 class Window:
@@ -70,7 +70,7 @@ class Window:
         os.write(self.master, key)
 
     def wait(self, within: float = 10) -> int:
-        deadline = time.monotonic() + within
+        deadline = time.monotonic() + BUSY * within
         while self.status is None:
             self.read()
             assert time.monotonic() < deadline, "the command does not end"

@@ -132,6 +132,7 @@ def test_a_flood_of_calls_refuses_no_beat_and_takes_bounded_memory(mesh):
     for thread in floods:
         thread.start()
     try:
+        eventually("the flood arrives", lambda: len(second.runs) > 10)
         for _ in range(25):
             assert [shards.beat(line.node, line.session).status_code for line in (first, second)] == [204, 204]
             time.sleep(0.2)
@@ -142,7 +143,7 @@ def test_a_flood_of_calls_refuses_no_beat_and_takes_bounded_memory(mesh):
     peaks = [int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[1]) >> 10
              for node in mesh.nodes]
     print("peak MiB", peaks, "runs", len(second.runs))
-    assert max(peaks) < 400 and len(second.runs) > 10
+    assert max(peaks) < 400
     eventually("calls work again", lambda: Line(first.node).call("who")["complete"], within=20)
 
 

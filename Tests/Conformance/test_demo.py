@@ -111,6 +111,7 @@ def running(directory: Path, stdin: int = subprocess.PIPE, port: int = 0) -> Ite
             print(demo.said.read_text())
 
 
+@pytest.mark.basic
 def test_the_demo_runs_a_healthy_bot_on_three_hosts_apart_from_the_users_settings(tmp_path):
     port = free_port()
     with running(tmp_path, subprocess.DEVNULL, port) as demo:

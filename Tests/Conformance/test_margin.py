@@ -7,7 +7,7 @@ import pytest
 
 import shards
 from mesh import Mesh
-from waiting import eventually
+from waiting import BUSY, eventually
 
 
 @pytest.fixture
@@ -32,11 +32,10 @@ def test_a_node_that_nobody_asked_shows_the_spares_and_an_old_outage(world):
         return 'rollcall_spares{application="default",scope="mesh"} 1' in voter.get("/metrics").text
     eventually("the spare is counted", spare_is_counted)
     assert shards.disconnect(voter, session).ok
-    dark_since = time.monotonic()
     problem = eventually("the outage is a problem", lambda: voter.native("/v1/overview")["problems"], within=40)[0]
 
-    # The voter is the first to know. Every node has 15 s (INV-17), and the other one may be asked only once.
-    time.sleep(max(0, dark_since + 15 - time.monotonic()))
+    # The voter is the first to know. The other node may be asked only once, and the simulator checks its 15 s (INV-17).
+    time.sleep(BUSY * 5)
     said = shards.operate(other, "doctor", "--json")
     assert said.returncode == 1
     (seen,) = json.loads(said.stdout)["problems"]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 
 import discord
+import pytest
 from discord.ext import commands
 
 from argus import Argus
@@ -12,6 +13,7 @@ from planes import TOKEN, free_port
 from waiting import eventually
 
 
+@pytest.mark.basic
 def test_a_bot_with_argus_registers_and_sends_reports(new_plane, stage, monkeypatch, tmp_path):
     plane = new_plane(heartbeat_interval=15).start()
     monkeypatch.chdir(tmp_path)

@@ -45,6 +45,7 @@ def nodes(shared):
 
 # The example of the original shard manager
 
+@pytest.mark.basic
 @pytest.mark.parametrize("index", range(3))
 def test_the_original_example_works_at_every_node(nodes, index):
     url = nodes[index].url

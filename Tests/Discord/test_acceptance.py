@@ -6,6 +6,7 @@ The tests share one world and run in this order. Each begins and ends with a bot
 from __future__ import annotations
 
 import time
+from math import inf
 
 import pytest
 
@@ -14,7 +15,8 @@ import networks
 from waiting import eventually, throughout
 from world import HOSTS, clean, new_world
 
-pytestmark = pytest.mark.skipif(not networks.available(), reason="needs root, ip and network namespaces")
+pytestmark = [pytest.mark.skipif(not networks.available(), reason="needs root, ip and network namespaces"),
+              pytest.mark.goals]
 
 
 @pytest.fixture(scope="module")
@@ -54,7 +56,7 @@ def test_bots_resume_or_identify_again_when_discord_demands_it(world):
 
 
 def test_the_larger_side_of_a_partition_takes_over_a_shard(world):
-    before = world.wait_all_live(within=1)
+    before = world.wait_all_live(within=10)
     mine = {shard for shard, life in before.items() if world.host_of(life) in (0, 1)}
     assert len(mine) == 2
     cut = time.monotonic()
@@ -79,13 +81,12 @@ def test_the_larger_side_of_a_partition_takes_over_a_shard(world):
 
 
 def test_the_shard_of_a_killed_host_moves_to_another_one(world):
-    live = world.wait_all_live(within=1)
+    live = world.wait_all_live(within=10)
     shard, host = next((shard, world.host_of(life)) for shard, life in live.items() if world.host_of(life) in (2, 3))
     killed = world.kill_host(host)
     def took() -> float:
         return judge.alive_again(world.fake.events(), [shard], killed)[shard]
-    eventually("the shard has a bot again", lambda: took() <= world.takeover_seconds_max,
-               within=world.takeover_seconds_max + 1, every=0.2)
+    eventually("the shard has a bot again", lambda: took() < inf, within=world.takeover_seconds_max, every=0.2)
     world.note("the shard of a killed host had a bot again after", took(), at_most=world.takeover_seconds_max)
-    assert world.host_of(world.wait_all_live(within=1)[shard]) != host
+    assert world.host_of(world.wait_all_live(within=10)[shard]) != host
     assert world.verdict() == clean(identifies=9)

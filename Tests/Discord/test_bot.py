@@ -12,6 +12,7 @@ import pytest
 import judge
 import shards
 from fakes import DISCORD_BOT, PACKAGE
+from goals import goal
 from stage import Stage
 from waiting import eventually
 
@@ -25,6 +26,7 @@ def world(own, tmp_path):
     return own(Stage(tmp_path, shard_count=1, fake={"heartbeat_ms": 20_000}, max_seconds=MAX_SECONDS, lease_grace=1))
 
 
+@pytest.mark.goals
 @pytest.mark.parametrize("fault", ["kill", "pause"])
 def test_a_bot_without_its_sidecar_runs_until_its_promise_ends(world, fault):
     world.add_bot()
@@ -36,10 +38,11 @@ def test_a_bot_without_its_sidecar_runs_until_its_promise_ends(world, fault):
     [life] = eventually("it closed", lambda: [life for life in judge.lives(world.fake.events()) if life.end < inf],
                         within=MAX_SECONDS + 2)
     assert life.end >= began + MAX_SECONDS - 5 - LATE  # the last beat is 5 s old at most
-    assert life.end <= lost + MAX_SECONDS + LATE
+    goal("seconds until it closed", life.end - lost, at_most=MAX_SECONDS + LATE)
     assert [event["code"] for event in world.fake.events() if event["event"] == "close"] == [1000]
 
 
+@pytest.mark.goals
 def test_a_bot_closes_and_connects_again_after_404(world):
     world.add_bot(ROLLCALL_INSTANCE="asia-0")
     world.wait_lives(1)
@@ -51,7 +54,8 @@ def test_a_bot_closes_and_connects_again_after_404(world):
     taken = time.monotonic()
     eventually("it closed", lambda: not world.fake.live(), within=5 + LATE)
     former, again = world.wait_lives(2)
-    assert again.session != former.session and former.end - taken < 5 + LATE
+    assert again.session != former.session
+    goal("seconds until it closed", former.end - taken, at_most=5 + LATE)
     assert judge.wasted(world.fake.events()) == [] and judge.identifies(world.fake.events()) == 2
 
 

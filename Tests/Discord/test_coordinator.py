@@ -7,6 +7,7 @@ second to each node.
 from __future__ import annotations
 
 import time
+from math import inf
 
 import pytest
 
@@ -17,7 +18,8 @@ from beat_log import BeatLog, longest_outage
 from waiting import eventually, throughout
 from world import HOSTS, clean, new_world
 
-pytestmark = pytest.mark.skipif(not networks.available(), reason="needs root, ip and network namespaces")
+pytestmark = [pytest.mark.skipif(not networks.available(), reason="needs root, ip and network namespaces"),
+              pytest.mark.goals]
 
 STOPPED_SECONDS = 20.0
 
@@ -107,8 +109,7 @@ def test_only_the_shard_on_the_coordinators_host_moves_when_it_dies(world, beats
 
     def took() -> float:
         return judge.alive_again(world.fake.events(), [shard], killed)[shard]
-    eventually("its shard has a bot again", lambda: took() <= world.takeover_seconds_max,
-               within=world.takeover_seconds_max + 1, every=0.2)
+    eventually("its shard has a bot again", lambda: took() < inf, within=world.takeover_seconds_max, every=0.2)
     world.note("the shard of the coordinator's host had a bot again after", took(), at_most=world.takeover_seconds_max)
     world.note("no beat was answered 204 after the coordinator's host died", outage(beats, killed, but=coordinator))
     following, next_term = world.coordinator_and_term(but=coordinator)

@@ -1,9 +1,8 @@
-"""The examples for discord.js and its gateway library. README.md says how to install them."""
+"""The examples for discord.js and its gateway library."""
 
 from __future__ import annotations
 
 import os
-import subprocess
 import time
 from collections import Counter
 
@@ -11,25 +10,19 @@ import pytest
 
 import judge
 from fakes import DISCORD_BOT, PROGRAMS, BotProcess
+from goals import goal
+from library_pool import interpreter
 from planes import ROOT, agent_binary
 from stage import Stage
-from waiting import eventually
+from waiting import BUSY, eventually
 
 SHARDS = 3
 MAX_SECONDS = 20
 
 
-def has_discord_js() -> bool:
-    try:
-        return subprocess.run(["node", "-e", "require('discord.js')"], capture_output=True, timeout=30).returncode == 0
-    except OSError:
-        return False
-
-
 @pytest.fixture
 def stage(own, tmp_path, monkeypatch):
-    if not has_discord_js():
-        pytest.skip("needs discord.js in NODE_PATH")
+    interpreter("discord.js")  # Skips the test if the library is missing.
     (tmp_path / "rollcall-discord.js").symlink_to(ROOT / "clients" / "discord.js")
     monkeypatch.setenv("NODE_PATH", str(tmp_path), prepend=os.pathsep)
     return own(Stage(tmp_path, shard_count=SHARDS, fake={"shards": SHARDS, "guilds": 9, "heartbeat_ms": 20_000},
@@ -83,12 +76,13 @@ def test_a_restart_of_the_gateway_bot_costs_no_identify_and_no_event(stage):
     assert judge.identifies(events) == SHARDS and judge.wasted(events) == []
 
 
+@pytest.mark.goals
 @pytest.mark.long
 def test_the_gateway_bot_stops_in_time_when_its_sidecar_is_gone(stage):
     start(stage, "gateway_bot.js")
     stage.wait_lives(1)
     killed_at = time.monotonic()
     stage.mesh.nodes[0].kill()
-    assert stage.bots[0].process.wait(MAX_SECONDS + 10) == 1
+    assert stage.bots[0].process.wait(BUSY * MAX_SECONDS) == 1
     life, = judge.lives(stage.fake.events())
-    assert life.end <= killed_at + MAX_SECONDS + 1
+    goal("seconds until it closed", life.end - killed_at, at_most=MAX_SECONDS + 1)

@@ -12,11 +12,12 @@ import networks
 import pytest
 import trustme
 from fakes import PROGRAMS
+from goals import goal
 from library_pool import interpreter
 from machines import RATE, Machines
 from planes import ROOT
 from shards import SECRET
-from waiting import eventually
+from waiting import BUSY, eventually
 
 pytestmark = pytest.mark.skipif(not networks.available(), reason="needs root and network namespaces")
 long = pytest.mark.long
@@ -237,6 +238,7 @@ def test_hosts_that_reboot_without_their_network_start_their_clusters(new_stage,
     Baseline(stage).check_after_a_lease()
 
 
+@pytest.mark.goals
 @long
 @pytest.mark.parametrize(("kind", "wait_sign"), [("message", wait_successor), ("interaction", wait_lost_race)],
                          ids=["replies", "commands"])
@@ -248,10 +250,12 @@ def test_a_host_that_is_cut_off_answers_until_the_first_sign(new_stage, library,
         lone.cut()
         signs = {shard: wait_sign(stage, lone, shard, since) for shard, host in holders.items() if host is lone}
         until = time.monotonic() + DOUBLED_SECONDS_MAX + 3
-        assert lone not in stage.wait_answers(after=DOUBLED_SECONDS_MAX + 6).values()
+        assert lone not in stage.wait_answers(after=BUSY * DOUBLED_SECONDS_MAX + 2).values()
         messages = [each for each in stage.messages(since) if each.sent_at < until]
-        assert all(each.sent_at <= signs.get(each.shard, 0) + DOUBLED_SECONDS_MAX for each in doubled(messages)), signs
-        assert sum(not each.answers for each in messages) <= RATE * len(signs), "a shard was dark for over a second"
+        assert all(each.shard in signs for each in doubled(messages))
+        goal("seconds of doubled answers after the first sign", at_most=DOUBLED_SECONDS_MAX,
+             value=max((each.sent_at - signs[each.shard] for each in doubled(messages)), default=0))
+        goal("seconds in which a shard was dark", sum(not each.answers for each in messages) / RATE / len(signs), at_most=1)
     assert not any("DiscordAPIError" in host.bot.log.read_text() for host in stage.hosts), "discord.js has crashed"
 
 

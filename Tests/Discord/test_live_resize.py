@@ -13,6 +13,7 @@ import pytest
 import judge
 import shards
 from fakes import PROGRAMS, handled
+from goals import goal
 from stage import Stage
 from waiting import eventually
 
@@ -64,6 +65,7 @@ def open_stage(own, tmp_path):
     return lambda count: own(LiveStage(tmp_path, count)).begin(count)
 
 
+@pytest.mark.goals
 @pytest.mark.long
 def test_a_live_resize_costs_one_identify_a_shard_and_loses_no_event(open_stage):
     stage = open_stage(8)
@@ -79,7 +81,7 @@ def test_a_live_resize_costs_one_identify_a_shard_and_loses_no_event(open_stage)
     assert len(wanted) > 20 * MESSAGES_A_SECOND
     eventually("each message was handled", lambda: handled(stage.directory).keys() >= wanted.keys(), within=15)
     assert handled(stage.directory) == wanted, "some were handled twice"
-    assert max(stage.delays()) <= ANSWER_SECONDS_MAX
+    goal("seconds from a message to its handler", max(stage.delays()), at_most=ANSWER_SECONDS_MAX)
     eventually("the resize is over", lambda: stage.mesh.nodes[0].native("/v1/shards")["applications"][0]["resize"] is None,
                within=45)
 

@@ -8,6 +8,7 @@ import pytest
 
 import judge
 import shards
+from goals import goal
 from mesh import join, start_apart
 from planes import Node
 from shards import stopped
@@ -74,6 +75,7 @@ def test_a_node_from_another_mesh_joins_before_its_bot_starts(new_stage):
     assert judge.overlap_ms(stage.fake.events()) == 0 and judge.wasted(stage.fake.events()) == []
 
 
+@pytest.mark.goals
 @pytest.mark.long
 @pytest.mark.parametrize("count", [1, 3])
 def test_two_meshes_with_bots_meet(new_stage, count):
@@ -85,13 +87,14 @@ def test_two_meshes_with_bots_meet(new_stage, count):
     eventually("all bots are live", lambda: len(sessions(stage)) == 3 + count, within=60, every=0.2)
     join(others[0], stage.mesh.nodes[0])
     stage.mesh.everywhere("all say which mesh yields", lambda node: node.status()["quarrel"]["yielding"], within=60)
-    alone_from = time.monotonic() + MAX_SECONDS + LATE
+    met_at = time.monotonic()
     own, yielding = stage.mesh.nodes[0].status()["lineage"], stage.mesh.nodes[0].status()["quarrel"]["yielding"]
     assert count == 3 or yielding != own, "the larger mesh yields"
     first, last = stage.mesh.nodes[:3], others
     moving, staying = (first, last) if yielding == own else (last, first)
     check_doctor(moving[0], "The bots of this mesh are stopping: it met another one")
     eventually("only the bots of one mesh run", lambda: len(sessions(stage)) == len(staying), within=MAX_SECONDS + LATE)
+    alone_from = time.monotonic()
 
     for node in moving[:count // 2 + 1]:
         node.terminate()
@@ -101,3 +104,5 @@ def test_two_meshes_with_bots_meet(new_stage, count):
     stage.wait_pool(3 + count, within=90)
     doubled = [pair for *pair, _ in judge.overlaps(stage.fake.events()) if min(life.end for life in pair) > alone_from]
     assert doubled == []
+    last_end = max(min(life.end for life in pair) for *pair, _ in judge.overlaps(stage.fake.events()))
+    goal("seconds until the bots of one mesh had stopped", last_end - met_at, at_most=MAX_SECONDS + LATE)

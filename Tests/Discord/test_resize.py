@@ -11,6 +11,8 @@ import shards
 from stage import Stage
 from waiting import eventually
 
+pytestmark = pytest.mark.goals
+
 SWITCH_SECONDS_MAX = 20.0
 """Two shards of a group have to identify one after the other, and a bot logs in to Discord 5 s before."""
 TAKEOVER_SECONDS_MAX = 20.0

@@ -11,6 +11,8 @@ from fakes import BotProcess
 from planes import ROOT, Node, free_port
 from waiting import eventually
 
+pytestmark = pytest.mark.basic
+
 
 @pytest.fixture
 def start(tmp_path):

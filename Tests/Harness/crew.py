@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import json
-import time
-from collections import Counter
 from pathlib import Path
 from typing import Any
 
@@ -61,10 +59,3 @@ class Crew(Stage):
     def said(self, word: str) -> list[Any]:
         lines = [line.partition(f"{word} ")[2] for bot in self.bots for line in bot.log.read_text().split("\n")]
         return [json.loads(line) if line[0] == "{" else line for line in lines if line]
-
-    def rates(self, seconds: float) -> tuple[float, float]:
-        """The replies a second, and the share of all requests that got 429."""
-        since = time.monotonic()
-        time.sleep(seconds)
-        counts = Counter(event["event"] for event in self.fake.events(since) if event["at"] < since + seconds)
-        return counts["reply"] / seconds, counts["limited"] / max(counts["reply"] + counts["limited"], 1)

@@ -18,7 +18,7 @@ import requests
 
 import judge
 from planes import ROOT, clean_environment, free_port
-from waiting import eventually
+from waiting import BUSY, eventually
 
 PROGRAMS = ROOT / "Tests" / "Discord"
 DISCORD_BOT = ROOT / "examples" / "discord_bot.py"
@@ -60,7 +60,7 @@ class Fake:
         return f"http://{host}:{self.port}"
 
     def control(self, act: str, json: Any = None, **query: Any) -> Any:
-        answer = requests.post(f"{self.url}/control/{act}", params=query, json=json, timeout=5)
+        answer = requests.post(f"{self.url}/control/{act}", params=query, json=json, timeout=BUSY * 10)
         assert answer.ok, answer.text
         return answer.json()
 
@@ -111,7 +111,7 @@ class BotProcess:
     def terminate(self, within: float = 15.0) -> int:
         assert self.process is not None
         self.process.terminate()
-        return self.process.wait(within)
+        return self.process.wait(BUSY * within)
 
     def pause(self) -> None:
         assert self.process is not None

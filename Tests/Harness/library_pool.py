@@ -36,7 +36,7 @@ def interpreter(library: str) -> str:
     if library == "discord.js":
         node = shutil.which("node")
         if not node or subprocess.run([node, "-e", "require.resolve('discord.js')"], timeout=60).returncode:
-            pytest.skip("needs discord.js in NODE_PATH")
+            pytest.skip("needs discord.js: Tests/Libraries/install-discord-js")
         return node
     return sys.executable if library == "discord.py" else str(ENVIRONMENTS / library / "bin" / "python")
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections import Counter
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -71,9 +72,14 @@ class Moving(Crew):
         return [words[-1] for words in map(str.split, self.notes.read_text().splitlines()) if words[1] == word]
 
     def tally(self) -> Tally:
-        """Ends the traffic, and counts all since it began."""
+        """Ends the traffic, and counts all since it began. An event is lost if the wait for its answer ends without one."""
         self.fake.control("talk", rate=0)
-        time.sleep(DEADLINE_SECONDS + 1)
+        time.sleep(DEADLINE_SECONDS + 1)  # For second answers, which must not come.
+        with suppress(AssertionError):
+            eventually("all is answered", lambda: not ((tally := self._count()).lost or tally.reactions_lost), every=0.5)
+        return self._count()
+
+    def _count(self) -> Tally:
         events = self.fake.events(self._since)
         sent = {event["id"]: event["at"] + event["delay"] for event in events
                 if event["event"] in ("message", "interaction")}

@@ -18,35 +18,45 @@ import sys
 import tempfile
 import time
 import uuid
+from collections import deque
 from http.cookiejar import DefaultCookiePolicy
 from pathlib import Path
 from typing import Any
 
 import requests
 
-from waiting import eventually
+from waiting import BUSY, eventually
 
 ROOT = Path(__file__).resolve().parents[2]
 TOKEN = "test-token"
 START_SECONDS = 20.0
 _used_ports: set[int] = set()
-_WORKER = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0")[2:])
+_claims: deque[socket.socket] = deque()
+_CLAIMS_MAX = 200
 
 
 def free_port() -> int:
-    """A port that is free for TCP and UDP. It is below the ephemeral range, so that no client socket takes it. Of two files
-    that are tested at once, one has the even ports."""
+    """A port that is free for TCP and UDP. It is below the ephemeral range, so that no client socket takes it.
+
+    A name in the abstract namespace claims it against other test processes, until this one has taken 200 more.
+    """
     while True:
-        port = random.randrange(20_000 + _WORKER % 2, 30_000, 2)
+        port = random.randrange(20_000, 30_000)
         if port in _used_ports:
             continue
+        claim = socket.socket(socket.AF_UNIX)
         try:
+            claim.bind(f"\0rollcall-test-port-{port}")
             with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp:
                 tcp.bind(("127.0.0.1", port))
                 udp.bind(("127.0.0.1", port))
         except OSError:
+            claim.close()
             continue
         _used_ports.add(port)
+        _claims.append(claim)
+        if len(_claims) > _CLAIMS_MAX:
+            _claims.popleft().close()
         return port
 
 
@@ -141,7 +151,7 @@ class Plane:
         assert self.process is not None
         began = time.monotonic()
         self.process.terminate()
-        code = self.process.wait(within)
+        code = self.process.wait(BUSY * within)
         return code, time.monotonic() - began
 
     def pause(self) -> None:
@@ -187,7 +197,7 @@ class Plane:
         headers = dict(kwargs.pop("headers", {}) or {})
         if shown and "Authorization" not in headers:
             headers["Authorization"] = f"Bearer {shown}"
-        kwargs.setdefault("timeout", 10)
+        kwargs.setdefault("timeout", BUSY * 10)
         return self.session.request(method, f"{self.url}{path}", headers=headers, **kwargs)
 
     def get(self, path: str, **kwargs: Any) -> requests.Response:

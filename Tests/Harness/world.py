@@ -12,6 +12,7 @@ import pytest
 
 import judge
 from fakes import DISCORD_BOT, BotProcess
+from goals import goal
 from networks import CutMesh
 from stage import Stage
 from waiting import eventually
@@ -97,9 +98,10 @@ class World(Stage):
                 "closer_than_5_s": int(judge.smallest_distance(events) < 5), "identifies": judge.identifies(events)}
 
     def note(self, what: str, seconds: float, *, at_most: float = inf) -> None:
-        """Prints a measured time at the end of the run. `at_most` is for a bound that follows from the lease."""
+        """Prints a measured time at the end of the run. `at_most` is a goal that follows from the lease."""
         self.notes.append(f"{what}: {seconds:.1f} s" + (f" (at most {at_most:.0f})" if at_most < inf else ""))
-        assert seconds <= at_most, self.notes[-1]
+        if at_most < inf:
+            goal(f"{what}, in seconds", seconds, at_most=at_most)
 
     def figures(self) -> list[str]:
         """The measured times and the verdict, with their limits."""

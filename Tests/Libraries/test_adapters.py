@@ -12,7 +12,7 @@ from waiting import eventually, throughout
 
 long = pytest.mark.long
 each_language = pytest.mark.parametrize("libraries", [
-    pytest.param(PYTHON_LIBRARIES, id="python"), pytest.param(["discord.js"], id="discord.js", marks=long)])
+    pytest.param(PYTHON_LIBRARIES, id="python"), pytest.param(["discord.js"], id="discord.js")])
 plain_and_sharded = pytest.mark.parametrize("shards", [1, 2])
 
 

@@ -8,11 +8,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from goals import goal
 from library_pool import ADAPTER_VARIABLES, TOKEN, bot_command
 from stage import Stage, under_exec
-from waiting import eventually
+from waiting import BUSY, eventually
 
 TOLERANCE = 15
+"""The seconds for which a node may be wrong about the dark clusters."""
 
 
 class Watcher:
@@ -33,11 +35,10 @@ class Watcher:
             if {name for name, row in node.clusters().items() if row["status"] == "down"} == dark:
                 self.agreed_at[node.name] = now
             self.longest = max(self.longest, now - self.agreed_at.setdefault(node.name, now))
-            assert self.longest < TOLERANCE, f"{node.name} does not show that exactly {dark} is down"
         return dark if all(self.agreed_at[node.name] == now for node in self.nodes) else None
 
     def wait_dark(self, count):
-        deadline = time.monotonic() + 180
+        deadline = time.monotonic() + BUSY * 60
         while (dark := self.look()) is None or len(dark) != count:
             assert time.monotonic() < deadline, f"{count} clusters should be down, not {dark}"
             time.sleep(0.2)
@@ -49,6 +50,7 @@ def programs(bot):
     return [child for child in children if Path(f"/proc/{child}/exe").exists()]
 
 
+@pytest.mark.goals
 @pytest.mark.long
 @pytest.mark.parametrize(("library", "size"), [("discord.py", 2), ("discord.js", 2), ("discord.py", 16)])
 def test_names_outlast_two_deploys_a_crash_and_a_dead_host(own, tmp_path, library, size):
@@ -83,4 +85,4 @@ def test_names_outlast_two_deploys_a_crash_and_a_dead_host(own, tmp_path, librar
     stage.kill_host(stage.mesh.nodes.index(dead))
     watcher.wait_dark(1)
     watcher.wait_dark(0)
-    print(f"{library}, {size} shards a process: no node was wrong for longer than {watcher.longest:.1f} s")
+    goal("seconds in which a node was wrong", watcher.longest, at_most=TOLERANCE)

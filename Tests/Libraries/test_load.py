@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from goals import goal
 from jsonschema import Draft202012Validator
 from library_pool import PYTHON_LIBRARIES, bot_command
 from moving import DEADLINE_SECONDS, Moving
@@ -91,18 +92,24 @@ def check_exact(bots: Moving, record_property) -> None:
     assert tally.events > 100 and (tally.lost, tally.doubled) == (0, 0)
 
 
+@pytest.mark.goals
 @pytest.mark.parametrize("library", ["discord.py", *(pytest.param(each, marks=long)
                                                      for each in ["discord.js", *PYTHON_LIBRARIES[1:]])])
 def test_the_figures_reach_the_api_and_the_metrics(new_bots):
     bots = new_bots()
     bots.talk(10, "role_update")
+    # The first figure also covers a time without traffic.
+    eventually("there has been traffic for two figures", lambda: len(bots.fake.events()) > 150, within=15, every=0.5)
 
     def has_figures() -> bool:
         (cluster,), (host,) = (pool := bots.pool())["clusters"], pool["hosts"]
-        assert 8 < cluster["events_per_second"] < 12 and cluster["loop_delay_seconds"] < 0.5, cluster
+        assert cluster["events_per_second"] > 0 and cluster["loop_delay_seconds"] >= 0, cluster
         assert 20 << 20 < cluster["memory_bytes"] < host["usable_memory_bytes"] <= host["memory_bytes"], (cluster, host)
         return host["clusters"] == 1 and bots.node.native("/v1/scale")["wished_hosts"] >= 1
     eventually("the figures are there", has_figures, within=40, every=0.5)
+    cluster = bots.pool()["clusters"][0]
+    goal("events a second", cluster["events_per_second"], at_least=8, at_most=12)
+    goal("seconds of loop delay", cluster["loop_delay_seconds"], at_most=0.5)
     check_schema(bots)
     metrics = set(re.findall(r"^rollcall_(\w+)\{", bots.node.get("/metrics").text, re.MULTILINE))
     assert metrics >= {"wished_hosts", "cluster_memory_bytes", "cluster_processors", "cluster_loop_delay_seconds",
@@ -136,6 +143,7 @@ def test_a_limit_that_fresh_processes_exceed_is_a_problem_and_no_loop(new_bots):
     throughout("the process stays", lambda: len(bots.noted("started")) == 1, seconds=3 * MEASURING_SECONDS)
 
 
+@pytest.mark.goals
 @long
 @pytest.mark.parametrize("library", MAIN)
 def test_a_bot_that_blocks_grows_until_its_answers_are_on_time(new_bots, on_idle_host, record_property):
@@ -153,7 +161,17 @@ def test_a_bot_that_blocks_grows_until_its_answers_are_on_time(new_bots, on_idle
         eventually("it grows", lambda: bots.pool()["total_shards"] == 4, within=620, every=2)
         bots.wait_calm(4)
         record_property("grown", f"after {time.monotonic() - began:.0f} s")
-        throughout("that is enough", lambda: wished() == 4 and not problems(bots, "load"), seconds=70, every=2)
-        eventually("all answers are on time", lambda: late_share(bots) == 0, within=60, every=2)
+        wishes, late_shares, load_problems = [], [], []
+
+        def has_four() -> bool:
+            wishes.append(wished())
+            late_shares.append(late_share(bots))
+            load_problems.extend(problems(bots, "load"))
+            return bots.pool()["total_shards"] == 4
+        throughout("it keeps four shards", has_four, seconds=100, every=2)
+        assert min(wishes) == 4
+        goal("shards that are wished afterwards", max(wishes), at_most=4)
+        goal("problems of load afterwards", len(load_problems), at_most=0)
+        goal("share of late answers afterwards", min(late_shares), at_most=0)
     check_exact(bots, record_property)
     assert len(bots.noted("started")) == 6

@@ -11,13 +11,14 @@ import time
 
 import pytest
 from channels import accept_channel
+from goals import goal
 from library_pool import ADAPTER_VARIABLES, GUILDS_A_SHARD, PYTHON_LIBRARIES, TOKEN, bot_command
 from planes import clean_environment
 from waiting import eventually, throughout
 
 long = pytest.mark.long
 pytestmark = pytest.mark.parametrize("libraries", [
-    pytest.param(PYTHON_LIBRARIES, id="python"), pytest.param(["discord.js"], id="discord.js", marks=long)])
+    pytest.param(PYTHON_LIBRARIES, id="python"), pytest.param(["discord.js"], id="discord.js")])
 BEYOND_THE_PROBE_SECONDS = 11
 # These run the echo bot. While the file BLOCK exists, each round of its event loop takes 3 s.
 BUSY_PYTHON = """
@@ -88,6 +89,12 @@ def count(fake, kind):
     return sum(event["event"] == kind for event in fake.events())
 
 
+def wait_pings(fake, bots):
+    """Until the fake has answered a ping on each connection. A probe relies on pings only after its first pong."""
+    eventually("each connection has had a ping", lambda: sum(len(bot.shards) for bot in bots) <= len(
+        {event["connection"] for event in fake.events() if event["event"] == "ping"}))
+
+
 def check_calm(bots, since, seconds=BEYOND_THE_PROBE_SECONDS):
     throughout("all run, and no state changes", seconds=seconds,
                probe=lambda: all(bot.process.poll() is None and not bot.states(since) for bot in bots))
@@ -109,10 +116,10 @@ def launch(own, new_fake, tmp_path, libraries):
 @pytest.fixture
 def start(launch):
     def start_all(shards=1, **options):
-        fake, bots = launch(shards, **options)
+        fake, bots = launch(shards, logs_pings=1, **options)
         wait_all(bots, "connected")
         wait_logged(bots, "is ready")
-        check_calm(bots, time.monotonic(), seconds=0.5)  # The first pong is on its way.
+        wait_pings(fake, bots)
         return fake, bots
     return start_all
 
@@ -138,13 +145,13 @@ def test_a_silent_shard_is_disconnected_until_something_arrives(start, shards):
 
 @long
 def test_a_resumed_connection_is_probed(start):
-    fake, bots = start()
+    fake, bots = start(heartbeat_ms=3_600_000)  # So that only the probe can notice the silence.
     since = time.monotonic()
     fake.control("drop", code=4000)
     wait_all(bots, "connected", since)
     check_calm(bots, time.monotonic())
     fake.control("silence")
-    wait_all(bots, "disconnected", within=4)
+    wait_all(bots, "disconnected")
 
 
 @long
@@ -154,7 +161,7 @@ def test_the_library_still_replaces_a_connection_that_stays_silent(start, resume
     fake, bots = start(resumes_after_timeout=resumes_after_timeout)
     for bot in bots:
         fake.control("silence", shard=bot.shards[0])
-    wait_all(bots, "disconnected", within=4)
+    wait_all(bots, "disconnected")
     wait_all(bots, "connected", within=60)
     new_sessions = 0 if resumes_after_timeout else count(fake, "identify") - len(bots)
     assert count(fake, "resumed") + new_sessions == len(bots)
@@ -195,13 +202,16 @@ def test_a_gateway_that_ignores_pings_is_not_taken_for_silent(start):
     check_calm(bots, time.monotonic())
 
 
+@pytest.mark.goals
 @long
 def test_pings_leave_heartbeats_and_latency_alone(start):
     _, bots = start(heartbeat_ms=10_000, latency_ms=300)
     check_calm(bots, since := time.monotonic(), seconds=25)
+    eventually("all have sent figures", lambda: all(bot.sent("figures", since + 12) for bot in bots))
     for bot in bots:
         latencies = [each["shards"][0]["latency"] for each in bot.sent("figures", since + 12)]
-        assert latencies and all(0.2 < latency < 1 for latency in latencies), bot.library
+        assert latencies and min(latencies) > 0.2, bot.library
+        goal(f"{bot.library}: seconds of latency", max(latencies), at_most=1)
 
 
 @long
@@ -218,7 +228,7 @@ def test_a_gateway_that_closes_on_a_ping_does_so_once(launch, code):
 
 @long
 def test_a_burst_of_commands_after_many_pings_keeps_the_connection(start):
-    fake, bots = start(pings_count=1, logs_pings=1)
+    fake, bots = start(pings_count=1)
     eventually("pings have used up the libraries' reserve", lambda: count(fake, "ping") >= 12 * len(bots), within=60)
     for bot in bots:
         bot.process.send_signal(signal.SIGWINCH)

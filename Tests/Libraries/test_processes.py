@@ -19,7 +19,8 @@ from planes import agent_binary, free_port
 from stage import Stage, under_exec
 from waiting import eventually, throughout
 
-long = pytest.mark.long
+long, basic = pytest.mark.long, pytest.mark.basic
+MAIN = [pytest.param(library, marks=basic) for library in ("discord.py", "discord.js")]
 
 
 def all_answer(fake: Fake, guilds: int) -> None:
@@ -95,7 +96,7 @@ def test_one_command_runs_a_sharded_bot_twice_with_the_same_names(start, library
         host.clusters()
 
 
-@pytest.mark.parametrize("library", [*PYTHON_LIBRARIES, pytest.param("discord.js", marks=long)])
+@pytest.mark.parametrize("library", [*MAIN, *PYTHON_LIBRARIES[1:]])
 def test_a_bot_starts_crashes_is_deployed_and_stops(start, library):
     host = start(library, 1)
     host.fake.control("set", json={"heartbeat_ms": 41_250, "route_limit": 1000})
@@ -129,6 +130,32 @@ def test_a_bot_starts_crashes_is_deployed_and_stops(start, library):
     assert judge.identifies(events) == 3 and judge.smallest_distance(events) >= 5
     assert [event["by"] for event in events if event["event"] == "close"] == ["bot"] * 3
     assert [os.path.exists(f"/proc/{pid}") for pid in host.programs()] == [False] * 3
+
+
+@pytest.mark.parametrize("library", MAIN)
+def test_another_host_takes_over_when_one_of_three_dies(own, tmp_path, library):
+    command = bot_command(library)
+    stage = own(Stage(tmp_path, 0, shard_count=1, bootstrap_expect=3, failover="fast", without_majority="witness",
+                      fake={"shards": 1, "guilds": 2, "token": TOKEN, "strict": True}))
+    for _ in range(3):
+        stage.mesh.add(start=False).profile = "lan"
+    stage.mesh.launch()
+    stage.mesh.wait_voters(3)
+    for index, node in enumerate(stage.mesh.nodes):
+        stage.add_bot(node, name=f"host{index}", prefix=under_exec("--processes", "auto", "--instance", f"host{index}"),
+                      command=command, **ADAPTER_VARIABLES)
+
+    def wait_ready(hosts: set[int]) -> int:
+        """Returns the one of these hosts that runs the shard."""
+        [host] = eventually("a process is ready", within=60, every=0.2,
+                            probe=lambda: [host for host in hosts if "is ready, with 2 guilds" in stage.bots[host].tail(200)])
+        all_answer(stage.fake, 2)
+        eventually("the view shows it", lambda: stage.pool()["rows"][0][2] == stage.mesh.nodes[host].name, within=30)
+        return host
+    dead = wait_ready({0, 1, 2})
+    stage.kill_host(dead)
+    wait_ready({0, 1, 2} - {dead})
+    assert judge.identifies(events := stage.fake.events()) == 2 and judge.overlap_ms(events) == 0
 
 
 @long

@@ -42,7 +42,7 @@ def test_red_goes_through_two_restarts_and_two_failovers(own, tmp_path):
     def check_each_is_answered(since: float) -> None:
         bots.fake.control("talk", rate=0)
         eventually("all are answered", lambda: len(set(counts(since))) == 1)
-        time.sleep(2)
+        time.sleep(2)  # For second answers, which must not come.
         assert counts(since)[0] == counts(since)[1] > 10
         print("commands and answers:", counts(since))
 
@@ -61,5 +61,5 @@ def test_red_goes_through_two_restarts_and_two_failovers(own, tmp_path):
         bots.wait_calm(2)
         since = time.monotonic()
         bots.talk(10)
-        time.sleep(3)
+        eventually("users have written", lambda at=since: counts(at)[0] > 30)
         check_each_is_answered(since)

@@ -31,7 +31,7 @@ def check_exact(bots: Moving) -> None:
     assert (tally.reactions_lost, tally.reactions_doubled) == (0, 0)
 
 
-@pytest.mark.parametrize("library", ["discord.py", pytest.param("discord.js", marks=long)])
+@pytest.mark.parametrize("library", MAIN)
 def test_broken_versions_touch_no_shard_and_a_good_one_takes_over(new_bots, library, tmp_path):
     bots = new_bots(library, 1, 2, 2)
     bots.talk(20, "mixed")

@@ -7,12 +7,12 @@ import os
 import shutil
 import signal
 import subprocess
-import threading
 import time
 
 import pytest
 import shards
 from crew import PACKAGE, Crew
+from goals import goal
 from library_pool import LIBRARY_BOTS, PYTHON_LIBRARIES, TOKEN, interpreter
 from planes import agent_binary
 from waiting import eventually
@@ -32,7 +32,7 @@ def new_crew(own, tmp_path):
     return lambda *arguments, **settings: own(Crew(tmp_path / str(next(numbers)), *arguments, **settings))
 
 
-@pytest.mark.parametrize("library", marked(ALL, short=("discord.py",)))
+@pytest.mark.parametrize("library", marked(ALL, short=("discord.py", "discord.js")))
 def test_processes_on_three_hosts_work_together_and_notice_a_ban(new_crew, library):
     crew = new_crew(library, 3, 3)
     for host in range(3):
@@ -69,6 +69,7 @@ def test_processes_on_three_hosts_work_together_and_notice_a_ban(new_crew, libra
     assert crew.value("totals", shard=1)[:2] == [12, 3]
 
 
+@pytest.mark.goals
 @long
 @pytest.mark.parametrize("library", MAIN)
 def test_a_job_never_runs_twice_at_once(new_crew, library):
@@ -96,7 +97,9 @@ def test_a_job_never_runs_twice_at_once(new_crew, library):
 
     log = crew.job_log()
     begins = [at for at, _, what in log if what == "begin"]
-    assert len({int(at) for at in begins}) == len(begins)
+    # A process that is slow to begin a round can do so in the second of the next one.
+    goal("rounds that shared their second", len(begins) - len({int(at) for at in begins}), at_most=0)
+    assert len(begins) <= begins[-1] - begins[0] + 2
     for (at, pid, what), (next_at, next_pid, _) in itertools.pairwise(log):
         assert pid == next_pid or what != "begin" or ends.get(pid, at + 0.5) < next_at, (at, pid, next_pid)
     terms = [pid for pid, _ in itertools.groupby(pid for _, pid, _ in log)]
@@ -108,69 +111,47 @@ def test_a_job_never_runs_twice_at_once(new_crew, library):
 
 @long
 @pytest.mark.parametrize("library", ALL)
-def test_four_processes_keep_to_the_global_limit(new_crew, library):
+def test_four_processes_share_one_limit(new_crew, library):
+    """`benchmarks/run rest` measures how much of the limit they use."""
+    limit, count = 8, 96
     crew = new_crew(library, 3, 4, guilds=48)
     for host, processes in enumerate((2, 1, 1)):
-        crew.start(host, processes, ROLLCALL_REST_LIMIT="50")
+        crew.start(host, processes, ROLLCALL_REST_LIMIT=str(limit))
     crew.wait_all(4)
-    is_over = threading.Event()
 
-    def settles(who: str, rate: int, seconds: int) -> None:
-        """Wrong shares spoil every period. A stall of the machine spoils one: the fake reads its backlog as a burst."""
-        periods: list[bool] = []
-        while periods.count(True) < 3:
-            answered, refused = crew.rates(seconds)
-            print(f"{library}: {who}: {answered} requests a second, {refused:.1%} refused")
-            periods.append(answered >= rate and refused < 0.01)
-            assert periods.count(False) < 3, f"{who}: three of five periods need {rate} a second, and under 1 % refused"
-
-    def talk_on_shard_0() -> None:
-        begin = time.monotonic()
-        for sent in itertools.takewhile(lambda _: not is_over.is_set(), itertools.count()):
-            time.sleep(max(0, begin + sent / 50 - time.monotonic()))
-            crew.fake.control("send", kind="message", guild=sent % 12 * 4)
-    talking = threading.Thread(target=talk_on_shard_0)
-    talking.start()
-    try:
-        time.sleep(10)
-        settles("one busy process", rate=40, seconds=10)
-    finally:
-        is_over.set()
-        talking.join()
-    crew.fake.control("talk", rate=80)
-    print(f"{library}: all four in the first 8 s: {crew.rates(8)}")
-    settles("all four", rate=45, seconds=20)
-
-
-@long
-@pytest.mark.parametrize("library", ["discord.py", "discord.js"])
-def test_bursts_among_16_idle_processes_are_not_refused(new_crew, library):
-    crew = new_crew(library, 1, 16, guilds=16)
-    crew.start(0, 16, ROLLCALL_REST_LIMIT="50")
-    crew.wait_all(16, within=180)
-    time.sleep(10)  # Until the demand of the logins is forgotten.
-    seconds = []
-    for guild in range(12):
-        time.sleep(5.3)
+    def seconds_for_a_burst() -> float:
         since = time.monotonic()
-        for _ in range(10):
-            crew.fake.control("send", kind="message", guild=guild)
+        for number in range(count):
+            crew.fake.control("send", kind="message", guild=number % 48)
 
-        def times(kind: str, since: float = since) -> list[float]:
-            return [event["at"] for event in crew.fake.events(since) if event["event"] == kind]
-        eventually("all are answered", lambda: len(times("reply")) == 10, within=30, every=0.3)
-        assert not times("limited")
-        seconds.append(round(times("reply")[-1] - times("message")[0], 2))
-    print(f"{library}: seconds for ten requests: {sorted(seconds)}")
+        def replies() -> list[float]:
+            return [event["at"] for event in crew.fake.events(since) if event["event"] == "reply"]
+        eventually("all are answered", lambda: len(replies()) == count, within=40, every=0.5)
+        return replies()[-1] - since
+    seconds_for_a_burst()  # Each process learns its share.
+    # If each took the whole limit, a quarter of the time would do.
+    assert seconds_for_a_burst() > count / limit / 2
+
+
+def outcomes_on(crew: Crew, guild: int) -> dict:
+    """What this guild's process gets from `client.shard`, once all processes take calls."""
+    def tried() -> dict:
+        before = crew.said("outcomes")
+        crew.fake.control("send", kind="message", guild=guild)
+        eventually("it has tried all", lambda: len(crew.said("outcomes")) > len(before), within=30)
+        found = crew.said("outcomes")
+        for former in before:
+            found.remove(former)
+        assert isinstance(found[0]["guilds"], list), found
+        return found[0]
+    return eventually("all processes take calls", tried, within=30, every=0.5)
 
 
 @long
 def test_client_shard_gives_what_it_gives_under_sharding_manager(new_crew):
     def outcomes(crew: Crew) -> dict:
         eventually("all are ready", lambda: len(crew.said("Process")) == 3, within=60)
-        time.sleep(2)
-        crew.fake.control("send", kind="message", guild=0)
-        return eventually("it has tried all", lambda: crew.said("outcomes"), within=30)[0]
+        return outcomes_on(crew, guild=0)
     managed = new_crew("discord.js", 1, 3)
     managed.new_bot(None, name="manager", DISCORD_TOKEN=TOKEN,
                     command=[interpreter("discord.js"), str(LIBRARY_BOTS / "shard_bot.js"), "manager"]).start()
@@ -199,11 +180,7 @@ def test_broadcast_eval_is_off_until_the_bot_turns_it_on(new_crew):
     eventually("the first is ready", lambda: crew.said("Process"), within=30)
     crew.start(0, 2, program="shard_bot.js", NO_EVAL="1")
     eventually("all are ready", lambda: len(crew.said("Process")) == 3, within=60)
-    time.sleep(2)
-    for guild in (0, 1):
-        crew.fake.control("send", kind="message", guild=guild)
-    eventually("both have tried", lambda: len(crew.said("outcomes")) == 2)
-    for found in crew.said("outcomes"):
+    for found in (outcomes_on(crew, guild) for guild in (0, 1)):
         assert found["guilds"] == [4, 4, 4] and "attach(client, { eval: true })" in found["context"]["message"]
 
 

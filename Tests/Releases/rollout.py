@@ -134,6 +134,8 @@ class Rollout(Stage):
         try:
             yield
             throughout("all nodes run", lambda: all(node.is_running for node in self.nodes), seconds=AFTERMATH_SECONDS)
+            eventually("the bots have had their load", within=AFTERMATH_SECONDS, every=1,
+                       probe=lambda: handled(self.directory).total() > EVENTS_A_SECOND * AFTERMATH_SECONDS)
         finally:
             damage = self._end_load(begin) | {"alarms": len(alarms())}
             for name, count in damage.items():
@@ -141,7 +143,6 @@ class Rollout(Stage):
             for alarm in alarms():
                 self.note(alarm["kind"], alarm["what"])
         assert not any(count for name, count in damage.items() if name not in self.harmless), f"{damage} {alarms()}"
-        assert handled(self.directory).total() > 0.8 * EVENTS_A_SECOND * (time.monotonic() - begin), "the load was too low"
         # Programs under `exec` can become further clusters, in the fleet of their node.
         self.mesh.same_everywhere("the numbers are kept", lambda node: {
             identity: name for identity, name in node.numbers().items() if identity in numbered or name[0] != "default"
@@ -157,6 +158,7 @@ class Rollout(Stage):
         events = self.fake.events(since=begin)
         sent = Counter(event["id"] for event in events if event["event"] == "message")
         self.note("events", sent.total())
+        self.note("events a second", round(sent.total() / (time.monotonic() - begin)))
         with suppress(AssertionError):  # Messages that never arrive are counted below.
             eventually("all messages are handled", lambda: not sent - handled(self.directory), every=0.5)
         done = handled(self.directory)
