@@ -9,6 +9,9 @@ permissions:
 concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: true
+env:
+  # Otherwise the tests of discord.js would be skipped if npm fails.
+  REQUIRE_DISCORD_JS: "1"
 jobs:
   test:
     timeout-minutes: 90
@@ -20,7 +23,12 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          # The tests take the adapters of earlier releases from the history.
+          fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

@@ -6,6 +6,9 @@ on:
     tags: ["v*"]
 permissions:
   contents: read
+env:
+  # Otherwise the tests of discord.js would be skipped if npm fails.
+  REQUIRE_DISCORD_JS: "1"
 jobs:
   release:
     timeout-minutes: 360
@@ -21,9 +24,12 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # The test of the rolling upgrade builds an earlier commit.
+          # The tests take the adapters and the agent of earlier releases from the history.
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: scripts/check
