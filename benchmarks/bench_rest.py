@@ -103,8 +103,8 @@ def measure_bursts(library: str) -> bool:
         since = time.monotonic()
         seconds = [burst_seconds(crew, guild) for guild in range(12)]
         refused = sum(event["event"] == "limited" for event in crew.fake.events(since))
-    print(f"| {library} | bursts among 16 processes | {median(seconds):.2f} s, at worst {max(seconds):.2f} s | | {refused} |",
-          flush=True)
+    result = f"{median(seconds):.2f} s, at worst {max(seconds):.2f} s"
+    print(f"| {library} | bursts among 16 processes | {result} | | {refused} |", flush=True)
     return not refused
 
 

@@ -148,7 +148,7 @@ def test_another_host_takes_over_when_one_of_three_dies(own, tmp_path, library):
     def wait_ready(hosts: set[int]) -> int:
         """Returns the one of these hosts that runs the shard."""
         [host] = eventually("a process is ready", within=60, every=0.2,
-                            probe=lambda: [host for host in hosts if "is ready, with 2 guilds" in stage.bots[host].tail(200)])
+                            probe=lambda: [it for it in hosts if "is ready, with 2 guilds" in stage.bots[it].tail(200)])
         all_answer(stage.fake, 2)
         eventually("the view shows it", lambda: stage.pool()["rows"][0][2] == stage.mesh.nodes[host].name, within=30)
         return host
