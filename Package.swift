@@ -269,7 +269,8 @@ let package = Package(
         .testTarget(
             name: "ViewerHTTPTests",
             dependencies: [
-                "CRollcallZlib", "GossipCore", "Membership", "Operations", "Sharding", "ViewerHTTP",
+                "CRollcallZlib", "GossipCore", "Membership", "Operations", "Sharding", "TestTraits",
+                "ViewerHTTP",
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),

@@ -2,6 +2,7 @@ import GossipCore
 import Membership
 import NIOCore
 import NIOPosix
+import TestTraits
 import Testing
 import ViewerHTTP
 
@@ -10,7 +11,7 @@ import ViewerHTTP
 @testable import GossipRuntime
 @testable import member_agent
 
-@Suite("A node", .serialized)
+@Suite("A node", .realTime, .serialized)
 struct AgentTests {
     private func settings(_ directory: TemporaryDirectory, more: [String: String] = [:]) throws -> RunSettings
     {

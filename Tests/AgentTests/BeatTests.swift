@@ -1,13 +1,14 @@
 import GossipRuntime
 import Membership
 import NIOCore
+import TestTraits
 import Testing
 import ViewerHTTP
 
 @testable import AgentSettings
 @testable import member_agent
 
-@Suite("Heartbeats that are answered at once", .serialized)
+@Suite("Heartbeats that are answered at once", .realTime, .serialized)
 struct BeatTests {
     private func beat(_ identity: String, guilds: Double? = nil, lease: String? = nil) -> HeartbeatBody {
         var digest: SnapshotDigest?

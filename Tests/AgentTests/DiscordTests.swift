@@ -4,6 +4,7 @@ import NIOHTTP1
 import NIOPosix
 import NIOSSL
 import Sharding
+import TestTraits
 import Testing
 
 @testable import AgentClient
@@ -12,7 +13,7 @@ import Testing
 @testable import Integrations
 @testable import member_agent
 
-@Suite("Asking Discord")
+@Suite("Asking Discord", .realTime)
 struct DiscordTests {
     private static let body = """
         {"url": "wss://gateway.discord.gg", "shards": 9,

@@ -1,11 +1,12 @@
 import GossipRuntime
+import TestTraits
 import Testing
 import ViewerHTTP
 
 @testable import AgentSettings
 @testable import member_agent
 
-@Suite("The worker token and the read token")
+@Suite("The worker token and the read token", .realTime)
 struct LimitedTokenTests {
     private static let all = [
         "ROLLCALL_TOKEN": "t", "ROLLCALL_WORKER_TOKEN": "w", "ROLLCALL_READ_TOKEN": "r",

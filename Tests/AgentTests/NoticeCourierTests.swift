@@ -3,6 +3,7 @@ import Membership
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import TestTraits
 import Testing
 
 @testable import AgentClient
@@ -12,7 +13,7 @@ import Testing
 @testable import Operations
 @testable import member_agent
 
-@Suite("Sending changes to a webhook")
+@Suite("Sending changes to a webhook", .realTime)
 struct NoticeCourierTests {
     private func notice(_ number: Int) -> Notice { Sample.notice(number) }
 

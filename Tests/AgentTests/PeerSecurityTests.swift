@@ -4,13 +4,14 @@ import Membership
 import NIOCore
 import NIOPosix
 import Sharding
+import TestTraits
 import Testing
 import ViewerHTTP
 
 @testable import AgentClient
 @testable import member_agent
 
-@Suite("TLS between exec and the nodes of other hosts", .timeLimit(.minutes(1)))
+@Suite("TLS between exec and the nodes of other hosts", .realTime, .timeLimit(.minutes(1)))
 struct PeerSecurityTests {
     private static func keyring(_ byte: UInt8, label: String = "") throws -> Keyring {
         Keyring(

@@ -1,12 +1,13 @@
 @testable import GossipCore
 import NIOPosix
 import Synchronization
+import TestTraits
 import Testing
 
 @testable import member_agent
 @testable import GossipRuntime
 
-@Suite("The store's thread")
+@Suite("The store's thread", .realTime)
 struct StoreWriterTests {
     /// A writer with a new store, and everything that it reported.
     private final class Fixture: Sendable {

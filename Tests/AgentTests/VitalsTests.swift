@@ -4,6 +4,7 @@ import Membership
 import NIOCore
 import NIOHTTP1
 import Synchronization
+import TestTraits
 import Testing
 
 @testable import Console
@@ -11,7 +12,7 @@ import Testing
 @testable import ViewerHTTP
 @testable import member_agent
 
-@Suite("A blocked log, a stuck loop and a slow disk")
+@Suite("A blocked log, a stuck loop and a slow disk", .realTime)
 struct VitalsTests {
     @Test("A full log queue drops and counts lines, and reports the gap when the reader is back")
     func blockedLog() {

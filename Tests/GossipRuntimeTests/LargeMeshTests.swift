@@ -1,10 +1,11 @@
 import FoundationEssentials
 import GossipCore
 import GossipRuntime
+import TestTraits
 import Testing
 
 @Suite(
-    "A mesh on real sockets, beyond 65,536 keys", .timeLimit(.minutes(20)),
+    "A mesh on real sockets, beyond 65,536 keys", .realTime, .timeLimit(.minutes(20)),
     .enabled(if: ProcessInfo.processInfo.environment["ROLLCALL_LARGE_MESH"] != nil, "it takes minutes"))
 struct LargeMeshTests {
     private let key = GroupKey.random()

@@ -1,9 +1,10 @@
 import FoundationEssentials
 import GossipCore
 import GossipRuntime
+import TestTraits
 import Testing
 
-@Suite("A mesh on real sockets", .timeLimit(.minutes(1)))
+@Suite("A mesh on real sockets", .realTime, .timeLimit(.minutes(1)))
 struct MeshTests {
     private let key = GroupKey.random()
 

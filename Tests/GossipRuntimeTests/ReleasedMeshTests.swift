@@ -1,9 +1,10 @@
 import FoundationEssentials
 import GossipCore
 import GossipRuntime
+import TestTraits
 import Testing
 
-@Suite("The state directory of a release's Mesh opens whole", .timeLimit(.minutes(3)))
+@Suite("The state directory of a release's Mesh opens whole", .realTime, .timeLimit(.minutes(3)))
 struct ReleasedMeshTests {
     private static let recordings =
         "/" + #filePath.split(separator: "/").dropLast(2).joined(separator: "/") + "/Releases/meshes"

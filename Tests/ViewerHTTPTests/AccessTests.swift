@@ -1,8 +1,9 @@
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Access")
+@Suite("Access", .realTime)
 struct AccessTests {
     @Test(
         "Without a valid token every path except the open ones is unauthorized, whether it exists or not",

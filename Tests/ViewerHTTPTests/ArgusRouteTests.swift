@@ -1,10 +1,11 @@
 import GossipCore
 import Membership
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("The routes of Argus")
+@Suite("The routes of Argus", .realTime)
 struct ArgusRouteTests {
     @Test("A registration reaches the node completely, and is answered with number, lease and settled")
     func register() async throws {

@@ -3,11 +3,12 @@ import Membership
 import NIOCore
 import NIOHTTP1
 import Sharding
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Secrets of bots")
+@Suite("Secrets of bots", .realTime)
 struct BotAccessTests {
     private static let routes = [
         ("GET", "/connect"), ("POST", "/beat"), ("GET", "/disconnect"), ("POST", "/identify"),

@@ -1,11 +1,12 @@
 import GossipCore
 import Membership
 import Sharding
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("The routes of shardman")
+@Suite("The routes of shardman", .realTime)
 struct BotRouteTests {
     static let session = "01KAK9M3T2ZZZZZZZZZZZZ0007"
     static let secret = "s3cret"

@@ -1,10 +1,11 @@
 import GossipCore
 import Membership
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Documents and their entity tags")
+@Suite("Documents and their entity tags", .realTime)
 struct DocumentTests {
     static let paths = ["/api/fleet/view", "/v1/fleets", "/v1/members", "/api/fleet/targets"]
 

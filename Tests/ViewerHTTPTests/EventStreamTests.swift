@@ -1,10 +1,11 @@
 import GossipCore
 import Membership
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("The stream of events")
+@Suite("The stream of events", .realTime)
 struct EventStreamTests {
     @Test("A cluster that goes down is an event with the reason and an id")
     func down() async throws {

@@ -1,9 +1,10 @@
 import Membership
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Hostile requests")
+@Suite("Hostile requests", .realTime)
 struct HostileTests {
     /// Checks that the server still answers.
     private func isUnharmed(_ server: TestServer) async throws -> Bool {

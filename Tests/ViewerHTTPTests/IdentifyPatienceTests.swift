@@ -3,12 +3,13 @@ import Membership
 import NIOCore
 import NIOEmbedded
 import Sharding
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
 /// A connection in virtual time whose request waits for its turn.
-@Suite("A bot that waits for its turn to identify")
+@Suite("A bot that waits for its turn to identify", .realTime)
 struct IdentifyPatienceTests {
     @Test("An answer after 46 s still reaches the bot, on a used connection")
     func late() async throws {

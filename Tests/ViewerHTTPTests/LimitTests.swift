@@ -1,11 +1,12 @@
 import Membership
 import NIOCore
 import NIOHTTP1
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Limits")
+@Suite("Limits", .realTime)
 struct LimitTests {
     @Test("Reads are limited by address; requests with a wrong token and /healthz do not count")
     func reads() async throws {
@@ -87,7 +88,7 @@ struct LimitTests {
     }
 }
 
-@Suite("The rate limiter")
+@Suite("The rate limiter", .realTime)
 struct RateLimiterTests {
     private static let second: UInt64 = 1_000_000_000
 

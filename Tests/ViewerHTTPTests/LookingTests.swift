@@ -1,9 +1,10 @@
 import Membership
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Reads of metrics")
+@Suite("Reads of metrics", .realTime)
 struct LookingTests {
     private static let fleet = FleetName("asia").map { HistorySubject.fleet($0) }
     private static let cluster = ClusterIdentity("asia-one").map { HistorySubject.cluster($0) }

@@ -1,8 +1,9 @@
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Methods")
+@Suite("Methods", .realTime)
 struct MethodTests {
     @Test(
         "HEAD answers as GET does, without the body",

@@ -2,11 +2,12 @@ import GossipCore
 import Membership
 import Operations
 import Synchronization
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("The native routes")
+@Suite("The native routes", .realTime)
 struct NativeRouteTests {
     @Test("The status has this node, its members and its traffic")
     func status() async throws {

@@ -1,9 +1,10 @@
 import NIOHTTP1
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Who may use which route")
+@Suite("Who may use which route", .realTime)
 struct PermissionTests {
     private static let tokens = ["none", "wrong", "read", "worker", "ingest", "shard", "viewer", "host"]
 

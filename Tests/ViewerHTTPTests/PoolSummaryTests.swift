@@ -1,11 +1,12 @@
 import GossipCore
 import Membership
 import Sharding
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Shard pools in the documents of the web view")
+@Suite("Shard pools in the documents of the web view", .realTime)
 struct PoolSummaryTests {
     private static func pool() -> ShardPool {
         let instant = FleetPicture.instant

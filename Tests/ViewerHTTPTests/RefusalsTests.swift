@@ -1,10 +1,11 @@
 import Membership
 import NIOCore
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Refused requests")
+@Suite("Refused requests", .realTime)
 struct RefusalsTests {
     private static let minute: UInt64 = 60_000_000_000
 

@@ -2,11 +2,12 @@ import GossipCore
 import Membership
 import Operations
 import Sharding
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("The document of shards")
+@Suite("The document of shards", .realTime)
 struct ShardsDocumentTests {
     private static let at = #""2026-11-21T08:58:12.238Z""#
 

@@ -1,9 +1,10 @@
 import Synchronization
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("Stopping")
+@Suite("Stopping", .realTime)
 struct ShutdownTests {
     @Test("Idle connections are closed at once, and no new ones are accepted")
     func idle() async throws {

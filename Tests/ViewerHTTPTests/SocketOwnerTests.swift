@@ -2,11 +2,12 @@
     import Glibc
     import NIOCore
     import NIOPosix
+    import TestTraits
     import Testing
 
     @testable import ViewerHTTP
 
-    @Suite("The user at the other end of a connection")
+    @Suite("The user at the other end of a connection", .realTime)
     struct SocketOwnerTests {
         @Test("Both ways find this user, and nobody once the socket is closed", .timeLimit(.minutes(1)))
         func owner() async throws {

@@ -2,11 +2,12 @@ import GossipCore
 import Membership
 import Operations
 import Synchronization
+import TestTraits
 import Testing
 
 @testable import ViewerHTTP
 
-@Suite("The documents of the web view")
+@Suite("The documents of the web view", .realTime)
 struct ViewDocumentsTests {
     @Test("The overview counts each cluster once, and shards only of clusters that are up")
     func overview() async throws {
