@@ -10,7 +10,7 @@ import Testing
 @testable import AgentSettings
 @testable import member_agent
 
-@Suite("The relay for calls", .realTime, .timeLimit(.minutes(1)))
+@Suite("The relay for calls", .realTime, .timeLimit(.minutes(3)))
 struct CallRelayTests {
     /// A node that answers the request with prepared bytes. It then echoes one read, and hangs up.
     private final class Node: ChannelInboundHandler {

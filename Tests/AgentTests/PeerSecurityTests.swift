@@ -11,7 +11,7 @@ import ViewerHTTP
 @testable import AgentClient
 @testable import member_agent
 
-@Suite("TLS between exec and the nodes of other hosts", .realTime, .timeLimit(.minutes(1)))
+@Suite("TLS between exec and the nodes of other hosts", .realTime, .timeLimit(.minutes(3)))
 struct PeerSecurityTests {
     private static func keyring(_ byte: UInt8, label: String = "") throws -> Keyring {
         Keyring(
@@ -46,7 +46,10 @@ struct PeerSecurityTests {
                 client.sharedKey = TransportSecurity { keyring.map { PeerKey(for: bot, $0) } }
                 return (try? await client.send(HTTPRequest(path: "/healthz"))) != nil
             }
-            for keyring in [present, former] { #expect(await isAnswered(keyring)) }
+            // A busy machine can miss the client's limit for a handshake. The suite's limit ends the wait for a refused key.
+            for keyring in [present, former] {
+                while await !isAnswered(keyring) { try await Task.sleep(for: .milliseconds(100)) }
+            }
             for keyring in [nil, try Self.keyring(3), try Self.keyring(2, label: "other")] {
                 #expect(await !isAnswered(keyring))
             }

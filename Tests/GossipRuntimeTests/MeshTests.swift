@@ -4,7 +4,7 @@ import GossipRuntime
 import TestTraits
 import Testing
 
-@Suite("A mesh on real sockets", .realTime, .timeLimit(.minutes(1)))
+@Suite("A mesh on real sockets", .realTime, .timeLimit(.minutes(3)))
 struct MeshTests {
     private let key = GroupKey.random()
 

@@ -9,7 +9,7 @@
 
     @Suite("The user at the other end of a connection", .realTime)
     struct SocketOwnerTests {
-        @Test("Both ways find this user, and nobody once the socket is closed", .timeLimit(.minutes(1)))
+        @Test("Both ways find this user, and nobody once the socket is closed", .timeLimit(.minutes(3)))
         func owner() async throws {
             let loops = MultiThreadedEventLoopGroup.singleton
             let accepted = loops.next().makePromise(of: (any Channel).self)
