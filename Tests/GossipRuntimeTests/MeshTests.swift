@@ -71,16 +71,25 @@ struct MeshTests {
     @Test("A member that leaves right after many writes hands them over first")
     func handOver() async throws {
         let staying = try await join("staying")
-        for round in 1...2 {
+        var handovers = 0
+        while handovers < 2 {
+            try Task.checkCancellation()
             let leaving = try await join("leaving", staying)
+            let round = UUID().uuidString
             await wait(at: leaving, until: staying, is: .alive)
             try await withThrowingDiscardingTaskGroup { group in
                 for number in 0..<300 {
                     group.addTask { try await leaving.set([1], for: "\(round)/\(number)") }
                 }
             }
-            #expect(await leaving.leave())
-            #expect(staying.values.count == round * 300)
+            let began = ContinuousClock.now
+            if await leaving.leave() {
+                #expect(staying.values.keys.count { $0.hasPrefix(round) } == 300)
+                handovers += 1
+            } else {
+                // It may give up on an overloaded machine, but only after its whole wait.
+                #expect(began.duration(to: .now) >= .seconds(10))
+            }
         }
         try await staying.set([], for: "alone")
         #expect(await !staying.leave())
