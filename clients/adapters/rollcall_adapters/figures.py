@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
 DISCORD_EPOCH = 1_420_070_400
+GUILD_MESSAGES = 1 << 9
 DURATIONS_MAX = 1000
 """In one message, which has to fit into a line of the channel."""
 RATE_LIMITED = re.compile(r"being rate limited|^rate limited on|exceeded (global|its) ratelimit")
@@ -31,6 +32,7 @@ class Figures:
         self._durations: list[float] = []
         self.counts: Counter[str] = Counter(interactions=0, ratelimits=0)
         self.events = 0
+        self._of_identify: dict[str, bool] = {}
 
     def watch(self, read: Callable[[], Cache], http_log: logging.Logger) -> None:
         def count(record: logging.LogRecord) -> bool:
@@ -40,6 +42,10 @@ class Figures:
 
         self._read = read
         http_log.addFilter(count)
+
+    def on_identify(self, intents: object) -> None:
+        if isinstance(intents, int):
+            self._of_identify = {"message_intent": bool(intents & GUILD_MESSAGES)}
 
     def on_command(self, cause_id: int | None, has_failed: bool) -> None:
         """`cause_id` is that of the interaction or message, which has the time of the command."""
@@ -57,4 +63,4 @@ class Figures:
             shards.append({"id": shard_id, "guilds": guilds[shard_id], "latency": latency if is_known else None})
         durations, self._durations = self._durations, []
         return {"shards": shards, "cached_users": cache.users, "durations": durations, "has_argus": "argus" in sys.modules,
-                "events": self.events, **self.counts}
+                "events": self.events, **self.counts, **self._of_identify}

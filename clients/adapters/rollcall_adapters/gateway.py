@@ -183,6 +183,7 @@ class Shard:
             if (pair := command["d"].get("shard") or [0, 1]) != [self._id, self._program.shard_count]:
                 exit_for_wrong_shard(" of ".join(map(str, pair)), self._program.shard_ids, self._program.shard_count)
             self._identify = payload
+            self._program.figures.on_identify(command["d"].get("intents"))
             self._program.on_token(command["d"].get("token"))  # The bot may have been attached after its login.
         elif op == HEARTBEAT:
             socket.heartbeats.append(_awaited_ack.get())
