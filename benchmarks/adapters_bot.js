@@ -1,7 +1,7 @@
 // adapters_bot.py for discord.js.
 
 const { Client, Events, GatewayIntentBits } = require("discord.js");
-const { attach } = require("../clients/discord.js");
+const { attach } = require(`${process.env.CLIENTS}/discord.js`);
 
 const client = new Client({
   intents: Object.values(GatewayIntentBits).filter(Number.isInteger),

@@ -7,6 +7,7 @@ import time
 from itertools import count
 from typing import Any
 
+from .busy_guilds import BusyGuilds
 from .objects import (direct_message_object, guild_create_object, interaction_object, member_object, message_object,
                       thread_object)
 from .protocol import DIRECT_MESSAGES, GUILD_MEMBERS, GUILD_MESSAGES, GUILDS
@@ -32,6 +33,7 @@ class Traffic:
     def __init__(self, state: State) -> None:
         self.state = state
         self.numbers = count(1)
+        self.busy_guilds = BusyGuilds()
         self.talking: asyncio.Task[None] | None = None
 
     def set_rate(self, rate: float, kind: str) -> None:
@@ -52,6 +54,8 @@ class Traffic:
             guild = number % max(self.state.settings.guilds, 1)
         if kind == "all":  # Each guild gets the next kind at its next turn, whatever the number of guilds.
             kind = ALL_KINDS[sum(divmod(number, max(self.state.settings.guilds, 1))) % len(ALL_KINDS)]
+        elif kind == "busy":
+            kind = self.busy_guilds.next_kind(guild)
         match kind:
             case "message":
                 event, intent, data = "MESSAGE_CREATE", GUILD_MESSAGES, message_object(guild, number)
@@ -80,6 +84,8 @@ class Traffic:
                 elif kind == "form":
                     rows = [filled_in(row, str(number)) for row in self.state.form.get("components", ())]
                     data |= {"type": 5, "data": {"custom_id": custom_id or self.state.form["custom_id"], "components": rows}}
+            case "presence" | "typing" | "nickname" | "embed_edit":
+                event, intent, data = self.busy_guilds.event(kind, guild, number)
             case _:
                 event, intent, data = update(kind, guild, number)
         if event == "MESSAGE_CREATE":
