@@ -168,8 +168,7 @@ async def test_a_ready_handler_may_load_then_wait_then_loop(new_bot):
         await bot.peers.wait_until_active()
         await asyncio.Event().wait()
 
-    with handlers.collecting():
-        asyncio.create_task(on_ready())
+    handlers.collect(asyncio.create_task, on_ready())
     assert await still_runs(ready := bot.get_ready())
     loaded.set()
     assert await ready and await still_runs(restoring := bot.step("restore"))
@@ -180,9 +179,9 @@ async def test_a_ready_handler_may_load_then_wait_then_loop(new_bot):
 @in_loop
 async def test_an_endless_ready_handler_only_delays_a_standby(new_bot, monkeypatch, caplog):
     monkeypatch.setattr(switching, "READY_SECONDS", 0.1)
-    with handlers.collecting():
-        asyncio.create_task(asyncio.Event().wait())
+    endless = handlers.collect(asyncio.create_task, asyncio.Event().wait())
     assert await new_bot(is_standby=True).get_ready() and "A ready handler still runs" in caplog.text
+    assert not endless.done()
 
 
 @pytest.mark.parametrize("name", ["SOUNDBOARD_SOUNDS", "CHANNEL_INFO"])
@@ -233,3 +232,24 @@ async def test_a_replaced_process_waits_for_its_resume_and_owns_nothing_as_a_sta
     bot.shard.on_event("RESUMED")
     await finishing
     assert bot.handled == ([] if is_standby else ["MESSAGE_CREATE"])
+
+
+@in_loop
+async def test_only_a_switch_computes_keys_and_it_does_so_before_the_gate_closes(new_bot, monkeypatch):
+    bot, was_open = new_bot(), []
+    for module in "marks", "delivery":
+        monkeypatch.setattr(f"rollcall_adapters.{module}.keys_of",
+                            lambda *_: was_open.append(bot.shard.handles_events) or (500, 500))
+    for _ in range(300):
+        bot.event("MESSAGE_UPDATE")
+    assert len(bot.handled) == 300 and was_open == []
+    await bot.step("close")
+    assert was_open == [True] * 100
+
+
+@pytest.mark.parametrize(("intents", "expected"), [(513, True), (4097, False)])
+@in_loop
+async def test_the_figures_have_the_message_intent_of_the_identify(new_bot, intents, expected):
+    assert "message_intent" not in (bot := new_bot()).told["figures"]
+    await bot.command(2, {"intents": intents})
+    assert bot.program.figures.take()["message_intent"] is expected

@@ -29,16 +29,32 @@ def traces(tmp_path_factory) -> list[Path]:
 class Replay:
     """One gate of a trace."""
 
-    def __init__(self, start: dict) -> None:
+    def __init__(self, start: dict, may_pass: bool) -> None:
+        self.may_pass, self.passed = may_pass, 0
         self.start, self.now, self.has_lease = start, 0, True
-        self.gate = Gate(start["is_standby"], lambda: self.now)
+        self.gate = Gate(start["is_standby"], lambda: self.now, read_keys=json.loads)
+
+    def lets_pass(self, event: Event) -> bool:
+        gate = self.gate
+        time = event.guessed_time if event.time is None and gate.is_guessing else event.time
+        if not (self.may_pass and self.has_lease and gate.passes(time)):
+            return False
+        if event.keys and event.time is not None:
+            gate.note_message(event.guild, event.time, event.keys[0])
+        elif event.keys:
+            gate.note_other(event.guild, json.dumps(event.keys).encode())
+        self.passed += 1
+        return True
 
     def check(self, line: dict, place: str) -> None:
         self.now, gate = line["at"], self.gate
         match line["step"]:
             case "event":
                 keys = (line["key"], line.get("subject")) if "key" in line else None
-                gate.receive(Event(line["number"], line["guild"], line.get("time"), keys))
+                if self.lets_pass(event := Event(line["number"], line["guild"], line.get("time"), keys)):
+                    assert line["released"] == [[line["number"], True]], place
+                    return
+                gate.receive(event)
             case "caught up":
                 gate.on_caught_up(self.now)
             case "lease":
@@ -76,13 +92,15 @@ def test_the_traces_have_the_rare_steps(traces):
     assert [each for each in wanted if each not in text] == []
 
 
-def test_the_python_gate_agrees(traces):
+@pytest.mark.parametrize("may_pass", [False, True], ids=["queued", "at once"])
+def test_the_python_gate_agrees(traces, may_pass):
     for trace in traces:
         replays = {}
         for number, line in enumerate(map(json.loads, trace.read_text().splitlines()), 1):
             if line["step"] == "start":
-                replays[line["gate"]] = Replay(line)
+                replays[line["gate"]] = Replay(line, may_pass)
             replays[line["gate"]].check(line, f"{trace}:{number}")
+        assert any(each.passed for each in replays.values()) == may_pass
 
 
 def test_the_javascript_gate_agrees(traces):

@@ -6,6 +6,7 @@ import sys
 from collections import defaultdict
 from types import SimpleNamespace
 
+from aiohttp import WSMsgType
 from rollcall_adapters import ping_backoff, send_limit
 from rollcall_adapters.gateway import GatedSocket
 from rollcall_adapters.probe import Probe
@@ -16,7 +17,7 @@ story, log, now = json.loads(sys.argv[1]), defaultdict(list), 0
 class Socket(asyncio.Queue):
     def arrive(self, kind):
         if now < story["silent_from"]:
-            self.put_nowait(SimpleNamespace(type=SimpleNamespace(name=kind)))
+            self.put_nowait(SimpleNamespace(type=WSMsgType[kind]))
 
     async def receive(self, _):
         return await self.get()
@@ -32,10 +33,10 @@ class Socket(asyncio.Queue):
 
 async def connect():
     global socket
-    backoff = ping_backoff.PingBackoff()
+    backoff, shard = ping_backoff.PingBackoff(), SimpleNamespace(on_closed=lambda *_: None)
     while True:
         plain, limit = Socket(), send_limit.SendLimit()
-        socket = GatedSocket(plain, None, limit, Probe(plain, limit, backoff, lambda: log["silent"].append(now)))
+        socket = GatedSocket(plain, shard, limit, Probe(plain, limit, backoff, lambda: log["silent"].append(now)))
         socket.probe.start()
         while (await socket.probe.receive(None)).type.name != "CLOSED":
             pass

@@ -36,7 +36,8 @@ class BusyGuilds:
             case "presence":
                 game = {"type": 0, "name": f"game {number}", "created_at": now * 1000, "timestamps": {"start": now * 1000}}
                 return "PRESENCE_UPDATE", GUILD_PRESENCES, place | {
-                    "user": {"id": user_id}, "status": "online", "client_status": {"desktop": "online"}, "activities": [game]}
+                    "user": {"id": user_id}, "status": "online", "client_status": {"desktop": "online"},
+                    "activities": [game]}
             case "typing":
                 return "TYPING_START", GUILD_MESSAGE_TYPING, place | {
                     "channel_id": channel_object(guild)["id"], "user_id": user_id, "member": member, "timestamp": now}

@@ -44,8 +44,9 @@ class Broadcasts:
     async def _wait_until_active(self, handler: asyncio.Future[object] | None) -> None:
         while self._peers._first_active_at == math.inf:
             # The switch must not wait for a task that waits for the switch.
-            for tasks in (handlers.of_start, self._peers._waiters):
-                tasks.difference_update({handler, asyncio.current_task()})
+            for task in filter(None, (handler, asyncio.current_task())):
+                handlers.of_start.discard(task)
+                self._peers._waiters.discard(task)
             await asyncio.sleep(ACTIVE_POLL_SECONDS)
 
     async def _wait_for_pool(self) -> None:

@@ -13,8 +13,8 @@ from typing import Any
 
 from . import handlers
 from .clicks import Predecessor, Successor
-from .gate import Event, Gate, Phase
-from .marks import Guesses, guild_of, keys_of, time_of
+from .gate import OPEN, Event, Gate, Phase
+from .marks import UNMARKED, Guesses, guild_of, keys_of, message_key_of, snapshot_of, time_of
 from .waiters import Offer, click_in, current_offer
 
 BATCH_EVENTS = 100
@@ -30,9 +30,12 @@ class Delivery:
         """The shards whose events wait for the bot to restore its state."""
         self.given_way: set[int] = set()
         """The shards whose events only update the cache, because another process answers there."""
-        self.on_own_event: Callable[[int, str, dict[str, Any]], None] | None = None
+        self.on_own_event: Callable[[int, str, dict[str, Any]], float] | None = None
+        """Returns the seconds by which the library must get the event late."""
         self.predecessor: Predecessor | None = None
         self.successor: Successor | None = None
+        self.loop: asyncio.AbstractEventLoop | None = None
+        """The bot's, if known. To ask asyncio for it costs a system call."""
         self._pauses: dict[int, asyncio.Task[None]] = {}
         self._lease = (math.inf, math.inf)
         self._is_revoked = False
@@ -42,7 +45,8 @@ class Delivery:
         return not self._is_revoked and time.time() < self._lease[0] and time.monotonic() < self._lease[1]
 
     def is_open(self, shard_id: int) -> bool:
-        return self.gates[shard_id].phase is Phase.OPEN and shard_id not in self.restoring and self._has_shard(shard_id)
+        return (self.gates[shard_id].phase is OPEN and shard_id not in self.restoring and shard_id not in self.given_way
+                and self.has_lease())
 
     def holds_voice(self, shard_id: int) -> bool:
         """Whether another process may have the shard's voice connections."""
@@ -62,14 +66,24 @@ class Delivery:
         """Ends the lease for good. Any thread may call this."""
         self._is_revoked = True
 
-    def receive(self, shard_id: int, name: str, data: Any, deliver: Callable[[], object]) -> None:
-        """`deliver` hands the event to the library."""
+    def receive(self, shard_id: int, name: str, data: Any, deliver: Callable[..., object],
+                arguments: tuple[Any, ...] = ()) -> None:
+        """`deliver(*arguments)` hands the event to the library. If that happens at once, the library also gets its error."""
+        gate = self.gates[shard_id]
+        if gate.is_replaying:
+            self.guesses.expect_backlog()
+        if name in UNMARKED and not gate.is_guessing and gate.passes(None) and self.is_open(shard_id):
+            handlers.passing.run(self.loop, deliver, arguments)
+            return
         data = data if isinstance(data, dict) else {"d": data}
         guild, at = guild_of(name, data), time_of(name, data)
-        if self.gates[shard_id].is_replaying:
-            self.guesses.expect_backlog()
-        content = (contextvars.copy_context(), name, data, deliver)
-        self.gates[shard_id].receive(Event(content, guild, at, keys_of(name, data), self.guesses.time_for(guild, at)))
+        guess = self.guesses.time_for(guild, at) if at is not None or gate.is_guessing else None
+        if gate.passes(guess) and self.is_open(shard_id) and _note(gate, name, data, guild, at):
+            if not self._postpone(shard_id, name, data, deliver, arguments):
+                handlers.passing.run(self.loop, deliver, arguments)
+            return
+        content = (contextvars.copy_context(), name, data, functools.partial(deliver, *arguments))
+        gate.receive(Event(content, guild, at, keys_of(name, data), guess or self.guesses.time_for(guild, at)))
         self._drain(shard_id)
 
     def receive_own_voice(self, shard_id: int, name: str, deliver: Callable[[], object]) -> None:
@@ -82,6 +96,8 @@ class Delivery:
         gate, context = self.gates[shard_id], contextvars.copy_context()
         if gate.phase is Phase.STANDBY or shard_id in self.restoring:
             context.run(_deliver, name, deliver, shard_id in self.restoring)
+        elif gate.is_empty and self.is_open(shard_id):
+            handlers.run_as_own(deliver)
         else:
             gate.receive(event := Event((context, name, {}, deliver_unless_finished), guild=0, guessed_time=math.inf))
             event.is_handled = False  # A process that has just come back needs the answers to its joins.
@@ -121,13 +137,21 @@ class Delivery:
         self._drain(shard_id)
 
     def _handle(self, shard_id: int, name: str, data: dict[str, Any], deliver: Callable[[], object]) -> None:
-        if self.successor is not None and (click := click_in(name, data)):
+        if not self._postpone(shard_id, name, data, deliver):
+            _deliver(name, deliver, True)
+
+    def _postpone(self, shard_id: int, name: str, data: dict[str, Any], deliver: Callable[..., object],
+                  arguments: tuple[Any, ...] = ()) -> bool:
+        """Takes an own event. Returns False if the caller must deliver it now."""
+        if name == "INTERACTION_CREATE" and self.successor is not None and (click := click_in(name, data)):
             age = (self.guesses.clock() - (time_of(name, data) or 0)) / 1000
-            if self.successor.hold(click, guild_of(name, data), age, functools.partial(_deliver, name, deliver, True)):
-                return  # To lose this click to a predecessor is no sign of a rival.
-        if self.on_own_event is not None:
-            self.on_own_event(shard_id, name, data)
-        _deliver(name, deliver, True)
+            later = functools.partial(_deliver, name, deliver, True, *arguments)
+            if self.successor.hold(click, guild_of(name, data), age, later):
+                return True  # To lose this click to a predecessor is no sign of a rival.
+        if self.on_own_event is not None and (seconds := self.on_own_event(shard_id, name, data)):
+            asyncio.get_running_loop().call_later(seconds, _deliver, name, deliver, True, *arguments)
+            return True
+        return False
 
     def _offer(self, name: str, data: dict[str, Any], deliver: Callable[[], object]) -> None:
         if name != "INTERACTION_CREATE":
@@ -137,10 +161,21 @@ class Delivery:
             self.predecessor.offer(click, guild_of(name, data), functools.partial(_deliver, name, deliver, False))
 
 
-def _deliver(name: str, deliver: Callable[[], object], is_own: bool) -> None:
+def _note(gate: Gate, name: str, data: dict[str, Any], guild: int, at: int | None) -> bool:
+    """Returns False if the event cannot be copied, because the bot's own JSON decoder has made other types."""
+    if at is not None:
+        gate.note_message(guild, at, message_key_of(data))
+    elif name not in UNMARKED:
+        try:
+            gate.note_other(guild, snapshot_of(name, data))
+        except ValueError:
+            return False
+    return True
+
+
+def _deliver(name: str, deliver: Callable[..., object], is_own: bool, *arguments: Any) -> None:
     handlers.is_own.set(is_own)
     try:
-        with handlers.collecting():
-            deliver()
+        handlers.collect(deliver, *arguments)
     except Exception:
         log.exception("Cannot handle the event %s", name)

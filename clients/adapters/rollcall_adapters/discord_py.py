@@ -13,9 +13,10 @@ from collections.abc import Callable
 from typing import Any
 
 from . import handlers
+from .delivery import Delivery
 from .discord_py_waiters import DiscordWaiters
 from .figures import Cache, Figures
-from .gateway import HEARTBEAT, Shard, claim_ack, shards_of
+from .gateway import HEARTBEAT, NOTABLE, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
 from .program import Program, require_unstarted
 from .signs import Signs, creates_message
@@ -40,18 +41,19 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     _answer_gateway_bot(bot.http, program)
     shards = shards_of(program, _watch_close(bot))
     _close_on_signal(bot, base, program.stopping)
-    _watch_sockets(bot._connection, shards)
     _watch_acks(library.gateway.KeepAliveHandler)
     _keep_member_requests(bot._connection, shards)
     _load_joined_guilds(bot._connection)
     _confirm_held_farewells(bot._connection, shards)
     _mark_messages(bot, library.abc.Messageable, program.signs)
     program.switching.views = waiters = DiscordWaiters(bot, base, library.ui)
+    plain_dispatch = bot.dispatch
     _watch_events(bot, shards, program.figures, waiters)
+    _watch_sockets(bot, shards, program.delivery, plain_dispatch)
     program.figures.watch(
         lambda: Cache(bot._connection._guilds, len(bot._connection._users),
                       dict(bot.latencies) if is_auto_sharded else {bot.shard_id: bot.latency}),
-        logging.getLogger(f"{library.__name__}.http"))
+        logging.getLogger(f"{library.__name__}.http"), bot.http)
     login, ws_connect = bot.login, bot.http.ws_connect
 
     async def reporting_login(*arguments: Any, **options: Any) -> Any:
@@ -74,6 +76,10 @@ def attach(bot: Any, base: Any, program: Program) -> None:
             raise
 
     bot.login, bot.http.ws_connect = reporting_login, reporting_ws_connect
+
+
+def _is_fork(kind: type) -> bool:
+    return bool(sys.modules[kind.__module__.partition(".")[0]].__title__ != "discord")
 
 
 async def _skip_pause(shard_id: int | None, *, initial: bool = False) -> None:
@@ -125,7 +131,9 @@ def _mark_messages(bot: Any, messageable: Any, signs: Signs) -> None:
             return None
         return int(guild.id) if (guild := getattr(channel, "guild", None)) else 0
 
-    bot.http.request, messageable.send, signs.find_guild = marking_request, noting_send, find_guild
+    bot.http.request, signs.find_guild = marking_request, find_guild
+    if not _is_fork(messageable):
+        messageable.send = noting_send
 
 
 def _watch_close(bot: Any) -> Callable[[], bool]:
@@ -169,9 +177,9 @@ def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:
 
     def run_without_handler(self: Any, *arguments: Any, **options: Any) -> Any:
         """The forks' handler would replace the bot's, and cancel all tasks, which `close()` may need."""
-        loop: Any = self.loop
         if self is not bot or not isinstance(self.loop, asyncio.AbstractEventLoop):
             return run(self, *arguments, **options)
+        loop: Any = self.loop
         add_handler = loop.add_signal_handler
 
         def add_other_handler(sig: int, callback: Any, *rest: Any) -> None:
@@ -184,7 +192,9 @@ def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:
         finally:
             loop.add_signal_handler = add_handler
 
-    base.run, bot.connect = run_without_handler, lasting_connect
+    bot.connect = lasting_connect
+    if _is_fork(base):
+        base.run = run_without_handler
     stopping.close_with(close)
 
 
@@ -194,19 +204,25 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures, waiters:
             cause = getattr(context, "interaction", None) or (context if hasattr(context, "id") else context.message)
             figures.on_command(cause.id, has_failed)
 
-    def watching(dispatch: Callable[..., None]) -> Callable[..., None]:
-        def watching_dispatch(event: str, /, *arguments: Any, **options: Any) -> None:
+    def watching(dispatch: Callable[..., Any]) -> Callable[..., Any]:
+        passing = handlers.passing
+
+        def watching_dispatch(*arguments: Any, **options: Any) -> Any:
+            if passing.is_installed or not arguments:
+                return dispatch(*arguments, **options)
+            event, *rest = arguments
             if handlers.is_muted():
-                waiters.on_muted(event, arguments)
-                return
-            with handlers.collecting():
-                dispatch(event, *arguments, **options)
+                return waiters.on_muted(event, tuple(rest))
+            result = handlers.collect(dispatch, *arguments, **options)
+            # A bot may dispatch these events itself, with any arguments.
             if event in ("ready", "shard_ready"):
-                for shard in [shards[arguments[0]]] if arguments else shards.values():
-                    shard.on_ready()
+                for shard_id, shard in shards.items():
+                    if rest in ([], [shard_id]):
+                        shard.on_ready()
             elif event in COMMAND_EVENTS:
-                with contextlib.suppress(AttributeError, IndexError):  # A bot may dispatch such an event itself.
-                    on_command(arguments[0], event.endswith("error"))
+                with contextlib.suppress(Exception):
+                    on_command(rest[0], event.endswith("error"))
+            return result
         return watching_dispatch
 
     bot.dispatch, bot._connection.dispatch = watching(bot.dispatch), watching(bot._connection.dispatch)
@@ -253,7 +269,7 @@ def _load_joined_guilds(state: Any) -> None:
     parse = state.parsers["GUILD_CREATE"]
 
     def parse_past_queue(data: Any) -> None:
-        is_joined = handlers.is_own.get() is not None
+        is_joined = handlers.passing.is_installed or handlers.is_own.get() is not None
         queues = {name: vars(state).pop(name) for name in ("_ready_state", "_ready_states")
                   if is_joined and name in vars(state)}
         if "_ready_states" in queues:
@@ -286,18 +302,23 @@ def _watch_acks(keep_alive: Any) -> None:
     keep_alive.ack = ack_unless_claimed
 
 
-class GatedParsers:
-    """Stands in for the library's table of parsers."""
+class GatedParsers(dict[str, Callable[[Any], None]]):
+    """Stands in for the library's table of parsers, which the bot may change at any time."""
 
     def __init__(self, parsers: dict[str, Callable[[Any], None]], shard: Shard) -> None:
         self._parsers, self._shard = parsers, shard
 
-    def __getitem__(self, name: str) -> Callable[[Any], None]:
-        parse = self._parsers.get(name, lambda _: None)
-        return lambda data: self._shard.receive(name, data, lambda: parse(data))
+    def __missing__(self, name: str) -> Callable[[Any], None]:
+        parsers, shard = self._parsers, self._shard
+        return self.setdefault(name, lambda data: shard.receive(name, data, parsers.get(name, _ignore), (data,)))
 
 
-def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
+def _ignore(data: Any) -> None:
+    """The parser of an event that the library does not know."""
+
+
+def _watch_sockets(bot: Any, shards: dict[int, Shard], delivery: Delivery, plain_dispatch: Callable[..., None]) -> None:
+    state, watching_dispatch = bot._connection, bot.dispatch
     update_references = state._update_references
     has_connected = {shard_id: asyncio.Event() for shard_id in shards}
 
@@ -310,14 +331,16 @@ def _watch_sockets(state: Any, shards: dict[int, Shard]) -> None:
             await state.chunk_guild(guild, wait=False)
 
     def on_new_websocket(websocket: Any) -> None:
-        shard, dispatch = shards[websocket.shard_id], websocket._dispatch
+        shard = shards[shard_id := websocket.shard_id]
+        # No switch waits for the listeners of the socket's own events.
+        dispatch = plain_dispatch if websocket._dispatch is watching_dispatch else websocket._dispatch
 
         def reporting_dispatch(event: str, *arguments: Any) -> None:
-            if event == "socket_event_type":
+            if event == "socket_event_type" and arguments[0] in NOTABLE:
                 shard.on_event(arguments[0])
                 if arguments[0] in ("READY", "RESUMED"):
-                    has_connected[websocket.shard_id].set()
-            if shard.handles_events or event not in ("socket_event_type", "socket_raw_receive"):
+                    has_connected[shard_id].set()
+            if delivery.is_open(shard_id) or event not in ("socket_event_type", "socket_raw_receive"):
                 dispatch(event, *arguments)
 
         websocket._discord_parsers, shard.loading.send = GatedParsers(state.parsers, shard), request_members

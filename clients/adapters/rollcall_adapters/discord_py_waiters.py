@@ -20,8 +20,10 @@ class DiscordWaiters(Views):
         wait_for = base.wait_for
 
         @functools.wraps(wait_for)
-        def tagging_wait_for(*arguments: Any, check: Any = None, **options: Any) -> Any:
-            return wait_for(*arguments, check=tagged(check), **options)
+        def tagging_wait_for(client: Any, *arguments: Any, **options: Any) -> Any:
+            if client is bot:
+                options["check"] = tagged(options.get("check"), options.get("timeout"))
+            return wait_for(client, *arguments, **options)
 
         base.wait_for = tagging_wait_for
         # The classes, because the library replaces its stores.
@@ -32,7 +34,7 @@ class DiscordWaiters(Views):
             if "wait" in vars(kind):
                 kind.wait = self._noting(kind.wait)
             if "_dispatch_timeout" in vars(kind):
-                kind._dispatch_timeout = _as_handler(kind._dispatch_timeout)
+                kind._dispatch_timeout = self._as_handler(kind._dispatch_timeout)
 
     def on_muted(self, event: str, arguments: tuple[Any, ...]) -> None:
         if offer := current_offer.get():
@@ -83,6 +85,22 @@ class DiscordWaiters(Views):
                 self._awaited.remove(entry)
         return noting_wait
 
+    def _as_handler(self, dispatch_timeout: Any) -> Any:
+        """A process that has stayed for a view also stays for its `on_timeout`."""
+        @functools.wraps(dispatch_timeout)
+        def collecting_timeout(view: Any) -> None:
+            if self._is_foreign(view):
+                dispatch_timeout(view)
+            else:
+                handlers.run_as_own(lambda: dispatch_timeout(view))
+        return collecting_timeout
+
+    def _is_foreign(self, view: Any) -> bool:
+        """A view knows its client only through the callback that removes it from the store."""
+        remove = next((value for name, value in vars(view).items() if name.endswith("_cancel_callback")), None)
+        store = getattr(getattr(remove, "func", remove), "__self__", None)
+        return getattr(store, "_state", self._state) is not self._state
+
     def _gated(self, dispatch: Any) -> Any:
         def wake(store: Any, arguments: tuple[Any, ...]) -> None:
             # Dynamic items are persistent.
@@ -93,9 +111,10 @@ class DiscordWaiters(Views):
             finally:
                 store._dynamic_items = dynamic
 
-        def gated_dispatch(store: Any, *arguments: Any) -> Any:
-            if not handlers.is_muted():
-                return dispatch(store, *arguments)
+        @functools.wraps(dispatch)
+        def gated_dispatch(store: Any, *arguments: Any, **options: Any) -> Any:
+            if not handlers.is_muted() or store._state is not self._state:
+                return dispatch(store, *arguments, **options)
             if (offer := current_offer.get()) and offer.click and self.fit(offer.click):
                 offer.want(lambda: wake(store, arguments))
             return asyncio.sleep(0) if inspect.iscoroutinefunction(dispatch) else None  # Py-cord makes a task of it.
@@ -106,8 +125,3 @@ def _is_live(view: Any) -> bool:
     if hasattr(view, "is_finished"):
         return not view.is_finished()
     return view is not None and not (hasattr(view, "_stopped") and view._stopped.done())
-
-
-def _as_handler(dispatch_timeout: Any) -> Any:
-    """A process that has stayed for a view also stays for its `on_timeout`."""
-    return lambda view: handlers.run_as_own(lambda: dispatch_timeout(view))

@@ -7,6 +7,7 @@ import math
 import re
 import sys
 import time
+import traceback
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
@@ -34,10 +35,12 @@ class Figures:
         self.events = 0
         self._of_identify: dict[str, bool] = {}
 
-    def watch(self, read: Callable[[], Cache], http_log: logging.Logger) -> None:
+    def watch(self, read: Callable[[], Cache], http_log: logging.Logger, http: object) -> None:
         def count(record: logging.LogRecord) -> bool:
             if record.levelno >= logging.WARNING and RATE_LIMITED.search(str(record.msg)):
-                self.counts["ratelimits"] += 1
+                # All clients of a library share the log.
+                frames = traceback.walk_stack(sys._getframe())
+                self.counts["ratelimits"] += any(frame.f_locals.get("self") is http for frame, _ in frames)
             return True
 
         self._read = read

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import json
 from collections import deque
 from collections.abc import Awaitable, Callable
@@ -16,6 +17,7 @@ from typing import Any
 
 from .assignment import exit_for_wrong_shard
 from .loading import GUILD_SECONDS
+from .marks import REPLIES
 from .ping_backoff import PingBackoff
 from .probe import Probe
 from .program import AUTHENTICATION_FAILED, Program
@@ -28,6 +30,9 @@ UNKNOWN_ERROR = 4000
 STOPPING_SECONDS = 3
 HELD_COMMANDS_MAX = 30
 """They are sent at once after the identify, and Discord allows 120 payloads a minute."""
+NOTABLE = frozenset(["READY", "RESUMED", "GUILD_CREATE", "GUILD_DELETE", "INTERACTION_CREATE", "VOICE_SERVER_UPDATE",
+                     "VOICE_STATE_UPDATE", *REPLIES])
+"""A shard follows these events. Any other goes straight to the gate."""
 
 _awaited_ack: ContextVar[asyncio.Event | None] = ContextVar("awaited_ack", default=None)
 """Tells the adapter's heartbeats from the library's."""
@@ -74,17 +79,26 @@ class Shard:
     def handles_events(self) -> bool:
         return self._program.delivery.is_open(self._id)
 
-    def receive(self, name: str, data: Any, deliver: Callable[[], object]) -> None:
-        """Takes a gateway event before the library does. `deliver` hands it on."""
-        self._program.figures.events += 1
+    def receive(self, name: str, data: Any, deliver: Callable[..., object], arguments: tuple[Any, ...] = ()) -> None:
+        """Takes a gateway event before the library does. `deliver(*arguments)` hands it on."""
+        program = self._program
+        program.figures.events += 1
+        if name == "MESSAGE_CREATE":
+            program.signs.read(self._id, data, self._user_id)
+        if name in NOTABLE:
+            self._receive_notable(name, data, functools.partial(deliver, *arguments))
+        else:
+            program.delivery.receive(self._id, name, data, deliver, arguments)
+
+    def _receive_notable(self, name: str, data: Any, deliver: Callable[[], object]) -> None:
         if name == "READY":
             note_resume_address(data, self._socket)
             self._user_id = str(data["user"]["id"])
             self._program.on_bot_id(self._user_id)
         if name in ("READY", "RESUMED"):
             self._program.delivery.gates[self._id].on_session()
-        elif name == "MESSAGE_CREATE":
-            self._program.signs.read(self._id, data, self._user_id)
+        elif name == "INTERACTION_CREATE":
+            self._program.figures.counts["interactions"] += self.handles_events
         if self.loading.take(name, data):
             self._start_probe(name, data)
             deliver()
@@ -124,9 +138,7 @@ class Shard:
 
     def on_event(self, name: str) -> None:
         """Takes the name of a gateway event."""
-        if name == "INTERACTION_CREATE":
-            self._program.figures.counts["interactions"] += self.handles_events
-        elif name in ("READY", "RESUMED"):
+        if name in ("READY", "RESUMED"):
             # Libraries that handle READY in another task may have seen the close first.
             self._has_session, self._is_ready = self.is_open, self._is_ready and name == "RESUMED"
             self.loading.is_library_ready &= name == "RESUMED"
@@ -241,6 +253,7 @@ class GatedSocket:
 
     def __init__(self, socket: Any, shard: Shard, limit: SendLimit, probe: Probe) -> None:
         self._socket, self._shard, self.limit, self.probe = socket, shard, limit, probe
+        self.receive, probe.on_end = probe.receive, self._on_end
         self.heartbeats: deque[asyncio.Event | None] = deque()
         """Those without an answer yet. The library's are None."""
 
@@ -260,14 +273,9 @@ class GatedSocket:
         self.limit.count_frame()
         await (self._socket.send_str(payload) if isinstance(payload, str) else self._socket.send_bytes(payload))
 
-    async def receive(self, timeout: float | None = None) -> Any:
-        try:
-            message = await self.probe.receive(timeout)
-        except Exception:
-            self._shard.on_closed(self)
-            raise
-        if (kind := message.type.name) in ("CLOSE", "CLOSING", "CLOSED", "ERROR"):
-            self._shard.on_closed(self, int(message.data) if kind == "CLOSE" else 0)
+    def _on_end(self, message: Any) -> Any:
+        kind = message and message.type.name
+        self._shard.on_closed(self, int(message.data) if kind == "CLOSE" else 0)
         if kind == "CLOSE" and self.probe.may_cause_close and message.data < AUTHENTICATION_FAILED:
             # Some libraries exit after a protocol error, and each new process would ping again.
             self.close_code = UNKNOWN_ERROR

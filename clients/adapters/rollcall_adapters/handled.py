@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import NamedTuple, TypedDict
 
 from .marks import KEY_MIN, LATE_SECONDS
@@ -33,6 +33,32 @@ class Sighting(NamedTuple):
     """No other session has received this event before then."""
 
 
+class LazySighting:
+    """A holder's sighting. Its keys are computed only if a list has room for it."""
+
+    __slots__ = ("_keys", "_read", "arrival", "guild", "snapshot")
+
+    def __init__(self, guild: int, arrival: float, snapshot: bytes, read: Callable[[bytes], tuple[int, int]]) -> None:
+        self.guild, self.arrival, self.snapshot = guild, arrival, snapshot
+        self._read = read
+        self._keys: tuple[int, int] | None = None
+
+    @property
+    def key(self) -> int:
+        return self.compute_keys()[0]
+
+    @property
+    def subject(self) -> int:
+        return self.compute_keys()[1]
+
+    def compute_keys(self) -> tuple[int, int]:
+        self._keys = self._keys or self._read(self.snapshot)
+        return self._keys
+
+
+AnySighting = Sighting | LazySighting
+
+
 class Message(NamedTuple):
     """An event with a time, which is Discord's."""
 
@@ -41,7 +67,7 @@ class Message(NamedTuple):
     key: int
 
 
-def write_keys(sightings: Sequence[Sighting], limit: int, now: float) -> tuple[list[int], bool]:
+def write_keys(sightings: Sequence[AnySighting], limit: int, now: float) -> tuple[list[int], bool]:
     """Returns the newest keys behind their ages, and whether some are left out. The first age is the newest of those."""
     keys: list[int] = []
     for each in reversed(sightings):
@@ -53,7 +79,7 @@ def write_keys(sightings: Sequence[Sighting], limit: int, now: float) -> tuple[l
     return [KEY_MIN - 1, *keys], False
 
 
-def listable_from(messages: Sequence[Message], sightings: Sequence[Sighting], limit: int, now: float) -> int:
+def listable_from(messages: Sequence[Message], sightings: Sequence[AnySighting], limit: int, now: float) -> int:
     """The time from which all messages fit a list. Other recent events come first, because only their keys protect them."""
     room = limit - len(write_keys([each for each in sightings if now - each.arrival < RECENT], limit, now)[0])
     return sorted(messages, reverse=True)[room].time + 1 if len(messages) > room else 1

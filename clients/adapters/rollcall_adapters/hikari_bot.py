@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import json
 import logging
 import signal
+from collections.abc import Callable
 from importlib import import_module
 from typing import Any
 
@@ -29,26 +29,23 @@ def attach(bot: Any, base: Any, program: Program) -> None:
 
     _answer_gateway_bot(bot, program)
     _mark_messages(bot, program.signs)
-    _gate_events(bot.event_manager, shards, HikariWaiters(bot.event_manager, hikari.impl.event_manager_base.EventStream))
     _watch_acks(hikari.impl.shard._GatewayTransport)
     has_started = False
 
-    async def on_started(_: Any) -> None:
+    def on_dispatched(event: Any) -> None:
         nonlocal has_started
-        has_started = True
-        for shard in shards.values():
-            shard.on_ready()
+        if isinstance(event, hikari.StartedEvent):
+            has_started = True
+            for shard in shards.values():
+                shard.on_ready()
 
-    async def on_interaction(event: Any) -> None:
-        shards[event.shard.id].on_event("INTERACTION_CREATE")
-
-    bot.subscribe(hikari.StartedEvent, on_started)
-    bot.subscribe(hikari.InteractionCreateEvent, on_interaction)
+    waiters = HikariWaiters(bot.event_manager, hikari.impl.event_manager_base.EventStream)
+    _gate_events(bot.event_manager, shards, waiters, on_dispatched)
     program.figures.watch(
         # The views of the cache would copy every guild.
         lambda: Cache([key for key, entry in bot.cache._guild_entries.items() if entry.guild], len(bot.cache._user_entries),
                       bot.heartbeat_latencies),
-        logging.getLogger("hikari.rest"))
+        logging.getLogger("hikari.rest"), bot.rest)
 
     async def start_given_shards(self: Any, **options: Any) -> Any:
         if self is not bot:
@@ -136,7 +133,8 @@ def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:
 
     def noting_run(self: Any, *arguments: Any, **options: Any) -> Any:
         nonlocal handler
-        handler = signal.getsignal(signal.SIGTERM)
+        if self is bot:
+            handler = signal.getsignal(signal.SIGTERM)
         return run(self, *arguments, **options)
 
     def lasting(method: Any) -> Any:
@@ -163,25 +161,33 @@ def _watch_acks(transport: Any) -> None:
     transport.receive_json = receive_unclaimed
 
 
-def _gate_events(manager: Any, shards: dict[int, Shard], waiters: HikariWaiters) -> None:
+def _gate_events(manager: Any, shards: dict[int, Shard], waiters: HikariWaiters,
+                 on_dispatched: Callable[[Any], None]) -> None:
     manager_class = type(manager)
     consume, dispatch = manager_class.consume_raw_event, manager_class.dispatch
 
-    def gated_consume(self: Any, name: str, shard: Any, payload: Any) -> None:
-        def deliver() -> None:
-            with contextlib.suppress(LookupError):  # An event that hikari does not know.
-                consume(self, name, shard, payload)
+    def deliver(name: str, shard: Any, payload: Any) -> None:
+        try:
+            consume(manager, name, shard, payload)
+        except LookupError:  # An event that hikari does not know. Its reader catches this, but does not get a held one.
+            if handlers.passing.is_installed:
+                raise
 
-        if self is manager:
-            shards[shard.id].receive(name, payload, deliver)
+    def gated_consume(self: Any, event_name: str, shard: Any, payload: Any) -> None:
+        # A bot may feed in events of its own.
+        if self is manager and (own := shards.get(getattr(shard, "id", -1))):
+            own.receive(event_name, payload, deliver, (event_name, shard, payload))
         else:
-            consume(self, name, shard, payload)
+            consume(self, event_name, shard, payload)
 
     def gated_dispatch(self: Any, event: Any, **options: Any) -> Any:
+        if self is not manager or handlers.passing.is_installed:
+            return dispatch(self, event, **options)
         if handlers.is_muted():
             waiters.on_muted(event)
             return asyncio.gather()  # Older versions await the result.
-        with handlers.collecting():
-            return dispatch(self, event, **options)
+        result = handlers.collect(dispatch, self, event, **options)
+        on_dispatched(event)
+        return result
 
     manager_class.consume_raw_event, manager_class.dispatch = gated_consume, gated_dispatch

@@ -17,12 +17,14 @@ class HikariWaiters:
         self._streams: weakref.WeakKeyDictionary[Any, handlers.Handler] = weakref.WeakKeyDictionary()
         wait_for, open_stream = type(manager).wait_for, stream_class.open
 
+        @functools.wraps(wait_for)
         def tagging_wait_for(this: Any, event_type: Any, /, timeout: float | None, predicate: Any = None) -> Any:
-            return wait_for(this, event_type, timeout=timeout, predicate=tagged(predicate))
+            predicate = tagged(predicate, timeout) if this is manager else predicate
+            return wait_for(this, event_type, timeout=timeout, predicate=predicate)
 
         def noting_open(stream: Any) -> None:
             if stream._event_manager is manager:
-                self._streams[stream] = handlers.current()
+                self._streams[stream] = handlers.waiting(stream._timeout)
             open_stream(stream)
 
         type(manager).wait_for, stream_class.open = tagging_wait_for, noting_open

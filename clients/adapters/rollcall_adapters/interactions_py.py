@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+import contextlib
+from collections.abc import Callable, Generator
 from importlib import import_module
 from typing import Any
 
@@ -41,7 +42,7 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     program.figures.watch(
         lambda: Cache(bot.cache.guild_cache, len(bot.cache.user_cache),
                       getattr(bot, "latencies", None) or {program.shard_ids[0]: bot.latency}),
-        bot.http.logger)
+        bot.http.logger, bot.http)
     login = bot.login
 
     async def reporting_login(*arguments: Any, **options: Any) -> None:
@@ -104,12 +105,11 @@ def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figu
         if handlers.is_muted():
             waiters.on_muted(event)
             return
-        with handlers.collecting():
-            dispatch(event, *arguments, **options)
+        handlers.collect(dispatch, event, *arguments, **options)
         if isinstance(event, events.Ready):
             for shard in shards.values():
                 shard.on_ready()
-        elif isinstance(event, events.ShardConnect) and bot.is_ready:
+        elif isinstance(event, events.ShardConnect) and bot.is_ready and event.shard_id in shards:
             shards[event.shard_id].on_ready()
         elif isinstance(event, events.CommandCompletion):  # It follows an error, too.
             figures.on_command(getattr(event.ctx, "id", None), has_failed=False)
@@ -117,6 +117,18 @@ def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figu
             figures.counts["command_errors"] += 1
 
     bot.dispatch = watching_dispatch
+
+
+class _Rest:
+    """The rest of a coroutine after its first step, in case the bot has wrapped the library's in one that waits."""
+
+    def __init__(self, coroutine: Any, awaited: Any) -> None:
+        self._coroutine, self._awaited = coroutine, awaited
+
+    def __await__(self) -> Generator[Any, None, None]:
+        with contextlib.suppress(Exception):  # The coroutine reads the error from its future.
+            yield self._awaited
+        yield from self._coroutine.__await__()
 
 
 def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
@@ -136,9 +148,14 @@ def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
             return await gated_receive(self, force)
         return payload
 
-    async def collecting_dispatch_event(*arguments: Any) -> None:
-        with handlers.collecting():
-            await dispatch_event(*arguments)
+    def deliver(*arguments: Any) -> None:
+        """The library's coroutine only starts tasks, so it ends in its first step."""
+        coroutine = dispatch_event(*arguments)
+        try:
+            awaited = coroutine.send(None)
+        except StopIteration:
+            return
+        asyncio.ensure_future(_Rest(coroutine, awaited))
 
     async def reporting_dispatch_event(self: Any, data: Any, sequence: int, event: str) -> None:
         if self.state.client is not bot:
@@ -147,7 +164,7 @@ def _watch_sockets(bot: Any, shards: dict[int, Shard]) -> None:
         shard = shards[self.shard[0]]
         shard.loading.send, shard.send_heartbeat = self.send_json, self.send_heartbeat
         shard.on_event(event)
-        shard.receive(event, data, lambda: asyncio.create_task(collecting_dispatch_event(self, data, sequence, event)))
+        shard.receive(event, data, handlers.collect, (deliver, self, data, sequence, event))
 
     gateway.receive, gateway.dispatch_event = gated_receive, reporting_dispatch_event
 

@@ -21,10 +21,14 @@ class InteractionsWaiters(Views):
         timer_class = import_module("interactions.ext.paginators").Timeout
         wait_for, run_timer, run_callback = base.wait_for, timer_class.__call__, bot._Client__dispatch_interaction
 
+        @functools.wraps(wait_for)
         def tagging_wait_for(this: Any, event: Any, checks: Any = None, timeout: float | None = None) -> Any:
-            return wait_for(this, event, tagged(checks), timeout)
+            return wait_for(this, event, tagged(checks, timeout) if this is bot else checks, timeout)
 
         async def noting_timer(timer: Any) -> None:
+            if timer.paginator.client is not bot:
+                await run_timer(timer)
+                return
             self._timers.append(timer)
             try:
                 await run_timer(timer)

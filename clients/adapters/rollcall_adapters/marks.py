@@ -4,6 +4,7 @@ All adapters and versions must find the same ones (docs/reference/channel.md).""
 from __future__ import annotations
 
 import functools
+import marshal
 import struct
 import math
 import time
@@ -51,10 +52,25 @@ def keys_of(name: str, data: dict[str, Any]) -> tuple[int, int] | None:
     if name in UNMARKED:
         return None
     if name in TIMED:
-        return (key := max(_digest(str(data["id"]), 0), KEY_MIN)), key
+        return (key := message_key_of(data)), key
     subject = _subject_of(name, data)
     content = {flag: True for flag in FLAGS if data.get(flag)} if name in NAMED_BY_SUBJECT else data
     return max(_digest(content, subject) if content else subject, KEY_MIN), max(subject, KEY_MIN)
+
+
+def message_key_of(data: dict[str, Any]) -> int:
+    return max(zlib.crc32(str(data["id"]).encode()), KEY_MIN)
+
+
+def snapshot_of(name: str, data: dict[str, Any]) -> bytes:
+    """A copy from which to compute the keys later, since libraries change their payloads. Raises ValueError unless JSON."""
+    return marshal.dumps((name, data), 2)  # Later versions look for repeated objects, which takes longer.
+
+
+def keys_in(snapshot: bytes) -> tuple[int, int]:
+    keys = keys_of(*marshal.loads(snapshot))
+    assert keys is not None
+    return keys
 
 
 def _digest(value: Any, start: int) -> int:
@@ -132,7 +148,9 @@ class Guesses:
 
     def time_for(self, guild: int, at: int | None) -> float:
         if at is not None:
-            self._guild_times[guild], now = max(at, self._guild_times.get(guild, 0)), time.monotonic() * 1000
+            if at > self._guild_times.get(guild, 0):
+                self._guild_times[guild] = at
+            now = time.monotonic() * 1000
             is_prompt = self._backlog_until < now / 1000 <= self._ticked_at + BLOCKED_SECONDS
             self._has_prompt_message |= is_prompt
             # The event that came fastest in a minute shows Discord's clock best.

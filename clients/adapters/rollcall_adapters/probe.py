@@ -16,6 +16,8 @@ from typing import Any
 from .ping_backoff import PingBackoff
 from .send_limit import SendLimit
 
+DATA = (1, 2)
+"""The opcodes of text and binary frames."""
 TICK_SECONDS = 1.0
 """The probe counts ticks, not time. A blocked event loop or a paused process costs one tick, however long it lasts."""
 PING_TICKS = 3
@@ -34,6 +36,8 @@ class Probe:
         self._has_started = self._is_reading = self._answers_pings = self._awaits_pong = False
         self._timer: asyncio.TimerHandle | None = None
         self._pinging: asyncio.Task[None] | None = None
+        self.on_end: Callable[[Any], Any] = lambda message: message
+        """Takes the message that ends the connection, or None after an error. Returns what the library gets."""
         socket._autoping = False  # Otherwise aiohttp drops the pongs.
 
     @property
@@ -65,24 +69,30 @@ class Probe:
         if self.may_cause_close:
             self._backoff.on_close_after_ping()
 
-    async def receive(self, timeout: float | None) -> Any:
+    async def receive(self, timeout: float | None = None) -> Any:
         """Returns the next message that is not a ping or a pong. These do not extend the library's timeout."""
         deadline = time.monotonic() + timeout if timeout else None
         while True:
             self._is_reading = True
             try:
                 message = await self._socket.receive(timeout)
+                if message.type in DATA:
+                    if self._quiet_ticks or self._silent_at_tick != math.inf:
+                        self._on_arrival()
+                    return message
+                if (kind := message.type.name) == "PING":
+                    await self._socket.pong(message.data)
+            except Exception:
+                self.on_end(None)
+                raise
             finally:
                 self._is_reading = False
-            if (kind := message.type.name) in ("TEXT", "BINARY", "PING", "PONG"):
-                self._on_arrival()
-            if kind == "PING":
-                await self._socket.pong(message.data)
-            elif kind == "PONG":
+            if kind not in ("PING", "PONG"):
+                return self.on_end(message)
+            self._on_arrival()
+            if kind == "PONG":
                 self._answers_pings, self._awaits_pong = True, False
                 self._backoff.on_pong()
-            else:
-                return message
             if deadline is not None:
                 timeout = max(deadline - time.monotonic(), 0.001)  # For aiohttp, 0 means no timeout.
 

@@ -62,8 +62,6 @@ def bot_id_in(token: object) -> str | None:
 class Program:
     def __init__(self, peers: Peers) -> None:
         self._environment = dict(os.environ)
-        if "ROLLCALL_EXEC" not in self._environment:
-            raise UsageError("Start this bot with `member-agent exec -- python bot.py`, which gives it its shards.")
         if (shards := read_shards(self._environment)) is None:
             raise UsageError("SHARDS and SHARD_COUNT are not as `member-agent exec` sets them. Does a .env file set them?")
         self.shard_ids, self.shard_count = shards
@@ -116,11 +114,9 @@ class Program:
             self._loop = asyncio.get_running_loop()
             # A thread, because a bot may close its event loop and start another one.
             threading.Thread(target=self._listen, args=(lines,), name="rollcall-channel", daemon=True).start()
-            self._rest.watch()
-            # Around the other hook, which must see only Discord's own responses.
             watch_answers(self.signs, self.switching.successor.on_answer)
         if self._watched is not (loop := asyncio.get_running_loop()):
-            self._loop = self._watched = loop
+            self._loop = self._watched = self.delivery.loop = loop
             self.stopping.on_new_loop()
             self._loop_delay = LoopDelay(PULSE_SECONDS)  # The time between two loops is no delay.
             self._repeat(int(self._environment.get("WATCHDOG_USEC", "10000000")) / 5e6, lambda: self.send("alive"))
@@ -169,6 +165,8 @@ class Program:
             log.debug("Cannot read the figures", exc_info=True)
 
     def on_token(self, token: object) -> None:
+        if isinstance(token, str):  # A client with another token has its own limit.
+            self._rest.watch(token.strip().removeprefix("Bot "))
         if self._bot_id is None:
             self.on_bot_id(bot_id_in(token))
 

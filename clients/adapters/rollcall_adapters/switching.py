@@ -25,6 +25,8 @@ STEPS = ("close", "reopen", "finish", "switch", "restore", "forget", "begin")
 READY_SECONDS = 30
 CATCH_UP_SECONDS, CATCH_UP_SECONDS_MAX = 3, 10
 """A process whose backlog grows must still save within 30 s."""
+KEYS_AT_ONCE, KEYS_SECONDS_MAX = 100, 1
+"""After that time the rest is computed at once, because each round of an overloaded event loop takes long."""
 HANDLER_SECONDS = 0.25
 """For running handlers, before the hooks save."""
 WAITER_SECONDS = 0.5
@@ -117,6 +119,7 @@ class Switching:
                 await self._begin(message["shard"], message["from"])
 
     async def _close(self, count: int, limit: int, with_ages: bool) -> None:
+        await self._compute_keys(count, limit)
         await self._catch_up(*self._gates)
         if self._is_replaced:
             return
@@ -132,6 +135,15 @@ class Switching:
         for shard_id, gate in self._gates.items():
             self._send("closed", shard=shard_id, parts=gate.parts(shard_id, self._shard_count, count, limit, with_ages))
         self._send("saved")
+
+    async def _compute_keys(self, count: int, limit: int) -> None:
+        """Does most of the work for the parts while the gates are still open."""
+        sightings = (each for gate in self._gates.values() for each in gate.to_be_listed(count, limit))
+        end = time.monotonic() + KEYS_SECONDS_MAX
+        for number, sighting in enumerate(sightings, 1):
+            sighting.compute_keys()
+            if number % KEYS_AT_ONCE == 0 and time.monotonic() < end:
+                await asyncio.sleep(0)
 
     async def _reopen(self) -> None:
         self._next_count = self._shard_count

@@ -96,7 +96,7 @@ class Offer:
 current_offer: contextvars.ContextVar[Offer | None] = contextvars.ContextVar("current_offer", default=None)
 
 
-def tagged(check: Any) -> Any:
+def tagged(check: Any, timeout: float | None) -> Any:
     """Returns an equivalent check for `wait_for` that knows the current handler."""
     def plain(*arguments: Any) -> Any:
         return check(*arguments) if check else True
@@ -105,7 +105,7 @@ def tagged(check: Any) -> Any:
         return await check(*arguments)
 
     wrapper: Any = awaiting if check and inspect.iscoroutinefunction(check) else plain
-    wrapper.handler = handlers.current()
+    wrapper.handler = handlers.waiting(timeout)
     return wrapper
 
 
