@@ -9,7 +9,6 @@ from library_pool import ADAPTERS, interpreter
 from planes import ROOT, clean_environment
 
 ENVIRONMENTS = [
-    ({"ROLLCALL_EXEC": None}, "Start this bot with `member-agent exec"),
     ({"SHARDS": "4"}, "Does a .env file set them?"),
     ({"SHARD_COUNT": "1"}, "Does a .env file set them?"),
     ({"ROLLCALL_CHANNEL": None}, "needs member-agent 0.5.0")]
