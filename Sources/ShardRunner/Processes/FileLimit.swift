@@ -1,5 +1,3 @@
-import SystemPackage
-
 #if canImport(Glibc)
     import Glibc
 #elseif canImport(Musl)
@@ -46,30 +44,18 @@ package enum FileLimit {
 
     /// - Returns: the cause and its remedy; nil if this many further files can be opened.
     package static func shortage(of count: Int) -> String? {
-        // These numbers are the last to be taken. The trial below would slow down every start.
-        let limit = Int32(clamping: soft)
-        if limit > count, (limit - Int32(count)..<limit).allSatisfy({ fcntl($0, F_GETFD) < 0 }) { return nil }
-        var opened: [Int32] = []
-        defer { for descriptor in opened { close(descriptor) } }
-        do {
-            while opened.count < count { opened.append(try UnixSocket.make(isStream: true)) }
-        } catch {
-            if error == .tooManyOpenFiles { return "Too many open files. \(remedy)." }
+        // It opens none to find out, since Dispatch ends the process if one of its threads gets no file meanwhile.
+        var (number, free) = (Int32(clamping: soft), 0)
+        // The highest numbers are the last to be taken.
+        while free < count, number > 0 {
+            number -= 1
+            if fcntl(number, F_GETFD) < 0 { free += 1 }
         }
-        return nil
+        return free < count ? "Too many open files. \(remedy)." : nil
     }
 
-    /// Whether at most this many files are left. It may miss a shortage, but takes only one file to find out.
-    package static func isWithin(_ count: Int) -> Bool {
-        do {
-            // The kernel gives out the lowest free number.
-            let descriptor = try UnixSocket.make(isStream: true)
-            close(descriptor)
-            return Int(descriptor) >= soft - count
-        } catch {
-            return error == .tooManyOpenFiles
-        }
-    }
+    /// Whether at most this many files are left.
+    package static func isWithin(_ count: Int) -> Bool { shortage(of: count + 1) != nil }
 
     private static var limits: rlimit {
         var limits = rlimit(rlim_cur: 1_024, rlim_max: 1_024)
