@@ -24,6 +24,7 @@ MEMBERSHIP = "Sources/Membership/"
 JUDGEMENT = "Sources/Operations/Judgement/"
 ACTIONS = "Sources/Operations/Actions/"
 INCIDENTS = "Sources/Operations/Incidents/"
+RIVALRY = "simulations/Simulation/Hosts/Rivalry.swift"
 RUNNER = "Sources/ShardRunner/"
 
 MUTANTS = [
@@ -1471,6 +1472,30 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "",
         "--shards --story lastingFaults --seed 0",
         "INV-16",
+    ),
+    Mutant(
+        "ignoresHints",
+        RIVALRY,
+        "|| lastHint > lastWonTrial",
+        "|| false",
+        "--shards --story alone --seed 11",
+        "INV-19",
+    ),
+    Mutant(
+        "believesOneLostRace",
+        RIVALRY,
+        "losses.count == 2",
+        "losses.count >= 1",
+        "--shards --story alone --seed 12",
+        "INV-21",
+    ),
+    Mutant(
+        "delaysWithoutRoom",
+        RIVALRY,
+        "min(slowest, Self.ageMax)",
+        "min(slowest, 0)",
+        "--shards --story alone --seed 13",
+        "INV-21",
     ),
     Mutant(
         "ranksAllGrantsAlike",

@@ -195,13 +195,15 @@ def wait_successor(stage, lone, shard, since):
 
 
 def wait_lost_race(stage, lone, shard, since):
-    """Returns its time. The fake gives half of the losers 10062, which is no sign."""
-    def first():
+    """Returns the time of the second in a row. The fake gives half of the losers 10062, which is no sign."""
+    def second():
         events = stage.fake.events(since)
         ids = {each["id"] for each in events if each["event"] == "interaction" and each["guild"] == shard}
-        return min(each["at"] for each in events if each["event"] == "acknowledged_again" and each["id"] in ids
-                   and (each["code"], each["remote"]) == (40060, lone.node.host))
-    return eventually(f"{lone.name} loses a race on shard {shard}", first, within=60, every=0.5)
+        own = [each for each in events if each.get("remote") == lone.node.host and each.get("id") in ids]
+        won = max((each["id"] for each in own if each["event"] == "acknowledged"), default=0)
+        lost = [each["at"] for each in own if each.get("code") == 40060 and each["id"] > won]
+        return lost[1:] and lost[1]
+    return eventually(f"{lone.name} loses two races on shard {shard}", second, within=60, every=0.5)
 
 
 @long

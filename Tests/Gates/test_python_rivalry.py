@@ -9,16 +9,17 @@ from types import SimpleNamespace
 
 import aiohttp
 import pytest
+from rollcall_adapters.answer_times import AnswerTimes
 from rollcall_adapters.answers import watch_answers
 from rollcall_adapters.delivery import Delivery
 from rollcall_adapters.gate import Phase
-from rollcall_adapters.rivalry import Outcome, Rivalry
+from rollcall_adapters.rivalry import Outcome, Race, Rivalry
 from rollcall_adapters.signs import CHANNELS_MAX, INTERACTIONS_MAX, RANK_MAX, Signs, new_mark, rank_in
 
 
 def alone(rank=1):
     rivalry = Rivalry()
-    rivalry.on_lease(rank, is_alone=True, is_current=True)
+    rivalry.on_lease(rank, is_alone=True, is_current=True, now=0)
     return rivalry
 
 
@@ -26,7 +27,7 @@ def id_at(seconds):
     return int(seconds * 1e9)
 
 
-class Race:
+class Contest:
     """Processes that are all alone get the same events. Each activity yields the seconds that it waits."""
 
     def __init__(self, seed, count):
@@ -38,7 +39,7 @@ class Race:
 
     def run(self):
         share, gap, at = self.random.choice([0, 0.1, 0.5]), self.random.choice([0.02, 0.5, 6]), 0
-        for _ in range(15):
+        for _ in range(30):
             at += self.random.expovariate(1 / gap)
             is_message = self.random.random() < share
             for rank, rival in self.rivals.items():
@@ -74,11 +75,9 @@ class Race:
     def answer(self, rival, id, created_at):
         if rival.has_given_way:
             return
+        yield rival.delay(race := Race(id, created_at), created_at + 2 - self.now, self.now)
         yield self.lag()
-        yield rival.answer_time(created_at, self.now) - self.now
-        while rival.holds_answer(id, self.now):
-            yield 0.1
-        if rival.begin_answer(id):
+        if rival.begin_answer(race, self.now):
             yield self.lag()
             if id in self.answered:
                 outcome = self.random.choice([Outcome.LOST] * 8 + list(Outcome))  # Or 10062, or a timeout.
@@ -88,42 +87,80 @@ class Race:
                 outcome = Outcome.MAYBE_ACCEPTED
                 self.answered.add(id)
             yield self.lag()
-            rival.end_answer(id, outcome, created_at, self.now)
+            rival.end_answer(race, outcome, self.now)
 
 
 @pytest.mark.parametrize("seeds", [500, pytest.param(10_000, marks=pytest.mark.long)])
 @pytest.mark.parametrize("count", [2, 3])
 def test_one_process_always_stays_and_mostly_only_one(count, seeds):
-    staying = [Race(seed, count).run() for seed in range(seeds)]
+    staying = [Contest(seed, count).run() for seed in range(seeds)]
     assert 0 not in staying, f"seed {staying.index(0)}"
     assert staying.count(1) > 0.8 * seeds
 
 
-def test_an_answer_waits_a_second_but_not_beyond_an_age_of_two():
-    rivalry = alone()
-    assert rivalry.answer_time(0, 0) == 1.5
-    for is_alone in (False, True):
-        rivalry.on_lease(1, is_alone=is_alone, is_current=True)
-    assert [rivalry.answer_time(0, now) for now in (0.5, 1.5, 2.5)] == [1.5, 2, 2.5]
-    assert Rivalry().answer_time(0, 0.5) == 0.5
+def answer(rivalry, race, outcome=Outcome.LOST):
+    """Takes a race or its time, and returns whether the process has then given way."""
+    race = race if isinstance(race, Race) else Race(race, race)
+    assert rivalry.begin_answer(race, race.created_at)
+    rivalry.end_answer(race, outcome, race.created_at + 1)
+    return rivalry.has_given_way
 
 
-def test_the_first_lost_race_after_its_own_message_decides():
+def test_an_interaction_is_a_second_late_as_far_as_the_recent_answers_to_its_command_leave_room():
+    def delay(command, age=0):
+        return rivalry.delay(Race(1, 0), times.room(command, age), 0)
+
+    rivalry, times = alone(), AnswerTimes()
+    for entry in [("quick", 0.1), ("slow", 1.75), ("slow", 0.1), ("slowest", 2.6)]:
+        times.add(*entry)
+    assert delay("quick") == 1.5
+    rivalry.on_lease(1, is_alone=False, is_current=True, now=0)
+    assert delay("quick") == 0
+    rivalry.on_lease(1, is_alone=True, is_current=True, now=0)
+    assert [delay("quick"), delay("slow"), delay("slow", 0.5), delay("slowest"), delay("new")] == [1, 0.75, 0.25, 0, 0]
+
+
+@pytest.mark.parametrize("hint", [lambda rivalry, late: answer(rivalry, late, Outcome.REFUSED),
+                                  lambda rivalry, _: answer(rivalry, 200), lambda rivalry, _: rivalry.on_mark(2, 1)])
+def test_late_interactions_become_rare_except_from_a_hint_of_a_rival_until_a_late_one_is_won(hint):
+    def late_ones(*seconds):
+        return [race for race in (Race(at, at) for at in range(*seconds)) if rivalry.delay(race, 1, race.id)]
+
     rivalry = alone()
-    assert rivalry.begin_mark() and rivalry.begin_answer(2)
+    late_ones(100)
+    assert len(late := late_ones(100, 200)) == 20
+    answer(rivalry, Race(201, 201, is_in_pause=True), Outcome.MAYBE_ACCEPTED)
+    hint(rivalry, late[0])
+    assert len(late := late_ones(202, 212)) == 10
+    answer(rivalry, late[0], Outcome.MAYBE_ACCEPTED)
+    assert len(late_ones(212, 222)) == 2
+
+
+def test_two_lost_races_in_a_row_after_its_own_message_decide():
+    rivalry = alone()
+    assert rivalry.begin_mark()
     rivalry.end_mark(1, 0)
-    rivalry.end_answer(2, Outcome.LOST, 0, 1)
-    assert rivalry.has_given_way
+    outcomes = [Outcome.LOST, Outcome.MAYBE_ACCEPTED, Outcome.LOST, Outcome.REFUSED, Outcome.LOST]
+    assert [answer(rivalry, *each) for each in enumerate(outcomes, 2)] == [False] * 4 + [True]
+
+
+def test_a_win_without_a_delay_refutes_no_loss_and_standing_aside_ends_no_refusal():
+    rivalry = alone()
+    assert not answer(rivalry, 1) and not answer(rivalry, Race(2, 2, is_in_pause=True), Outcome.MAYBE_ACCEPTED)
+    assert answer(rivalry, 3)
+    for is_current in (False, True):
+        rivalry.on_lease(1, is_alone=False, is_current=is_current, now=4)
+        assert rivalry.begin_answer(Race(4, 4), 4) == is_current
 
 
 @pytest.mark.parametrize("outcome", Outcome)
 def test_a_mark_counts_unless_the_process_wins_a_later_race(outcome):
     rivalry = alone()
-    assert rivalry.begin_answer(2)
+    assert rivalry.begin_answer(later := Race(2, 0), 0)
     rivalry.on_mark(2, 1)
     assert not rivalry.has_given_way
-    rivalry.end_answer(2, outcome, 0, 1)
-    assert rivalry.begin_answer(3) == (not rivalry.has_given_way) == (outcome is Outcome.MAYBE_ACCEPTED)
+    rivalry.end_answer(later, outcome, 1)
+    assert rivalry.begin_answer(Race(3, 0), 1) == (not rivalry.has_given_way) == (outcome is Outcome.MAYBE_ACCEPTED)
 
 
 @pytest.mark.parametrize("message", [5, None])
@@ -131,19 +168,15 @@ def test_a_process_that_keeps_losing_stops_marking_and_then_gives_way(message):
     rivalry = alone()
     assert rivalry.begin_mark()
     rivalry.end_mark(message, 0)
-    for at in (4, 6):
-        assert not rivalry.has_given_way and rivalry.begin_answer(at)
-        rivalry.end_answer(at, Outcome.LOST, at, at + 1)
-        assert not rivalry.begin_mark()
-    assert rivalry.has_given_way
+    for at in (3, 4, 6):
+        assert answer(rivalry, at) == (at == 6) and not rivalry.begin_mark()
 
 
-def test_a_request_that_hangs_does_not_hold_later_answers_for_ever():
+def test_a_request_that_hangs_does_not_stop_later_answers_for_ever():
     rivalry = alone()
-    assert rivalry.begin_answer(2) and rivalry.begin_answer(3)
-    rivalry.end_answer(2, Outcome.LOST, 0, 1)
-    assert rivalry.holds_answer(4, 1) and not rivalry.holds_answer(1, 1) and not rivalry.holds_answer(4, 4)
-    rivalry.end_answer(3, Outcome.REFUSED, 0, 60)
+    assert rivalry.begin_answer(hanging := Race(4, 0), 0) and not answer(rivalry, 2) and not answer(rivalry, 3)
+    assert [rivalry.leaves_to_rival(Race(id, 0), now) for id, now in [(5, 4), (1, 4), (5, 7)]] == [True, False, False]
+    rivalry.end_answer(hanging, Outcome.REFUSED, 60)
     assert not rivalry.has_given_way
 
 
@@ -189,7 +222,7 @@ def test_channels_are_learned_from_events_and_marked_only_behind_an_open_gate():
     process.receive("INTERACTION_CREATE", channel_id="4", guild_id=str(1 << 22))
     assert list(filter(process.marks, range(6))) == [1, 2]
     for channel in range(2, CHANNELS_MAX + 2):
-        process.receive("TYPING_START", channel_id=str(channel), guild_id="2")
+        process.receive("MESSAGE_DELETE", channel_id=str(channel), guild_id="2")
     assert not process.marks(1)
     for phase in Phase:
         process.delivery.gates[0].phase = phase
@@ -206,22 +239,23 @@ def test_channels_are_learned_from_events_and_marked_only_behind_an_open_gate():
     pytest.param({}, 0, [[40060, 0]], [], id="overtaken by the second answer"),
     pytest.param({}, INTERACTIONS_MAX, [[40060]], [], id="a forgotten interaction")])
 def test_only_40060_to_the_only_attempt_is_a_sign(monkeypatch, lease, newer, rounds, doubled):
-    """The attempts of a round run at once. Each is given as the error that it gets."""
+    """One race is lost already. The attempts of a round run at once. Each is given as the error that it gets."""
     async def send(session, method, url, code):
         if code == "timeout":
             raise TimeoutError
         return SimpleNamespace(status=400 if code else 204, json=lambda: asyncio.sleep(0, {"code": code}))
 
-    async def answer():
+    async def attempt(id, rounds):
         for codes in rounds:
             await asyncio.gather(*(aiohttp.ClientSession._request(None, "POST", f"/interactions/{id}/t/callback", code=code)
                                    for code in codes), return_exceptions=True)
 
     process, id = Process(**{"rank": 1, "alone": True} | lease), int((time.time() - 2) * 1000) - 1_420_070_400_000 << 22
     process.delivery.guesses.expect_backlog()
-    for each in range(id, id + newer + 1):
+    for each in range(id - 1, id + newer + 1):
         process.receive("INTERACTION_CREATE", id=str(each))
     monkeypatch.setattr(aiohttp.ClientSession, "_request", send)
     watch_answers(process.signs)
-    asyncio.run(answer())
+    asyncio.run(attempt(id - 1, [[40060]]))
+    asyncio.run(attempt(id, rounds))
     assert process.doubled == doubled

@@ -2,7 +2,7 @@
 
 It answers a message with its text. The first word may ask for a `file`, a `chosen` or `forged` nonce, or a post `to` another
 channel. It prints the nonce of each answer, and the outcome of its answer to each interaction. That waits while the file
-`hold-TOKEN` exists in FOLDER. With the file `hurry`, it sends a follow-up without awaiting that answer.
+`hold-TOKEN` exists in FOLDER.
 """
 
 import asyncio
@@ -29,17 +29,12 @@ async def reply(text, channel_id):
     print(f"Result {words[-1]}: {message.nonce}")
 
 
-async def soon(follow_up):
-    await asyncio.sleep(0.1)
-    await follow_up()
-
-
-async def answer(token, request, follow_up):
+async def answer(token, request):
     print(f"Got {token}.")
     while Path(os.environ["FOLDER"], f"hold-{token}").exists():
         await asyncio.sleep(0.02)
     try:
-        await asyncio.gather(request, *([soon(follow_up)] if Path(os.environ["FOLDER"], "hurry").exists() else []))
+        await request
         outcome = "ok"
     except Exception as error:
         outcome = getattr(error, "code", repr(error))
@@ -62,8 +57,7 @@ if library == "hikari":
 
     @bot.listen()
     async def on_interaction(event: hikari.InteractionCreateEvent):
-        await answer(event.interaction.token, event.interaction.create_initial_response(4, "pong"),
-                     lambda: event.interaction.execute("more"))
+        await answer(event.interaction.token, event.interaction.create_initial_response(4, "pong"))
 
     bot.run(check_for_updates=False)
 
@@ -87,8 +81,7 @@ elif library == "interactions.py":
 
     @interactions.listen()
     async def on_raw_interaction_create(event):
-        await answer(event.data["token"], bot.http.post_initial_response({"type": 5}, event.data["id"], event.data["token"]),
-                     lambda: bot.http.post_followup({"content": "more"}, event.data["application_id"], event.data["token"]))
+        await answer(event.data["token"], bot.http.post_initial_response({"type": 5}, event.data["id"], event.data["token"]))
 
     bot.start(TOKEN)
 
@@ -111,6 +104,6 @@ else:
 
     @bot.event
     async def on_interaction(interaction):
-        await answer(interaction.token, interaction.response.send_message("pong"), lambda: interaction.followup.send("more"))
+        await answer(interaction.token, interaction.response.send_message("pong"))
 
     bot.run(TOKEN)

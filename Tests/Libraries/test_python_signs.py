@@ -121,22 +121,21 @@ def test_it_marks_messages_where_it_handles_events_and_gives_way_to_a_higher_mar
     assert not MARK.match(scene.nonce(f"to {channel_of(1)}"))
 
 
-def test_it_waits_with_answers_and_gives_way_after_a_lost_race(scene, tmp_path):
+def test_it_gives_way_after_two_lost_races(scene, tmp_path):
     scene.lease(rank=RANK, alone=True)
-    (tmp_path / "hurry").touch()
-    assert scene.result(scene.send(kind="interaction", guild=1)) == "ok" and scene.logged("followed_up", 1)
-    (tmp_path / "hurry").unlink()
-    assert scene.logged("acknowledged", 1)[0] - scene.logged("interaction", 1)[0] >= 0.99
-    for number in (2, 3):
+    for number in (1, 2, 3):
         (tmp_path / f"hold-token-{number}").touch()
         scene.send(kind="interaction", guild=1)
-    eventually("both handlers run", lambda: "Got token-3." in scene.bot.log.read_text())
-    scene.post("/interactions/2/token-2/callback", type=5)
-    for number in (2, 3):
+    eventually("the handlers run", lambda: "Got token-3." in scene.bot.log.read_text())
+    for number in (1, 2):
+        scene.post(f"/interactions/{number}/token-{number}/callback", type=5)
+    for number, doubled in ((1, []), (2, [1]), (3, [1])):
         (tmp_path / f"hold-token-{number}").unlink()
         assert scene.result(number) == "40060"
+        scene.lease(rank=RANK, alone=True)
+        assert scene.said("doubled", "shard") == doubled
     scene.lease(rank=RANK)
-    assert scene.said("doubled", "shard") == [1] and not scene.logged("acknowledged", 3)
+    assert not scene.logged("acknowledged", 3)
     assert scene.result(scene.send(kind="interaction", guild=1)) == "ok"
 
 

@@ -194,7 +194,7 @@ struct HostTests {
 
     @Test(
         "A host without a majority runs on, and gives way on proof",
-        arguments: [0, 2, 3, 4, 5, 6, 7, 8, 9, 12, 23])
+        arguments: [0, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 13, 15, 29])
     func alone(seed: UInt64) { #expect(ProductStory.alone.perform(seed: seed).violation == nil) }
 
     @Test("A successor whose adapter was removed is stopped")

@@ -7,7 +7,8 @@
  *   - There are no clocks. An answer may take any time or never be sent, which covers rule 3.
  *   - A message's id is the number of interactions before it. Its sender learns the id, or assumes a later one.
  *   - A process marks one message at a time, and has at most two to read. Discord acts on a request before it ends, or never.
- *   - A process may forget a lost race that it has not decided. That covers time limits, and keeping only one race.
+ *   - A process may forget a lost race that it has not decided. That covers time limits, and the first of the two
+ *     races that rule 4 needs. An answer that it refuses meanwhile is one that waits here, and is never sent.
  *   - Nobody dies or gets a lease. Everybody is connected from the start, except with -DLATECOMER.
  *
  * Rule 4 has two readings. By default, a process looks at its marks and at the answers under way when it loses, and decides
@@ -34,7 +35,7 @@
 
 #define RETRY 1        /* Error 40060 to a second attempt counts as a lost race. */
 #define NOMUTE 2       /* A process marks messages after a lost race. */
-#define NOHOLD 3       /* It does not hold back the answers to later interactions. */
+#define NOHOLD 3       /* It answers later interactions while it decides. */
 #define NOSETTLE 4     /* It does not wait for those under way. */
 #define NOLATER 5      /* It gives way although a later answer was accepted. */
 #define ONLYSURE 6     /* An answer whose outcome is unknown counts as not accepted. */

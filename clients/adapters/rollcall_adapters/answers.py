@@ -1,23 +1,21 @@
-"""Lets `Signs` delay, refuse and judge the answers to interactions.
+"""Lets `Signs` judge and refuse the answers to interactions.
 
 Every library sends its requests and their retries through aiohttp, so this is done there.
 """
 
 from __future__ import annotations
 
-import asyncio
 import contextlib
 import functools
 import json
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 from .rivalry import Outcome
-from .signs import Interaction, Signs
+from .signs import Signs
 
-CALLBACK = re.compile(r"/interactions/(\d{1,20})/([^/?]+)/callback(\?|$)")
-WEBHOOK = re.compile(r"/webhooks/\d+/([^/?]+)")
+CALLBACK = re.compile(r"/interactions/(\d{1,20})/[^/?]+/callback(\?|$)")
 ALREADY_ACKNOWLEDGED = 40060
 """A second answer can also get 10062, but so does a late one."""
 
@@ -26,30 +24,15 @@ def watch_answers(signs: Signs, on_answer: Callable[[str], None] = lambda intera
     from aiohttp import ClientSession
 
     send: Any = ClientSession._request
-    delayed: dict[str, asyncio.Event] = {}  # The ends of first answers, by their tokens.
 
     @functools.wraps(send)
     async def watched(session: Any, method: str, str_or_url: Any, **options: Any) -> Any:
-        if delayed and (webhook := WEBHOOK.search(str(str_or_url))) and webhook[1] in delayed:
-            await delayed[webhook[1]].wait()
         match = CALLBACK.search(str(str_or_url)) if method.upper() == "POST" else None
         if match:
             on_answer(match[1])
         if not match or not (interaction := signs.interactions.get(int(match[1]))):
             return await send(session, method, str_or_url, **options)
-        with holding_follow_ups(match[2]) if signs.is_alone and match[2] not in delayed else contextlib.nullcontext():
-            return await answer(interaction, session, method, str_or_url, **options)
-
-    @contextlib.contextmanager
-    def holding_follow_ups(token: str) -> Iterator[None]:
-        delayed[token] = asyncio.Event()
-        try:
-            yield
-        finally:
-            delayed.pop(token).set()
-
-    async def answer(interaction: Interaction, session: Any, method: str, str_or_url: Any, **options: Any) -> Any:
-        if not await signs.begin_answer(interaction):
+        if not signs.begin_answer(interaction):
             return Refusal(str_or_url)
         outcome = Outcome.MAYBE_ACCEPTED
         try:

@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import re
 import secrets
 import string
@@ -13,9 +12,10 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
+from .answer_times import AnswerTimes, command_of
 from .delivery import Delivery
 from .marks import TIMED, guild_of, time_of
-from .rivalry import Outcome, Rivalry
+from .rivalry import Outcome, Race, Rivalry
 
 DIGITS = string.digits + string.ascii_lowercase
 MARK = re.compile(r"rc([0-9a-z]{10})[0-9a-z]{13}")
@@ -25,7 +25,6 @@ EPHEMERAL = 64
 CHANNELS_MAX = 10_000
 INTERACTIONS_MAX = 4096
 """Discord allows 3 s for an answer, so this is enough for over 1,000 interactions a second."""
-POLL_SECONDS = 0.01
 
 
 def new_mark(rank: int) -> str:
@@ -43,13 +42,11 @@ def creates_message(method: str, url: str) -> bool:
     return method == "POST" and MESSAGES.search(url) is not None
 
 
-@dataclass(slots=True)
-class Interaction:
-    id: int
+@dataclass(slots=True, kw_only=True)
+class Interaction(Race):
     shard_id: int
-    created_at: float
-    answer_at: float | None = None
-    attempts: int = 0
+    command: str
+    delivered_at: float
 
 
 class Signs:
@@ -58,7 +55,8 @@ class Signs:
         self._delivery, self._shard_count = delivery, shard_count
         self._is_connected, self._on_given_way = is_connected, on_given_way
         self._rivalries = {shard_id: Rivalry() for shard_id in delivery.gates}
-        self._rank, self.is_alone = 0, False
+        self._rank = 0
+        self._times = AnswerTimes()
         self._channel_shards: OrderedDict[int, int] = OrderedDict()
         self.interactions: OrderedDict[int, Interaction] = OrderedDict()
         """The latest ones. The answer to any other is no sign, because its earlier attempts are unknown."""
@@ -66,11 +64,11 @@ class Signs:
         """Finds the guild of a cached channel, which is 0 for direct messages. An adapter sets it if it marks messages."""
 
     def on_lease(self, message: dict[str, Any]) -> None:
-        self._rank, self.is_alone = message.get("rank") or 0, bool(message.get("alone"))
+        self._rank, is_alone = message.get("rank") or 0, bool(message.get("alone"))
         is_current = message["milliseconds"] > 0 and message["until"] / 1000 > time.time()
         self._delivery.on_own_event = self._learn if self._rank else None
         for shard_id, rivalry in self._rivalries.items():
-            rivalry.on_lease(self._rank, self.is_alone, is_current)
+            rivalry.on_lease(self._rank, is_alone, is_current, time.monotonic())
             self._apply(shard_id)
 
     def read(self, shard_id: int, message: dict[str, Any], bot_id: str) -> None:
@@ -108,31 +106,30 @@ class Signs:
         finally:
             rivalry.end_mark(int(message["id"]) if isinstance(message, dict) and "id" in message else None, time.monotonic())
 
-    async def begin_answer(self, interaction: Interaction) -> bool:
-        """Waits until the answer is due, and returns whether to send it. If so, call `end_answer` afterwards."""
-        rivalry, now = self._rivalries[interaction.shard_id], time.monotonic()
-        if interaction.answer_at is None:
-            interaction.answer_at = rivalry.answer_time(interaction.created_at, now)
-        if now < interaction.answer_at:  # A second attempt waits too, or it would overtake the first.
-            await asyncio.sleep(interaction.answer_at - now)
-        while rivalry.holds_answer(interaction.id, time.monotonic()):
-            await asyncio.sleep(POLL_SECONDS)
-        interaction.attempts += 1
-        return rivalry.begin_answer(interaction.id)
+    def begin_answer(self, interaction: Interaction) -> bool:
+        """Returns whether to send the answer. If so, call `end_answer` afterwards."""
+        return self._rivalries[interaction.shard_id].begin_answer(interaction, time.monotonic())
 
     def end_answer(self, interaction: Interaction, outcome: Outcome) -> None:
-        if outcome is Outcome.LOST and (interaction.attempts > 1 or interaction.id not in self.interactions):
+        if outcome is Outcome.LOST and interaction.id not in self.interactions:
             outcome = Outcome.REFUSED  # It may have lost to itself.
-        self._rivalries[interaction.shard_id].end_answer(interaction.id, outcome, interaction.created_at, time.monotonic())
+        if interaction.attempts == 1:
+            self._times.add(interaction.command, time.monotonic() - interaction.delivered_at)
+        self._rivalries[interaction.shard_id].end_answer(interaction, outcome, time.monotonic())
         self._apply(interaction.shard_id)
 
-    def _learn(self, shard_id: int, name: str, data: dict[str, Any]) -> None:
-        if name == "INTERACTION_CREATE" and (id := int(data["id"])) not in self.interactions:
-            age = (self._delivery.guesses.clock() - (time_of(name, data) or 0)) / 1000
-            _keep(self.interactions, id, Interaction(id, shard_id, time.monotonic() - age), INTERACTIONS_MAX)
+    def _learn(self, shard_id: int, name: str, data: dict[str, Any]) -> float:
         channel_id = data.get("id" if name in ("CHANNEL_CREATE", "THREAD_CREATE") else "channel_id")
         if isinstance(channel_id, str) and channel_id.isdecimal() and (data.get("guild_id") or _is_direct(name, data)):
             _keep(self._channel_shards, int(channel_id), guild_of(name, data) % self._shard_count, CHANNELS_MAX)
+        if name != "INTERACTION_CREATE" or (id := int(data["id"])) in self.interactions:
+            return 0
+        age, now = (self._delivery.guesses.clock() - (time_of(name, data) or 0)) / 1000, time.monotonic()
+        interaction = Interaction(id, now - age, shard_id=shard_id, command=command_of(data), delivered_at=now)
+        _keep(self.interactions, id, interaction, INTERACTIONS_MAX)
+        seconds = self._rivalries[shard_id].delay(interaction, self._times.room(interaction.command, age), now)
+        interaction.delivered_at += seconds
+        return seconds
 
     def _apply(self, shard_id: int) -> None:
         if not self._rivalries[shard_id].has_given_way:

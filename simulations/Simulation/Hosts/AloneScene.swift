@@ -27,6 +27,15 @@ enum AloneScene: CaseIterable {
     case silentSuccessor
     /// The same, after each host has run a program with the adapter.
     case removedAdapter
+    /// A host is cut off. Its commands take up to 1.8 s, and those of its successor 0.3 s more.
+    case slowCommands
+    /// All hosts are cut off, and now and then an answer gets error 40060 although there is no successor.
+    case strayErrors
+    /// All hosts are cut off, and the commands leave no room for a delay.
+    case noRoom
+
+    /// The least time that a command takes, in the scenes about commands.
+    private var answerSpan: UInt64? { [.slowCommands: 1_500, .strayErrors: 0, .noRoom: 2_400][self] }
 
     static func run(seed: UInt64, sink: ((String) -> Void)?) -> ShardOutcome {
         let scene = allCases[Int(seed) % allCases.count]
@@ -37,6 +46,9 @@ enum AloneScene: CaseIterable {
         (world.sink, world.hosted.hasShortLeases) = (sink, scene != .slowStart)
         world.hosted.code.answers =
             scene == .wake ? .nothing : GatedProgram.Answers.allCases[Int(seed) / allCases.count % 3]
+        if let span = scene.answerSpan {
+            world.hosted.code = GatedProgram.Code(lagMax: 50, answers: .commands, answerSpan: span)
+        }
         world.note("\(scene)", "\(world.hosted.code.answers)")
         world.run(seconds: 15)
         if scene == .removedAdapter {
@@ -63,7 +75,7 @@ enum AloneScene: CaseIterable {
         case .staleBoot, .bothAlone:
             world.cutPower(of: host)
             world.run(seconds: 40)
-            world.hosted.discord.allow(doubled: SimulatedDiscord.doubledInTakeover)
+            world.hosted.discord.allow(doubled: world.hosted.code.doubledInTakeover)
             world.partition(sides: self == .bothAlone ? apart : cut)
             world.powerOn(host)
             let dark = world.darkSeconds(within: 100)
@@ -128,6 +140,23 @@ enum AloneScene: CaseIterable {
             let left = world.mesh.picture(world.coordinator ?? 0)?.pools.first?.budget?.left ?? 1_000
             return Int(left) + world.checker.identifies.count <= 1_000
                 ? nil : "the budget lacks the turns of the host"
+        case .slowCommands:
+            world.hosted.code.answerSpan += 300
+            world.hosted.discord.allow(doubled: world.hosted.code.doubledInTakeover)
+            world.partition(sides: cut)
+            world.run(seconds: 100)
+            return world.hosted[first] == nil ? nil : "the host has not given way"
+        case .strayErrors, .noRoom:
+            world.partition(sides: apart)
+            world.run(seconds: 30)
+            let start = world.hosted.discord.events.count
+            let numbers = start..<start + 60 * SimulatedDiscord.guilds
+            world.hosted.discord.acknowledged.formUnion(numbers.filter { $0.isMultiple(of: 201) })
+            world.run(seconds: 64)
+            let discord = world.hosted.discord
+            guard discord.acknowledged.isSuperset(of: numbers) else { return "a command got no answer" }
+            let late = discord.events[numbers].count { ($0.handledAt ?? .max) - $0.event.at > 500 }
+            return late <= numbers.count / 4 ? nil : "\(late) of \(numbers.count) commands were late"
         case .slowStart:
             world.hosted.code.startSpan = 120_000
             world.partition(sides: cut)

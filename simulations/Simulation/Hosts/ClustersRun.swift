@@ -98,7 +98,7 @@ struct ClustersRun {
         let fault = kinds[world.random.below(kinds.count)]
         world.hosted.discord.allow(
             doubled: fault == .partition && world.mesh.options.settings.shardTerms.asksWitness
-                ? SimulatedDiscord.doubledInTakeover + world.hosted.code.lagMax / 1_000 : 0)
+                ? world.hosted.code.doubledInTakeover + world.hosted.code.lagMax / 1_000 : 0)
         switch world.random.below(8) {
         case 0..<4:
             strike(fault)

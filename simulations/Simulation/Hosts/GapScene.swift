@@ -171,7 +171,7 @@ enum GapScene: CaseIterable {
             return "no holder is known"
         }
         world.hosted.code.loadSpan = 20_000
-        world.hosted.discord.allow(doubled: SimulatedDiscord.doubledInTakeover)
+        world.hosted.discord.allow(doubled: world.hosted.code.doubledInTakeover)
         for second in 0..<180 {
             if second == 10 { world.partition(sides: world.hosts.indices.map { $0 == first.host ? 1 : 0 }) }
             let order = StandbyOrder(serial: 1, node: world.mesh.hosts[away].id)
@@ -191,7 +191,7 @@ enum GapScene: CaseIterable {
         } else {
             world.hosted.code.answerSpan = 400
         }
-        world.hosted.discord.allow(doubled: SimulatedDiscord.doubledInTakeover)
+        world.hosted.discord.allow(doubled: world.hosted.code.doubledInTakeover)
         world.partition(sides: world.hosts.indices.map { $0 == first.host ? 1 : 0 })
         world.run(seconds: 240)
         guard world.hosted.discord.doubled.contains(where: { $0 > 0 }) else {

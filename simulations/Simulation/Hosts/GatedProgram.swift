@@ -49,6 +49,17 @@ struct GatedProgram {
         var workSpan: UInt64 = 0
         /// For how long it can resume a session that has lost its connection.
         var resumeSpan: UInt64 = 0
+
+        /// Seconds, in a takeover under `witness`. A message is a sign within 2 s. With commands, the next late one gives
+        /// a hint, and those after it the proof.
+        var doubledInTakeover: Int {
+            answers == .messages ? 3 : 1 + Int(Rivalry.pauseMax + 2 * Rivalry.ageMax) / 1_000
+        }
+
+        func isCommand(_ event: Event) -> Bool {
+            var chance = SeededGenerator(seed: UInt64(event.number))
+            return answers == .commands || answers == .both && chance.below(2) == 0
+        }
     }
 
     private struct Shard {
@@ -206,7 +217,9 @@ struct GatedProgram {
 
     private mutating func follow(_ news: ChannelNews, at now: UInt64) {
         if case .lease(let end, let rank, let isAlone) = news {
-            for index in shards.indices { shards[index].rivalry.onLease(rank: rank, isAlone: isAlone) }
+            for index in shards.indices {
+                shards[index].rivalry.onLease(rank: rank, isAlone: isAlone, isCurrent: end != .zero, at: now)
+            }
             return leaseEnd = end
         }
         for index in shards.indices {
@@ -282,10 +295,10 @@ struct GatedProgram {
         var marks: [(mark: Rivalry.Mark, guild: Int)] = []
         for index in shards.indices {
             for event in events where event.guild % count == shards[index].number {
-                var chance = SeededGenerator(seed: UInt64(event.number))
-                if code.answers == .commands || code.answers == .both && chance.below(2) == 0 {
-                    chance = SeededGenerator(seed: startedAt << 24 + UInt64(event.number))
-                    shards[index].rivalry.answer(event, at: now + code.answerSpan + UInt64(chance.below(300)))
+                if code.isCommand(event) {
+                    var chance = SeededGenerator(seed: startedAt << 24 + UInt64(event.number))
+                    let span = code.answerSpan + UInt64(chance.below(300))
+                    shards[index].rivalry.answer(event, after: span, at: now)
                 } else if code.hasAges, let mark = shards[index].rivalry.mark(before: discord.events.count) {
                     marks.append((mark, event.guild))
                 }
@@ -370,9 +383,11 @@ struct GatedProgram {
             }
             for (released, isOwn) in shards[index].gate.drain(hasLease: clock < leaseEnd, at: now) {
                 if let event = gated.removeValue(forKey: released.number), isOwn, !hasGivenWay {
-                    handled.append(event)
+                    let isLate = code.isCommand(event) && shards[index].rivalry.delay(event, at: now)
+                    if !isLate { handled.append(event) }
                 }
             }
+            handled += shards[index].rivalry.releaseDelayed(at: now)
         }
         return handled
     }

@@ -77,7 +77,7 @@ struct OutagesRun {
         let voters = world.voters
         world.twin = FixedShards(of: world)
         world.hosted.discord.allow(
-            doubled: mode == .run ? .max : mode == .witness ? SimulatedDiscord.doubledInTakeover : 0)
+            doubled: mode == .run ? .max : mode == .witness ? world.hosted.code.doubledInTakeover : 0)
         strike(victim)
         burdenTwin(voters: voters)
         strikeAgain(victim)

@@ -5,9 +5,6 @@ struct SimulatedDiscord {
     /// An answer that takes longer counts as none.
     static let deadline: UInt64 = 3_000
 
-    /// In a takeover under `witness`: the first answer, and 2 s more.
-    static let doubledInTakeover = 3
-
     private(set) var events: [(event: GatedProgram.Event, handledAt: UInt64?)] = []
     /// The interactions that have got their one answer.
     var acknowledged: Set<Int> = []

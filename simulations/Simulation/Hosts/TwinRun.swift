@@ -49,7 +49,7 @@ struct TwinRun {
         let (voters, first) = (world.voters, world.hosted.discord.events.count)
         (world.twin, world.hosted.code) = (FixedShards(of: world), code)
         world.hosted.discord.allow(
-            doubled: plan.asksWitness ? SimulatedDiscord.doubledInTakeover * plan.faults.count : 0)
+            doubled: plan.asksWitness ? world.hosted.code.doubledInTakeover * plan.faults.count : 0)
         for second in 0...(plan.faults.map { $0.delay + $0.seconds }.max() ?? 0) {
             for fault in plan.faults where fault.delay == second { strike(fault) }
             while let place = active.firstIndex(where: { $0.fault.delay + $0.fault.seconds == second }) {
