@@ -10,7 +10,10 @@ const STEPS = {
   "caught up": ({ gate }, { at }) => gate.onCaughtUp(at),
   lease: (holder, line) => (holder.hasLease = line.has_lease),
   arm: ({ gate }) => (gate.isArmed = true),
-  event: ({ gate }, { number, guild, time, key, subject, at }) => gate.receive({ number, guild, time, key, subject }, at),
+  event({ gate, hasLease }, { number, guild, time, key, subject, at }, released) {
+    if (key === undefined && hasLease && gate.passesUnmarked(at)) released.push([number, true]);
+    else gate.receive({ number, guild, time, key, subject }, at);
+  },
   close: ({ gate }) => gate.close(),
   parts: ({ gate, shardCount }, line) => assert.deepEqual(gate.parts(line, shardCount, line.at), line.parts),
   skip: ({ gate }, line) => gate.skip(line, line.at),
@@ -28,7 +31,7 @@ function check(holders, line) {
   assert(Object.hasOwn(STEPS, line.step), `The step "${line.step}" is unknown.`);
   if (line.step === "start") holders[line.gate] = { gate: new ShardGate(line.shard, line.is_standby), shardCount: line.shards, hasLease: true };
   const [holder, released] = [holders[line.gate], []];
-  STEPS[line.step](holder, line);
+  STEPS[line.step](holder, line, released);
   for (let next; (next = holder.gate.release(holder.hasLease, line.at)); ) released.push([next.event.number, next.isOwn]);
   assert.deepEqual(released, line.released);
 }

@@ -64,17 +64,24 @@ test("whileActive pauses without a lease and after giving way", async () => {
   }
 });
 
-test("the loser of a race for a click does not crash, but a second answer of its own fails", async () => {
+test("the loser of a race for a click gets its error, which is fatal only for a second answer of its own", async (context) => {
+  context.mock.method(console, "error", () => {});
+  context.mock.method(process, "emit", () => false);
   for (const isOwn of [true, false]) {
     const program = Object.assign(newProgram(), { gate: { ageOf: () => 2500 } });
-    const rest = { request: async ({ code }) => code && Promise.reject({ code }) };
-    const work = { track: (value) => value, expectAnswer() {}, abandon: () => "abandoned" };
-    const clicks = new Clicks({ rest }, program, { handlers: new Map(), post() {} }, { work }, new Answers(work));
+    const rest = {
+      options: { makeRequest: async (_, code) => Response.json({ code, status: 400 }, { status: code ? 400 : 200 }) },
+      request: ({ fullRoute, code }) => rest.options.makeRequest(fullRoute, code).then(async (got) => got.ok || Promise.reject(await got.json())),
+    };
+    const clicks = new Clicks({ rest }, program, { handlers: new Map(), post() {} }, { work: { expectAnswer() {} } }, new Answers(rest));
+    context.mock.method(performance, "now", () => 0);
     program.emit("begin", { from: 1 });
     for (const id of "123") clicks.onClick({ id, token: id }, isOwn);
-    const answer = (id, code) => rest.request({ fullRoute: `/interactions/${id}/${id}/callback`, code });
-    assert.deepEqual([await answer(1, 40060), await answer(2, 10062), await answer(3)], ["abandoned", "abandoned", undefined]);
-    await assert.rejects(answer(3, 40060), { code: 40060 });
+    performance.now.mock.restore();
+    const answer = (id, code) => rest.request({ fullRoute: `/interactions/${id}/${id}/callback`, code })
+      .catch((error) => `${error.code} ${process.emit("unhandledRejection", error) ? "harmless" : "fatal"}`);
+    assert.deepEqual([await answer(1, 40060), await answer(2, 10062), await answer(3), await answer(3, 40060)],
+      ["40060 harmless", "10062 harmless", true, "40060 fatal"]);
   }
 });
 

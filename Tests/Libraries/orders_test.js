@@ -7,7 +7,7 @@ const { createHmac } = require("node:crypto");
 const { EventEmitter } = require("node:events");
 const { setImmediate: nextTurn, setTimeout: sleep } = require("node:timers/promises");
 const { Peers } = require("../../clients/discord.js/peers.js");
-const { install } = require("../../clients/discord.js/shard.js");
+const { sharding } = require("../../clients/discord.js/shard.js");
 
 const ORDER = "rollcall:shard";
 let now = 1_000_000;
@@ -36,7 +36,8 @@ class Node {
     const line = { handlers: new Map(), ask, post: ask };
     const program = Object.assign(new EventEmitter(), { shardIds, shardCount });
     const client = { token, _eval: () => (this.runs.push(name), name) };
-    install(client, program, new Peers(program, line, { work: { track: (value) => value } }, () => true), line, { isOver: true }, { eval: true });
+    const { shard, cluster } = sharding(client, program, new Peers(program, line, { work: { track: (value) => value } }, () => true), line, { isOver: true }, { eval: true });
+    Object.assign(client, { shard, cluster });
     const process = {
       shardIds,
       broadcast: (options) => client.cluster.broadcastEval("script", options),

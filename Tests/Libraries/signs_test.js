@@ -8,6 +8,7 @@ const http = require("node:http");
 const net = require("node:net");
 const { createInterface } = require("node:readline");
 const { text } = require("node:stream/consumers");
+const { mock } = require("node:test");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { Client, MessagePayload } = require("discord.js");
 const { WebSocketServer } = require("ws");
@@ -63,14 +64,14 @@ async function receiveInteraction(...args) {
   return (await once(client, "interactionCreate"))[0];
 }
 
-/** Resolves when the adapter logs that it has given the interaction up. */
-const loss = ({ id }) => once(lines, `lost ${id}`).then(() => order()).then(() => "lost");
+/** Resolves when the adapter logs that it has kept an error from ending the process. */
+const ignored = () => once(lines, "ignored");
 
-/** @returns {Promise<() => Promise<number | "lost">>} answers the interaction, and gives the error code or 0 */
+/** @returns {Promise<() => Promise<number | string>>} answers the interaction, and gives the error code or 0 */
 async function interact(shard, age = 2000) {
   const interaction = await receiveInteraction(shard, age);
-  const reply = () => Object.assign(interaction, { replied: false }).reply("pong").then(() => 0, ({ code }) => code);
-  return () => Promise.race([loss(interaction), reply()]).finally(order);
+  const describe = (error) => (process.emit("uncaughtException", error) ? `harmless ${error.code}` : error.code);
+  return () => Object.assign(interaction, { replied: false }).reply("pong").then(() => 0, describe).finally(order);
 }
 
 async function connect(shard) {
@@ -210,10 +211,10 @@ const tests = {
     await until(() => voiceCommands.includes(guildOf(1)));
   },
 
-  async "40060 with a majority, 10062 and a retry are no sign, and only the bot's own failures reach it"() {
+  async "40060 with a majority, 10062 and a retry are no sign, and only the bot's own failures can end it"() {
     for (const [fields, age, result, ...errors] of [
-      [{}, 0, "lost", [400, 40060]], [{}, 0, "lost", [404, 10062]], [{}, 3500, 10062, [404, 10062]],
-      [{ rank: undefined }, 0, 40060, [400, 40060]], [{ alone: true }, 2000, "lost", [404, 10062]],
+      [{}, 0, "harmless 40060", [400, 40060]], [{}, 0, "harmless 10062", [404, 10062]], [{}, 3500, 10062, [404, 10062]],
+      [{ rank: undefined }, 0, 40060, [400, 40060]], [{ alone: true }, 2000, "harmless 10062", [404, 10062]],
       [{ alone: true }, 2000, 40060, [502], [400, 40060]], [{ alone: true }, 2000, 50035, [400, 50035]],
     ]) {
       await lease(fields);
@@ -225,50 +226,57 @@ const tests = {
     assert.deepEqual([await answer(), await answer(), doubled], [0, 40060, []]);
   },
 
-  async "a handler that catches nothing survives a lost race, and so does its follow-up"() {
-    client.once("interactionCreate", (interaction) => interaction.deferReply());
-    refusals.push([400, 40060]);
-    const interaction = await receiveInteraction(2, 0);
-    await loss(interaction);
-    interaction.editReply("late");
-    await post("999");
-    assert.equal(requests.length, 2);
+  async "a handler that catches nothing survives a lost race, and so do its timer and its follow-ups"() {
+    client.once("interactionCreate", (interaction) => interaction.deferReply().finally(() => handled.push("finally")));
+    refusals.push([400, 40060], [400, 40060]);
+    const [interaction] = await Promise.all([receiveInteraction(2, 0), ignored()]);
+    for (const name of ["editReply", "followUp", "reply"]) {
+      setImmediate(() => interaction[name]("late"));
+      await ignored();
+    }
+    assert.deepEqual([requests.length, handled], [2, ["finally"]]);
   },
 
-  async "follow-ups and edits wait for a delayed first answer"() {
-    await lease({ alone: true });
-    const interaction = await receiveInteraction(2, 1800);
-    await Promise.all([interaction.deferReply(), interaction.editReply("x"), interaction.followUp("x"), interaction.webhook.send("x")]);
-    assert.deepEqual(requests.map((body) => JSON.parse(body).type), [5, undefined, undefined, undefined]);
+  async "a listener of the process gets a lost answer's error only on an ordinary day"() {
+    process.on("unhandledRejection", ({ code }) => handled.push(code));
+    for (const alone of [false, true]) {
+      await lease({ alone });
+      refusals.push([404, 10062]);
+      (await receiveInteraction(2, 0, `first ${alone}`)).deferReply();
+      await (alone ? ignored() : until(() => handled.length > 0));
+    }
+    process.removeAllListeners("unhandledRejection");
+    assert.deepEqual(handled, [10062]);
   },
 
-  async "a process that is alone waits, loses, and sends no later answer"() {
+  async "a process that is alone gets a known command late, and sends its answer at once"() {
+    const [now, clock] = [performance.now(), Date.now()];
+    // With frozen clocks, the command leaves room on any machine.
+    mock.method(performance, "now", () => now);
+    mock.method(Date, "now", () => clock);
+    await (await receiveInteraction(2, 0, "known")).reply("x");
     await lease({ alone: true });
-    const [start, earlier, lost, later] = [Date.now(), await interact(3), await interact(3, 0), await interact(3, 0)];
-    refusals.push([400, 40060]);
-    assert.deepEqual([await lost(), doubled], ["lost", [3]]);
-    assert(Date.now() - start >= 990);
-    assert.deepEqual([await later(), await earlier(), requests.length], ["lost", 0, 2]);
+    dispatchInteraction(2, 0, "known");
+    assert.equal((await receiveInteraction(2, 0, "new")).commandName, "new");
+    const [late] = await once(client, "interactionCreate");
+    await late.reply("x");
+    mock.restoreAll();
+    assert(late.commandName === "known" && Date.now() - clock >= 990);
   },
 
-  async "long: an answer that hangs holds the later ones for three seconds"() {
+  async "a process that is alone loses twice, and sends no later answer"() {
     await lease({ alone: true });
-    const [lost, hanging, held] = [await interact(3, 0), await interact(3, 0), await interact(3, 0)];
-    refusals.push(once(lines, "release"), [400, 40060]);
-    const hung = hanging();
-    await until(() => requests.length === 1);
-    await lost();
-    const start = Date.now();
-    assert.equal(await held(), 0);
-    assert(Date.now() - start > 2000 && Date.now() - start < 10_000);
-    lines.emit("release", 400, 50035);
-    assert.deepEqual([await hung, doubled], [50035, []]);
+    const [earlier, first, second, later] = [await interact(3), await interact(3), await interact(3), await interact(3)];
+    refusals.push([400, 40060], [400, 40060]);
+    assert.deepEqual([await first(), doubled], ["harmless 40060", []]);
+    assert.deepEqual([await second(), doubled], ["harmless 40060", [3]]);
+    assert.deepEqual([await later(), await earlier(), requests.length], ["harmless 40060", 0, 3]);
   },
 
   async "a replayed interaction that expires in its handler does not crash the bot"() {
     refusals.push([404, 10062]);
     queued.deferReply();
-    await loss(queued);
+    await ignored();
   },
 
   async "a shard that is disconnected or has switched marks nothing"() {
@@ -280,21 +288,20 @@ const tests = {
     assert.equal(await post(channelOf(0)), undefined);
   },
 
-  async "long: the handler of a lost race does not keep the process from finishing"() {
+  async "the handler of a lost race does not keep the process from finishing"() {
     await finished;
   },
 };
 
 async function main() {
   const { error } = console;
-  console.error = (line) => lines.emit(`lost ${/^Interaction (\d+) is taken/.exec(line)?.[1]}`) || error(line);
+  console.error = (line) => (/Ignoring an unhandled/.test(line) ? lines.emit("ignored") : error(line));
   startExec();
   client = attach(new Client({ intents: ["Guilds", "GuildMessages"], rest: { api: await startDiscord() } }));
   client.on("messageCreate", ({ content }) => content && handled.push(content));
   client.login("token");
   assert.equal((await once(lines, "hello"))[0].signs, true);
   for (const [name, run] of Object.entries(tests)) {
-    if (name.startsWith("long:") && !process.argv.includes("--long")) continue;
     console.log(name);
     await lease();
     for (const list of [requests, handled, doubled]) list.length = 0;

@@ -135,8 +135,8 @@ test("the answer to the library's earlier heartbeat does not end catching up", a
 });
 
 test("a deferred interaction is work until its reply is edited", async () => {
-  const { client: { rest, ws }, handover: { work } } = newBot(false);
-  ws.emit("INTERACTION_CREATE", { token: "abc" });
+  const { client: { rest }, handover: { work } } = newBot(false);
+  work.expectAnswer("abc");
   await rest.request({ method: "POST", fullRoute: "/interactions/1/abc/callback", body: { type: 5 } });
   await rest.request({ method: "GET", fullRoute: "/webhooks/2/abc/messages/%40original" });
   assert(!work.isDone);

@@ -8,6 +8,6 @@ def test_the_rules_of_one_shard():
     run_node(LIBRARY_BOTS / "rivalry_test.js")
 
 
-def test_signs_with_the_library(pytestconfig):
+def test_signs_with_the_library():
     bot_command("discord.js")  # Skips the test if the library is missing.
-    run_node(LIBRARY_BOTS / "signs_test.js", *(["--long"] if pytestconfig.getoption("--long") else []))
+    run_node(LIBRARY_BOTS / "signs_test.js")

@@ -25,7 +25,8 @@ function printMembers(path, object, owner = object) {
 }
 
 /** Options, the fields of results, and events appear only in the declarations. */
-function printDeclarations(text) {
+function printDeclarations(file) {
+  const text = readFileSync(join(folder, file), "utf8").replace(/^export \* from "(.*)";/gm, (_, name) => printDeclarations(`${name}.d.ts`) ?? "");
   for (const declaration of text.replace(/\/\*.*?\*\//gs, "").split(/^export /m).slice(1)) {
     const [, kind, name] = declaration.match(/^(\w+) (\w+)/);
     console.log(`declares ${kind} ${name}`);
@@ -50,4 +51,4 @@ printMembers("Peers", peers, Object.getPrototypeOf(peers));
 printMembers("client.shard", client.shard);
 printMembers("client.cluster", client.cluster);
 printMembers("client.cluster.info", client.cluster.info);
-printDeclarations(readFileSync(join(folder, manifest.types), "utf8"));
+printDeclarations(manifest.types);

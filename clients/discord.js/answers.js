@@ -1,24 +1,92 @@
-// Keeps delayed and lost answers to interactions from crashing the bot ("Signs" in docs/reference/channel.md). It works above the
-// library's queues of requests, so that nothing waits in them.
+// An answer that loses to another process fails with the library's own error. This keeps that error, and those of its
+// follow-ups, from ending the bot (docs/bots/libraries.md, Lost answers).
 
 const { setImmediate: nextTurn } = require("node:timers/promises");
 const { library } = require("./library.js");
 const { Recent } = require("./recent.js");
 
+const UNKNOWN_INTERACTION = 10062;
+const ALREADY_ACKNOWLEDGED = 40060;
+/** Discord refuses a later first answer. */
+const ANSWER_MS = 3000;
+const CALLBACK = /\/interactions\/(\d+)\/[^/?]+\/callback(\?|$)/;
+const WITH_TOKEN = /^\/(interactions|webhooks)\/\d+\/([^/?]+)/;
 const CLASSES = ["CommandInteraction", "MessageComponentInteraction", "ModalSubmitInteraction"];
 /** These throw, without a request, until the library has seen the first answer succeed. */
 const FOLLOW_UPS = ["editReply", "followUp", "deleteReply"];
 
-class Answers {
-  #work;
-  /** @type {Map<string, Promise<unknown>>} The ends of the delayed first answers, by their tokens. */
-  #delayed = new Map();
-  #lostTokens = new Recent();
+/** @type {(url: string) => string | undefined} The interaction that a request answers. */
+const interactionOf = (url) => CALLBACK.exec(url)?.[1];
 
-  /** @param {import("./work.js").Work} work */
-  constructor(work) {
-    this.#work = work;
-    const follow = this.follow.bind(this);
+/** @returns {Response} Discord's response to a second answer, from which the library makes its own error */
+const refusal = () => Response.json({ code: ALREADY_ACKNOWLEDGED, message: "Interaction has already been acknowledged." }, { status: 400 });
+
+/** @type {(response: Response) => Promise<[Response, number?]>} An unread response, and its error code. */
+async function readCode(response) {
+  const { status, statusText, headers } = response;
+  if (status !== 400 && status !== 404) return [response];
+  const copy = new Response(await response.arrayBuffer(), { status, statusText, headers: [...headers] });
+  return [copy, (await copy.clone().json().catch(() => undefined))?.code];
+}
+
+/** @type {(code: number | undefined, isInTime: boolean) => boolean} The loser of a race can also get the error for a late answer. */
+const mayHaveLost = (code, isInTime) => code === ALREADY_ACKNOWLEDGED || (code === UNKNOWN_INTERACTION && isInTime);
+
+class Answers {
+  /** By token, and by error: whether the adapter knows of a second process. */
+  #lost = new Recent();
+  #excused = new WeakMap();
+  /** @type {Map<string, Promise<unknown>>} The ends of the first answers that wait in a switch, by their tokens. */
+  #held = new Map();
+  #isGuarding = false;
+
+  /** @param {import("discord.js").REST} rest */
+  constructor(rest) {
+    const request = rest.request.bind(rest);
+    rest.request = (options) => {
+      const [, route, token] = WITH_TOKEN.exec(options.fullRoute) ?? [];
+      if (route === "webhooks") return this.#follow(token, () => request(options));
+      return route ? this.#excusing(token, request(options)) : request(options);
+    };
+  }
+
+  /**
+   * @param {{ token: string }} interaction the request with its answer is about to fail, through no fault of the bot
+   * @param {boolean} hasRival without a known rival, the error may be one that the bot would get anyway
+   */
+  onLost({ token }, hasRival) {
+    this.#guard();
+    this.#lost.set(token, hasRival);
+  }
+
+  /**
+   * @param {{ token: string }} interaction
+   * @param {Promise<unknown>} answer its follow-ups wait for this
+   */
+  onHeld({ token }, answer) {
+    this.#guard();
+    if (!this.#held.has(token)) this.#held.set(token, Promise.allSettled([answer]).then(() => nextTurn()).then(() => this.#held.delete(token)));
+  }
+
+  /** @type {(token: string, request: () => Promise<unknown>) => Promise<unknown>} */
+  #follow(token, request) {
+    return this.#excusing(token, this.#held.get(token)?.then(request) ?? request());
+  }
+
+  /** @type {(token: string, result: Promise<unknown>) => Promise<unknown>} */
+  #excusing(token, result) {
+    return result.catch((error) => {
+      const isConsequence = error?.code === "InteractionNotReplied" || error?.status >= 400;
+      if (isConsequence && this.#lost.get(token) !== undefined) this.#excused.set(error, this.#lost.get(token));
+      throw error;
+    });
+  }
+
+  /** A bot that never loses an answer gets none of these patches. */
+  #guard() {
+    if (this.#isGuarding) return;
+    this.#isGuarding = true;
+    const follow = this.#follow.bind(this);
     for (const prototype of CLASSES.map((name) => library()?.[name].prototype).filter(Boolean)) {
       for (const name of FOLLOW_UPS) {
         const method = prototype[name];
@@ -27,40 +95,20 @@ class Answers {
         };
       }
     }
+    // A listener would change what happens to all other errors.
+    const emit = process.emit.bind(process);
+    process.emit = (name, ...args) => this.#absorbs(name, args[0]) || emit(name, ...args);
   }
 
-  /** @param {{ token: string }} interaction the request with its answer is about to fail, through no fault of the bot */
-  onLost({ token }) {
-    this.#lostTokens.set(token, true);
-  }
-
-  /**
-   * @param {{ id: bigint, token: string }} interaction
-   * @param {boolean} mayBeDelayed
-   * @param {() => Promise<unknown>} request
-   */
-  async answer({ id, token }, mayBeDelayed, request) {
-    const result = request();
-    if (mayBeDelayed && !this.#delayed.has(token)) {
-      this.#delayed.set(token, Promise.allSettled([result]).then(() => nextTurn()).then(() => this.#delayed.delete(token)));
-    }
-    try {
-      return await result;
-    } catch (error) {
-      if (!this.#lostTokens.get(token)) throw error;
-      console.error(`Interaction ${id} is taken or has expired (error ${error.code}). Its handler stops here.`);
-      return this.#work.abandon();
-    }
-  }
-
-  /**
-   * @param {string} token
-   * @param {() => Promise<unknown>} request needs the first answer to the interaction with this token
-   */
-  follow(token, request) {
-    const unlessLost = () => (this.#lostTokens.get(token) ? this.#work.abandon() : request());
-    return this.#delayed.get(token)?.then(unlessLost) ?? unlessLost();
+  /** @type {(event: string, error: any) => boolean} Many bots exit in their listeners for these events. */
+  #absorbs(event, error) {
+    if (event !== "uncaughtException" && event !== "unhandledRejection") return false;
+    const hasRival = this.#excused.get(error) ?? this.#excused.get(error?.cause);
+    const isFatal = event === "uncaughtException" && process.listenerCount(event) === 0;
+    if (!(hasRival || (hasRival === false && isFatal))) return false;
+    console.error(`rollcall-discord.js: Ignoring an unhandled error, since another process may have answered first: ${error.message}`);
+    return true;
   }
 }
 
-module.exports = { Answers };
+module.exports = { ALREADY_ACKNOWLEDGED, ANSWER_MS, Answers, WITH_TOKEN, interactionOf, mayHaveLost, readCode, refusal };

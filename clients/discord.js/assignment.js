@@ -24,7 +24,7 @@ function parsed(text) {
  * @returns {Assignment}
  */
 function readAssignment({ ROLLCALL_EXEC, SHARDS, SHARD_COUNT }) {
-  if (!ROLLCALL_EXEC) throw new Error("Start this bot with `member-agent exec -- node bot.js`, which gives it its shards.");
+  if (!ROLLCALL_EXEC) return { shardIds: [0], shardCount: 1, clusterSize: 1 };
   const { sessions, shardCount = Number(SHARD_COUNT), clusterSize } = parsed(ROLLCALL_EXEC) ?? {};
   const shardIds = sessions ? Object.keys(sessions).map(Number) : parsed(SHARDS);
   const isShard = (id) => Number.isInteger(id) && id >= 0 && id < shardCount;

@@ -3,6 +3,7 @@
 
 const { performance } = require("node:perf_hooks");
 const { setTimeout: sleep } = require("node:timers/promises");
+const { ANSWER_MS, interactionOf, mayHaveLost, readCode, refusal } = require("./answers.js");
 const { randomId } = require("./inbox.js");
 const { millisecondsOf, timeOf } = require("./marks.js");
 const { Recent } = require("./recent.js");
@@ -10,10 +11,6 @@ const { Recent } = require("./recent.js");
 const HANDLER = "rollcall:clicks";
 /** The interaction types of components and forms. */
 const CLICK_TYPES = [3, 5];
-const CALLBACK = /^\/interactions\/(\d+)\/[^/?]+\/callback/;
-const UNKNOWN_INTERACTION = 10062;
-const ALREADY_ACKNOWLEDGED = 40060;
-const ANSWER_MS = 3000;
 /** The new process keeps a second for its own answer. */
 const WAIT_AGE_MAX_MS = 2000;
 /** The old process repeats its notice, so that it expires if the process is killed. */
@@ -23,7 +20,7 @@ const NOTICE_LIFE_MS = 2500;
 const OVERLAP_MS = 15 * 60_000;
 const POLL_MS = 10;
 
-/** @typedef {{ id: string, token: string, guild: string, isOwn: boolean, attempts: number, isTaken?: Promise<boolean> }} Click */
+/** @typedef {{ id: string, token: string, guild: string, isOwn: boolean, isContested: boolean, attempts: number, isTaken?: Promise<boolean> }} Click */
 
 /** @type {(packet: { t: string, d: any }) => boolean} */
 const isClick = ({ t: name, d: data }) => name === "INTERACTION_CREATE" && CLICK_TYPES.includes(data.type);
@@ -66,10 +63,13 @@ class Clicks {
       setInterval(collectors.onOpen, NOTICE_MS).unref();
       this.#sendNotice();
     });
-    const request = rest.request.bind(rest);
-    rest.request = (options) => {
-      const click = this.#shared.get(CALLBACK.exec(options.fullRoute)?.[1]);
-      return click ? answers.answer(click, true, () => this.#answer(click, () => request(options))) : request(options);
+    const { makeRequest } = rest.options;
+    rest.options.makeRequest = (url, options) => {
+      const click = this.#shared.get(interactionOf(url));
+      if (!click) return makeRequest(url, options);
+      const response = this.#answer(click, () => makeRequest(url, options));
+      if (click.isTaken) answers.onHeld(click, response);
+      return response;
     };
   }
 
@@ -79,8 +79,9 @@ class Clicks {
    * @param {boolean} isOwn
    */
   onClick({ id, token, guild_id: guild = "0" }, isOwn) {
-    if (isOwn && performance.now() > this.#switchedAt + OVERLAP_MS && this.#predecessorsIn(guild).length === 0) return;
-    this.#shared.set(id, { id, token, guild, isOwn, attempts: 0 });
+    const sinceSwitch = performance.now() - this.#switchedAt;
+    const isContested = !isOwn || sinceSwitch < NOTICE_MS || this.#predecessorsIn(guild).length > 0;
+    if (isContested || sinceSwitch < OVERLAP_MS) this.#shared.set(id, { id, token, guild, isOwn, isContested, attempts: 0 });
   }
 
   /**
@@ -94,23 +95,19 @@ class Clicks {
     else this.#post(click.guild, { click: id, answers: false });
   }
 
-  /** @type {(click: Click, request: () => Promise<unknown>) => Promise<unknown>} */
-  async #answer(click, request) {
+  /** @type {(click: Click, send: () => Promise<Response>) => Promise<Response>} */
+  async #answer(click, send) {
     click.attempts++;
     if (!click.isOwn) {
       this.#work.expectAnswer(click.token);
       this.#post(click.guild, { click: click.id, answers: true });
-    } else if (await (click.isTaken ??= this.#work.track(this.#awaitVerdicts(click)))) {
-      this.#answers.onLost(click);
-      throw Object.assign(new Error("The old process answers this interaction."), { code: ALREADY_ACKNOWLEDGED });
+    } else if (click.isContested && (await (click.isTaken ??= this.#awaitVerdicts(click)))) {
+      this.#answers.onLost(click, true);
+      return refusal();
     }
-    try {
-      return await request();
-    } catch (error) {
-      const mayBeRace = error?.code === UNKNOWN_INTERACTION && (!click.isOwn || this.#ageOf(click) < ANSWER_MS);
-      if (click.attempts === 1 && (error?.code === ALREADY_ACKNOWLEDGED || mayBeRace)) this.#answers.onLost(click);
-      throw error;
-    }
+    const [response, code] = await readCode(await send());
+    if (click.attempts === 1 && mayHaveLost(code, !click.isOwn || this.#ageOf(click) < ANSWER_MS)) this.#answers.onLost(click, click.isContested);
+    return response;
   }
 
   /** @type {(click: Click) => number} */

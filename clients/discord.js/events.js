@@ -2,7 +2,7 @@
 
 const { performance } = require("node:perf_hooks");
 const { isClick } = require("./clicks.js");
-const { REPLIES } = require("./marks.js");
+const { REPLIES, isUnmarked } = require("./marks.js");
 const { Voice } = require("./voice.js");
 
 const REQUEST_MEMBERS = 8;
@@ -23,11 +23,13 @@ class Events {
   #handover;
   #signs;
   #clicks;
-  #onDispatch;
+  #reporter;
   #voice;
   /** Sends a command to the gateway, unwatched. */
   #send;
   #isMuted = false;
+  /** The last event that has gone straight to a ready library. */
+  #passing = null;
   /** discord.js keeps events that come before it is ready. */
   #mutedPackets = new WeakSet();
   #queuedPackets = new WeakSet();
@@ -57,15 +59,15 @@ class Events {
    * @param {import("./handover.js").Handover} handover
    * @param {import("./signs.js").Signs} signs
    * @param {import("./clicks.js").Clicks} clicks
-   * @param {() => void} [onDispatch] runs for each event, before the gate
+   * @param {import("./reporter.js").Reporter} reporter
    */
-  constructor(client, program, handover, signs, clicks, onDispatch) {
+  constructor(client, program, handover, signs, clicks, reporter) {
     this.#client = client;
     this.#program = program;
     this.#handover = handover;
     this.#signs = signs;
     this.#clicks = clicks;
-    this.#onDispatch = onDispatch;
+    this.#reporter = reporter;
     this.#voice = new Voice(client, program);
     const { ws } = client;
     const [attachEvents, handlePacket] = [ws.attachEvents.bind(ws), ws.handlePacket.bind(ws)];
@@ -73,11 +75,11 @@ class Events {
       attachEvents();
       this.#watch(ws._ws);
     };
-    const handleQueued = (packet, shard) => handover.collectors.asCommand(() => handlePacket(packet, shard));
-    ws.handlePacket = (packet, shard) => this.#handlePacket(this.#queuedPackets.has(packet) ? handleQueued : handlePacket, packet, shard);
+    ws.handlePacket = (packet, shard) => (packet === this.#passing ? handlePacket(packet, shard) : this.#handlePacket(handlePacket, packet, shard));
     for (const emitter of [client, ws]) {
       const emit = emitter.emit.bind(emitter);
       emitter.emit = (name, ...args) => {
+        if (emitter === client) reporter.onClientEvent(name, args);
         if (!this.#isMuted || NEVER_MUTED.includes(name)) return emit(name, ...args);
         if (emitter === client && handover.collectors.isFinishing) this.#offer(name, args);
         return false;
@@ -99,6 +101,7 @@ class Events {
       this.#program.gate.receive(shard.id, packet, (isStillOwn) => this.#muting(!isStillOwn, () => handlePacket(packet, shard)));
       return handlePacket(); // It goes on with its queue.
     }
+    if (isOwn && this.#client.isReady() && packet) this.#handover.collectors.background.onEvent(packet);
     const isTaken = this.#muting(!isOwn, () => handlePacket(packet, shard));
     if (isTaken === false) this.#queuedPackets.add(packet);
     return isTaken;
@@ -127,30 +130,48 @@ class Events {
       return send(shard, command);
     };
     manager.emit = (name, ...args) => {
+      if (name === "dispatch") return this.#onDispatch(args[0], emit);
       if (name === "hello") {
         this.#handover.heartbeats.onHello(args[0]);
         this.#program.gate.onHello(args[0].shardId);
       }
-      if (name === "heartbeat" && this.#handover.heartbeats.onAnswer(args[0])) return true;
-      if (name !== "dispatch") return emit(name, ...args);
-      const { data: packet, shardId } = args[0];
-      this.#onDispatch?.();
-      this.#signs.read(shardId, packet);
-      if (packet.t === "READY") this.#program.onBotId(packet.d.user.id);
-      if (packet.t === "READY" || packet.t === "RESUMED") this.#program.gate.onSession(shardId);
-      if (packet.t === "RATE_LIMITED" && this.#askAgain(packet.d)) return true;
-      if (this.#load(packet, shardId)) return emit(name, ...args);
-      const deliver = (isOwn) => {
-        const { collectors } = this.#handover;
-        if (isClick(packet) && (isOwn || collectors.isFinishing)) this.#clicks.onClick(packet.d, isOwn);
-        else if (!isOwn && (packet.t === "INTERACTION_CREATE" || (packet.t === "MESSAGE_CREATE" && !this.#client.isReady()))) return;
-        if (!isOwn) this.#mutedPackets.add(packet);
-        if (!isOwn && packet.t === "GUILD_CREATE" && this.#program.gate.phaseOf(shardId) !== "finished") this.#joined.add(packet.d.id);
-        collectors.asCommand(() => this.#muting(!isOwn, () => emit(name, ...args)));
-      };
-      if (!this.#voice.interceptEvent(shardId, packet, deliver)) this.#program.gate.receive(shardId, packet, deliver);
-      return true;
+      return (name === "heartbeat" && this.#handover.heartbeats.onAnswer(args[0])) || emit(name, ...args);
     };
+  }
+
+  #onDispatch(dispatch, emit) {
+    const { data: packet, shardId } = dispatch;
+    const { gate } = this.#program;
+    this.#reporter.counts.events++;
+    if (isUnmarked(packet.t) && this.#client.ws.status === READY && gate.passesUnmarked(shardId)) {
+      this.#passing = packet;
+      return emit("dispatch", dispatch);
+    }
+    this.#signs.read(shardId, packet);
+    if (packet.t === "READY") this.#program.onBotId(packet.d.user.id);
+    if (packet.t === "READY" || packet.t === "RESUMED") gate.onSession(shardId);
+    if (packet.t === "RATE_LIMITED" && this.#askAgain(packet.d)) return true;
+    if (this.#load(packet, shardId)) return emit("dispatch", dispatch);
+    const deliver = (isOwn) => {
+      const late = isOwn && packet.t === "INTERACTION_CREATE" && this.#signs.delay(packet.d);
+      if (late) this.#handover.work.track(late.then((isStillOwn) => isStillOwn && this.#deliver(dispatch, true, emit)));
+      else this.#deliver(dispatch, isOwn, emit);
+    };
+    if (!this.#voice.interceptEvent(shardId, packet, deliver)) gate.receive(shardId, packet, deliver);
+    return true;
+  }
+
+  #deliver(dispatch, isOwn, emit) {
+    const { data: packet, shardId } = dispatch;
+    if (isClick(packet) && (isOwn || this.#handover.collectors.isFinishing)) this.#clicks.onClick(packet.d, isOwn);
+    else if (!isOwn && (packet.t === "INTERACTION_CREATE" || (packet.t === "MESSAGE_CREATE" && !this.#client.isReady()))) return;
+    if (isOwn && packet.t === "INTERACTION_CREATE") {
+      this.#reporter.counts.interactions++;
+      this.#handover.work.expectAnswer(packet.d.token);
+    }
+    if (!isOwn) this.#mutedPackets.add(packet);
+    if (!isOwn && packet.t === "GUILD_CREATE" && this.#program.gate.phaseOf(shardId) !== "finished") this.#joined.add(packet.d.id);
+    this.#muting(!isOwn, () => emit("dispatch", dispatch));
   }
 
   /** Discord sends the members of a guild once in 30 s, and the former process may have asked. */

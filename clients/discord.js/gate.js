@@ -36,7 +36,7 @@ class Gate {
 
   /** One clock counts a suspend, and the other cannot be set back. */
   get hasLease() {
-    return Date.now() < this.#lease[0] && performance.now() < this.#lease[1];
+    return this.#hasLeaseAt(performance.now());
   }
 
   /** Whether released events still wait for their batch. */
@@ -191,6 +191,17 @@ class Gate {
     // As in discord.js, a handler that throws causes an unhandled rejection, and the next events go on.
     gate.receive({ guild, time, key, subject, estimate, deliver: async (isOwn) => deliver(isOwn) }, performance.now());
     this.#drain(gate);
+  }
+
+  /** @param {number} shard if true, a presence or typing needs no `receive` */
+  passesUnmarked(shard) {
+    const gate = this.#shards.get(shard);
+    const now = performance.now();
+    return gate.passesUnmarked(now) && this.#hasLeaseAt(now) && !this.#restoring.has(gate);
+  }
+
+  #hasLeaseAt(now) {
+    return now < this.#lease[1] && Date.now() < this.#lease[0];
   }
 
   #drainAll() {

@@ -1,8 +1,9 @@
-// It does not import index.d.ts, whose `Client.cluster` would conflict with a bot's own declaration.
+// It does not import index.d.ts, whose `Client.cluster` can conflict with a property of a bot's own subclass.
 
 import type { Client, Serialized } from "discord.js";
 import { EventEmitter } from "node:events";
 
+export * from "./api";
 export type { Serialized };
 export type Awaitable<Value> = Value | PromiseLike<Value>;
 export type DjsDiscordClient = Client;

@@ -3,7 +3,7 @@
 const { EventEmitter } = require("node:events");
 const { readAssignment } = require("./assignment.js");
 const { attachments } = require("./attachments.js");
-const { attach } = require("./index.js");
+const { CallError, attach, peers } = require("./index.js");
 
 /** As in the original, the bot has this long to add its listeners. Some bots log in only then. */
 const READY_MS = 100;
@@ -60,27 +60,33 @@ class ClusterClient extends EventEmitter {
   mode = "process";
   queue = { mode: "auto" };
   maintenance = false;
-  ready = false;
+  #isReady = false;
   #info = getInfo();
-  /** @type {import("./attachments.js").Attachment} */
+  /** @type {import("./attachments.js").Parts} */
   #parts;
 
   /** @param {import("discord.js").Client} client */
   constructor(client) {
     super();
-    if (!attachments.has(client)) attach(client, { eval: true });
+    if (!attachments.get(client)?.sharding) attach(client, { eval: true });
     this.client = client;
     this.#parts = attachments.get(client);
     // The original never refuses a broadcast because clusters are still starting, so its bots do not expect that.
     this.#parts.startup.waitsForPool = true;
     warnUnlessAligned(this.#parts.program);
-    // The library's own event has two names, and a listener for the older one causes a warning.
-    client.on("shardReady", () => queueMicrotask(() => client.isReady() && this.triggerReady()));
     setTimeout(() => this.triggerClusterReady(), READY_MS);
   }
 
   static getInfo() {
     return getInfo();
+  }
+
+  get ready() {
+    return (this.#isReady ||= this.client.isReady());
+  }
+
+  set ready(value) {
+    this.#isReady = value;
   }
 
   get info() {
@@ -177,4 +183,5 @@ class ClusterClient extends EventEmitter {
 
 module.exports = {
   AutoResharderClusterClient, ClusterClient, ClusterManager, HeartbeatManager, ReClusterManager, getInfo, messageType, shardIdForGuildId,
+  CallError, attach, peers,
 };

@@ -8,13 +8,15 @@ const { Events } = require("./events.js");
 const { answerLibrary } = require("./gateway-info.js");
 const { Handover } = require("./handover.js");
 const { CallError, Line } = require("./line.js");
+const { forgetInheritedShards, watchClients } = require("./other-clients.js");
 const { Peers } = require("./peers.js");
 const { Program } = require("./program.js");
 const { Reporter } = require("./reporter.js");
 const { RestShare } = require("./rest.js");
 const { watchResumes } = require("./resuming.js");
-const { install } = require("./shard.js");
+const { sharding } = require("./shard.js");
 const { Signs } = require("./signs.js");
+const { standaloneParts } = require("./standalone.js");
 const { Startup } = require("./startup.js");
 
 const AUTHENTICATION_FAILED = 4004;
@@ -22,12 +24,14 @@ const AUTHENTICATION_FAILED = 4004;
 const LAST_WORDS_MS = 1000;
 const KEY_LENGTH_MIN = 16;
 
+if (process.env.ROLLCALL_EXEC) watchClients();
+
 /**
  * Makes the client run the shards that `exec` gave this process, identify in its turn, and report its state and figures.
- * The client's own shard settings and identify throttler are replaced.
+ * The client's own shard settings and identify throttler are replaced. Outside `exec`, the client runs as it is.
  * @template {import("discord.js").Client} Bot
  * @param {Bot} client
- * @param {{ eval?: boolean, key?: string }} [options] `eval` turns `client.shard.broadcastEval` on. `key` signs it in place of the token
+ * @param {import("./api").AttachOptions} [options]
  * @returns {Bot}
  */
 function attach(client, options = {}) {
@@ -35,22 +39,37 @@ function attach(client, options = {}) {
   if (client?.ws?._ws === undefined || !`${Object.getPrototypeOf(client.ws).constructor}`.includes("buildIdentifyThrottler")) {
     throw new TypeError("attach() takes an instance of Client of discord.js 14.12 or a later 14.");
   }
-  if (attachments.size > 0) throw new Error("Call attach() once in a process. A second bot would run the same shards.");
-  if (client.ws._ws) throw new Error("Call attach() before client.login().");
-  if (client.shard) throw new Error("`member-agent exec` replaces ShardingManager. Let it start the bot's own file.");
-  const unknown = Object.keys(options).find((name) => name !== "eval" && name !== "key");
-  if (unknown) throw new TypeError(`attach() has no option "${unknown}", only "eval" and "key".`);
+  const unknown = Object.keys(options).find((name) => !["eval", "key", "shard"].includes(name));
+  if (unknown) throw new TypeError(`attach() has no option "${unknown}", only "eval", "key" and "shard".`);
+  if (![undefined, true, false].includes(options.shard)) throw new TypeError('The option "shard" is true or false. It chooses no shard.');
   if ("key" in options && !(typeof options.key === "string" && options.key.length >= KEY_LENGTH_MIN)) {
     throw new TypeError(`The key must be a text of at least ${KEY_LENGTH_MIN} characters.`);
   }
+  const isManaged = Boolean(process.env.ROLLCALL_EXEC);
+  if (isManaged ? attachments.size > 0 : attachments.get(client)?.sharding) {
+    throw new Error("Call attach() once in a process. A second bot would run the same shards.");
+  }
+  if (client.ws._ws) throw new Error("Call attach() before client.login().");
+  if (isManaged) attachments.set(client, manage(client));
+  else console.error("rollcall-discord.js: This bot was not started by member-agent, so it runs as a single process.");
+  const parts = partsOf(client);
+  parts.sharding = sharding(client, parts.program, parts.peers, parts.line, parts.startup, options);
+  if (isManaged || options.eval || options.shard) {
+    if (options.shard !== false) client.shard ??= parts.sharding.shard;
+    client.cluster ??= parts.sharding.cluster;
+  }
+  return client;
+}
+
+/** @type {(client: import("discord.js").Client) => import("./attachments.js").Parts} */
+function manage(client) {
+  if (client.shard) throw new Error("`member-agent exec` replaces ShardingManager. Let it start the bot's own file.");
   const program = new Program();
   let [reporter, wasReady] = [undefined, false];
   const isReady = () => (wasReady ||= client.isReady());
   const line = new Line(program, isReady);
   const handover = new Handover(client, program, line);
   const startup = new Startup(program, line, handover.work, isReady);
-  const others = new Peers(program, line, handover, isReady, startup);
-  attachments.set(client, { program, peers: others, startup, sharding: install(client, program, others, line, startup, options) });
 
   client.options.shards = [...program.shardIds];
   client.options.shardCount = program.shardCount;
@@ -61,14 +80,6 @@ function attach(client, options = {}) {
     return program;
   };
 
-  client.on("shardDisconnect", async ({ code }, shard) => {
-    if (client.ws.destroyed) return; // Older versions also tell of their own close.
-    // discord.js has given up the shard. It would run without it, or exit with 0, which ends `exec`.
-    console.error(`Discord closed shard ${shard} with ${code}`);
-    await reporter.onClosed(shard, code);
-    process.exit(1);
-  });
-
   program.announce();
   wrapLogin(client, async (token, login) => {
     program.open();
@@ -77,9 +88,9 @@ function attach(client, options = {}) {
       reporter = new Reporter(client, program, line);
       new RestShare(client, program);
       handover.work.onLogin(client);
-      const answers = new Answers(handover.work);
+      const answers = new Answers(client.rest);
       const signs = new Signs(client, program, answers, (shard) => reporter.stateOf(shard) === "connected");
-      new Events(client, program, handover, signs, new Clicks(client, program, line, handover, answers), () => reporter.onDispatch());
+      new Events(client, program, handover, signs, new Clicks(client, program, line, handover, answers), reporter);
       answerLibrary(client, program);
     }
     try {
@@ -92,7 +103,7 @@ function attach(client, options = {}) {
       throw error;
     }
   });
-  return client;
+  return { program, line, startup, peers: new Peers(program, line, handover, isReady, startup) };
 }
 
 /**
@@ -105,9 +116,19 @@ function wrapLogin(client, wrapper) {
     if (!Object.hasOwn(owner, "login")) continue;
     const { login } = owner;
     owner.login = function (...args) {
-      return this === client ? wrapper(args[0], () => login.apply(this, args)) : login.apply(this, args);
+      if (this === client) return wrapper(args[0], () => login.apply(this, args));
+      if ((args[0] ?? this.token) !== client.token) forgetInheritedShards(this);
+      return login.apply(this, args);
     };
   }
+}
+
+/** @type {(client: import("discord.js").Client) => import("./attachments.js").Parts} */
+function partsOf(client) {
+  if (attachments.has(client)) return attachments.get(client);
+  if (process.env.ROLLCALL_EXEC) throw new Error("Call attach(client) before peers(client).");
+  if (typeof client?.isReady !== "function") throw new TypeError("peers() takes an instance of Client.");
+  return attachments.set(client, standaloneParts(client)).get(client);
 }
 
 /**
@@ -116,8 +137,7 @@ function wrapLogin(client, wrapper) {
  * @returns {Peers}
  */
 function peers(client) {
-  if (!attachments.has(client)) throw new Error("Call attach(client) before peers(client).");
-  return attachments.get(client).peers;
+  return partsOf(client).peers;
 }
 
 module.exports = { attach, peers, CallError };

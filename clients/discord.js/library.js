@@ -12,4 +12,20 @@ function library() {
   }
 }
 
-module.exports = { library };
+/**
+ * discord.js has no hook for new objects, but their constructors assign properties.
+ * @param {"Client" | "Collector"} type
+ * @param {string} property
+ * @param {(object: any, value: any) => void} onAssign
+ */
+function watchAssignment(type, property, onAssign) {
+  Object.defineProperty(library()?.[type].prototype ?? {}, property, {
+    configurable: true,
+    set(value) {
+      Object.defineProperty(this, property, { value, configurable: true, enumerable: true, writable: true });
+      onAssign(this, value);
+    },
+  });
+}
+
+module.exports = { library, watchAssignment };

@@ -4,7 +4,6 @@ const { performance } = require("node:perf_hooks");
 
 const DISCORD_EPOCH = 1_420_070_400_000;
 const TIMED = ["MESSAGE_CREATE", "INTERACTION_CREATE"];
-const TOO_MANY = ["PRESENCE_UPDATE", "TYPING_START"];
 const JOIN_AND_LEAVE = ["GUILD_CREATE", "GUILD_DELETE"];
 /** They answer a request of one session, so they pass the gate. */
 const REPLIES = ["GUILD_MEMBERS_CHUNK", "RATE_LIMITED", "SOUNDBOARD_SOUNDS", "CHANNEL_INFO"];
@@ -95,6 +94,9 @@ function subjectOf(name, data) {
   return sum;
 }
 
+/** @type {(name: string) => boolean} There are too many of these to list them. */
+const isUnmarked = (name) => name === "PRESENCE_UPDATE" || name === "TYPING_START";
+
 const millisecondsOf = (snowflake) => (/^\d+$/.test(snowflake) ? Number(BigInt(snowflake) >> 22n) : 0);
 const timeOf = (snowflake) => millisecondsOf(snowflake) + DISCORD_EPOCH;
 
@@ -106,7 +108,7 @@ function markOf({ t: name, d }) {
   const data = d && typeof d === "object" && !Array.isArray(d) ? d : { d };
   const guild = millisecondsOf(JOIN_AND_LEAVE.includes(name) || name === "GUILD_UPDATE" ? data.id : data.guild_id);
   if (TIMED.includes(name)) return { guild, time: timeOf(data.id), key: Math.max(crc32(`${data.id}`), KEY_MIN) };
-  return TOO_MANY.includes(name) ? { guild } : { guild, ...keysOf(name, data) };
+  return isUnmarked(name) ? { guild } : { guild, ...keysOf(name, data) };
 }
 
 const BLOCKED_MS = 1000;
@@ -161,4 +163,4 @@ class Estimates {
   }
 }
 
-module.exports = { Estimates, KEY_MIN, LATE_MS, REPLIES, markOf, millisecondsOf, timeOf };
+module.exports = { Estimates, KEY_MIN, LATE_MS, REPLIES, isUnmarked, markOf, millisecondsOf, timeOf };

@@ -13,12 +13,14 @@ const OWN_CLOSE_CODES = [1000, 4200];
 /** Some changes have no event, such as `client.destroy()`. */
 const STATE_MS = 250;
 const FIGURES_MS = 5000;
+const GUILD_MESSAGES = 1 << 9;
 
 class Reporter {
+  counts = { events: 0, interactions: 0, ratelimits: 0 };
   #client;
   #program;
   #line;
-  #counts = { events: 0, interactions: 0, ratelimits: 0 };
+  #onRateLimit = () => this.counts.ratelimits++;
   #loopDelay = new LoopDelay(STATE_MS);
   /** The close code of each shard that has lost its connection. */
   #closed = new Map();
@@ -37,12 +39,6 @@ class Reporter {
     this.#client = client;
     this.#program = program;
     this.#line = line;
-    client.ws.on("INTERACTION_CREATE", () => this.#counts.interactions++);
-    client.rest.on("rateLimited", () => this.#counts.ratelimits++);
-    client.on("shardReconnecting", (shard) => {
-      if (!this.#watched.has(client.ws.shards.get(shard))) this.onClosed(shard, 0);
-    });
-    for (const event of ["shardReady", "shardResume"]) client.on(event, () => setImmediate(() => this.#sendStates()));
     setInterval(() => {
       this.#loopDelay.tick();
       this.#sendStates();
@@ -51,15 +47,30 @@ class Reporter {
     this.#sendFigures();
   }
 
-  onDispatch() {
-    this.#counts.events++;
+  /**
+   * It has no listeners on the client, since bots remove all of those when they reload their own.
+   * @param {string} name
+   * @param {any[]} args
+   */
+  onClientEvent(name, args) {
+    if (name === "shardReady" || name === "shardResume") setImmediate(() => this.#sendStates());
+    else if (name === "shardReconnecting" && !this.#watched.has(this.#client.ws.shards.get(args[0]))) this.#onClosed(args[0], 0);
+    // Older versions also tell of their own close.
+    else if (name === "shardDisconnect" && !this.#client.ws.destroyed) this.#onGivenUp(args[1], args[0].code);
+  }
+
+  /** discord.js would run without the shard, or exit with 0, which ends `exec`. */
+  async #onGivenUp(shard, code) {
+    console.error(`Discord closed shard ${shard} with ${code}`);
+    await this.#onClosed(shard, code);
+    process.exit(1);
   }
 
   /** Call it once the shards exist. Only their own event has the code of a close that discord.js recovers from. */
   watchShards() {
     for (const shard of this.#client.ws.shards.values()) {
       if (this.#watched.has(shard)) continue;
-      this.#watched.add(shard.on("close", ({ code }) => this.onClosed(shard.id, code)));
+      this.#watched.add(shard.on("close", ({ code }) => this.#onClosed(shard.id, code)));
       this.#probeConnections(shard.id);
     }
   }
@@ -69,7 +80,7 @@ class Reporter {
    * @param {number} code
    * @returns {Promise<unknown>}
    */
-  onClosed(shard, code) {
+  #onClosed(shard, code) {
     this.#closed.set(shard, OWN_CLOSE_CODES.includes(code) ? 0 : code);
     this.#sent.set(shard, "disconnected");
     return this.#program.send({ type: "state", shard, state: "disconnected", close_code: this.#closed.get(shard) });
@@ -131,14 +142,16 @@ class Reporter {
   }
 
   #sendFigures() {
-    const { guilds, users, ws } = this.#client;
+    const { guilds, options, rest, users, ws } = this.#client;
+    if (!rest.listeners("rateLimited").includes(this.#onRateLimit)) rest.on("rateLimited", this.#onRateLimit);
     const shards = new Map(this.#program.shardIds.map((id) => {
       const ping = ws.shards.get(id)?.ping;
       return [id, { id, guilds: 0, latency: ping >= 0 ? ping / 1000 : undefined }];
     }));
     for (const { shardId } of guilds.cache.values()) if (shards.has(shardId)) shards.get(shardId).guilds++;
     this.#program.send({
-      type: "figures", shards: [...shards.values()], cached_users: users.cache.size, loop_delay: this.#loopDelay.seconds, ...this.#counts,
+      type: "figures", shards: [...shards.values()], cached_users: users.cache.size, loop_delay: this.#loopDelay.seconds, ...this.counts,
+      message_intent: Boolean(options.intents & GUILD_MESSAGES),
     });
   }
 }

@@ -106,6 +106,15 @@ class ShardGate {
   }
 
   /**
+   * @param {number} now
+   * @returns {boolean} true if, with a lease, an event without a key would be released at once as its own, and change nothing
+   */
+  passesUnmarked(now) {
+    const isInTransition = this.#usesEstimates || this.isReplaying || now < this.#skippedAt + LATE_MS;
+    return this.#phase === "open" && this.#held.length === 0 && !this.#hasGivenWay && !isInTransition;
+  }
+
+  /**
    * @param {GateEvent} event
    * @param {number} now
    */

@@ -32,11 +32,12 @@ function translated(error, order, shard) {
  * @param {import("./peers.js").Peers} peers
  * @param {import("./line.js").Line} line
  * @param {import("./startup.js").Startup} startup
- * @param {{ eval?: boolean, key?: string }} options
+ * @param {import("./api").AttachOptions} options
+ * @returns the two objects, and the functions behind them
  */
-function install(client, program, peers, line, startup, options) {
+function sharding(client, program, peers, line, startup, options) {
   const { shardIds, shardCount, clusterSize } = program;
-  const { ROLLCALL_EXEC } = process.env;
+  const { ROLLCALL_EXEC = "{}" } = process.env;
   const life = randomUUID();
 
   const carryOut = {
@@ -78,7 +79,7 @@ function install(client, program, peers, line, startup, options) {
   async function deploy() {
     await line.ask({ type: "totals" }); // Waits for the connection.
     if (!line.canRestart) return false;
-    const { error, message } = await line.ask({ type: "restart", session: JSON.parse(ROLLCALL_EXEC).sessions[shardIds[0]] });
+    const { error, message } = await line.ask({ type: "restart", session: JSON.parse(ROLLCALL_EXEC).sessions?.[shardIds[0]] });
     if (error && error !== "invalid") throw new CallError(error, message);
     return !error;
   }
@@ -107,19 +108,19 @@ function install(client, program, peers, line, startup, options) {
   const send = () => Promise.reject(new Error("There is no manager to send to. Use peers(client).call(), or do the work in the leader."));
   const fetchClientValues = (path, shard) => tell({ kind: "fetch", path }, shard);
 
-  client.shard = {
+  const shardUtil = {
     ids: [...shardIds], count: shardCount, mode: "process", parentPort: null, fetchClientValues, respawnAll, send,
     async broadcastEval(script, { context, shard } = {}) {
       if (typeof script !== "function") throw libraryError("ShardingInvalidEvalBroadcast", shard, "DiscordjsTypeError");
       return evaluate(script, context, shard);
     },
   };
-  Object.defineProperty(client.shard, "client", { value: client });
+  Object.defineProperty(shardUtil, "client", { value: client });
   // Bots test it with `instanceof`.
-  Object.setPrototypeOf(client.shard, library()?.ShardClientUtil.prototype ?? Object.prototype);
+  Object.setPrototypeOf(shardUtil, library()?.ShardClientUtil.prototype ?? Object.prototype);
 
   const [id, count] = [shardIds[0], Math.ceil(shardCount / clusterSize)];
-  client.cluster ??= {
+  const clusterUtil = {
     id, count, shardList: [...shardIds], respawnAll, send,
     info: { SHARD_LIST: [...shardIds], TOTAL_SHARDS: shardCount, CLUSTER: id, CLUSTER_COUNT: count, FIRST_SHARD_ID: id, LAST_SHARD_ID: shardIds.at(-1) },
     get ids() {
@@ -135,7 +136,7 @@ function install(client, program, peers, line, startup, options) {
       return Promise.all([targets].flat().map((target) => evaluate(script, context, target, timeout)));
     },
   };
-  return { evaluate, fetchClientValues, respawnAll };
+  return { shard: shardUtil, cluster: clusterUtil, evaluate, fetchClientValues, respawnAll };
 }
 
-module.exports = { install };
+module.exports = { sharding };

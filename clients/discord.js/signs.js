@@ -2,28 +2,20 @@
 
 const { performance } = require("node:perf_hooks");
 const { setTimeout: sleep } = require("node:timers/promises");
+const { AnswerTimes, commandOf } = require("./answer-times.js");
+const { ALREADY_ACKNOWLEDGED, ANSWER_MS, interactionOf, mayHaveLost, readCode, refusal } = require("./answers.js");
 const { millisecondsOf, timeOf } = require("./marks.js");
 const { Nonces, rankOf, withoutMark } = require("./nonces.js");
 const { Recent } = require("./recent.js");
 const { Rivalry } = require("./rivalry.js");
 
 const MESSAGES = /^\/channels\/(\d+)\/messages$/;
-const CALLBACK = /\/interactions\/(\d+)\/[^/?]+\/callback(\?|$)/;
-const WEBHOOK = /^\/webhooks\/\d+\/([^/?]+)/;
-const UNKNOWN_INTERACTION = 10062;
-const ALREADY_ACKNOWLEDGED = { code: 40060, message: "Interaction has already been acknowledged." };
 const EPHEMERAL = 64;
-/** Discord refuses a later first answer. */
-const ANSWER_MS = 3000;
-const POLL_MS = 10;
 
-/** @returns {Promise<[string, Response, number?]>} the outcome for `Rivalry.endAnswer`, an unread response, and its error code */
-async function readOutcome(response) {
-  const { status, statusText, headers } = response;
-  if (status < 400 || status >= 500) return [status < 400 ? "accepted" : "unknown", response];
-  const copy = new Response(await response.arrayBuffer(), { status, statusText, headers: [...headers] });
-  const error = await copy.clone().json().catch(() => undefined);
-  return [error?.code === ALREADY_ACKNOWLEDGED.code ? "taken" : "refused", copy, error?.code];
+/** @type {(status: number, code?: number) => "accepted" | "taken" | "refused" | "unknown"} */
+function outcomeOf(status, code) {
+  if (status < 400 || status >= 500) return status < 400 ? "accepted" : "unknown";
+  return code === ALREADY_ACKNOWLEDGED ? "taken" : "refused";
 }
 
 class Signs {
@@ -33,6 +25,7 @@ class Signs {
   #rank = 0;
   #botId;
   #answers;
+  #times = new AnswerTimes();
   #nonces = new Nonces();
   /** @type {Map<number, { id: number, rivalry: Rivalry, rivalSightings: number }>} */
   #shards;
@@ -60,16 +53,11 @@ class Signs {
     const [request, { makeRequest }] = [rest.request.bind(rest), rest.options];
     // The library encodes and retries between these two. So a retry keeps its nonce, and counts as a further answer.
     rest.request = (options) => {
-      const token = WEBHOOK.exec(options.fullRoute)?.[1];
-      if (token) return this.#answers.follow(token, () => request(options));
-      if (options.method !== "POST") return request(options);
-      const interaction = this.#interactions.get(CALLBACK.exec(options.fullRoute)?.[1]);
-      if (interaction) return this.#answers.answer(interaction, interaction.shard.rivalry.isAlone, () => request(options));
-      const channel = !options.passThroughBody && MESSAGES.exec(options.fullRoute)?.[1];
+      const channel = options.method === "POST" && !options.passThroughBody && MESSAGES.exec(options.fullRoute)?.[1];
       return channel ? this.#post(channel, options, request) : request(options);
     };
     rest.options.makeRequest = (url, options) => {
-      const interaction = options.method === "POST" && this.#interactions.get(CALLBACK.exec(url)?.[1]);
+      const interaction = options.method === "POST" && this.#interactions.get(interactionOf(url));
       return interaction ? this.#answer(interaction, () => makeRequest(url, options)) : makeRequest(url, options);
     };
   }
@@ -103,6 +91,20 @@ class Signs {
     return this.#earlyPackets.get(packet) < this.#shards.get(shardId).rivalSightings;
   }
 
+  /**
+   * Call it as the library is about to get an interaction.
+   * @param {{ id: string }} data
+   * @returns {Promise<boolean> | undefined} if it must be late: then, whether it is still this process's
+   */
+  delay({ id }) {
+    const [interaction, now] = [this.#interactions.get(id), performance.now()];
+    if (!interaction || interaction.wasQueued) return undefined;
+    const { rivalry } = interaction.shard;
+    const milliseconds = rivalry.delay(interaction, this.#times.room(interaction.command, now - interaction.createdAt), now);
+    interaction.deliveredAt = now + milliseconds;
+    return milliseconds > 0 ? sleep(milliseconds).then(() => !rivalry.leavesToRival(interaction, performance.now())) : undefined;
+  }
+
   #remember(shard, packet) {
     const { t: name, d: data } = packet;
     const wasQueued = !this.#client.isReady();
@@ -112,14 +114,14 @@ class Signs {
     if (channel && (data.guild_id || !(data.flags & EPHEMERAL))) this.#guildsOfChannels.set(channel, data.guild_id ?? "0");
     if (name === "INTERACTION_CREATE" && !this.#interactions.get(data.id)) {
       const createdAt = performance.now() - this.#program.gate.ageOf(timeOf(data.id));
-      this.#interactions.set(data.id, { id: BigInt(data.id), token: data.token, createdAt, attempts: 0, shard, wasQueued });
+      this.#interactions.set(data.id, { id: BigInt(data.id), token: data.token, command: commandOf(data), createdAt, attempts: 0, shard, wasQueued });
     }
   }
 
   #onLease(lease) {
     this.#rank = lease.rank ?? 0;
     for (const shard of this.#shards.values()) {
-      shard.rivalry.onLease(lease, lease.milliseconds > 0 && lease.until > Date.now());
+      shard.rivalry.onLease(lease, lease.milliseconds > 0 && lease.until > Date.now(), performance.now());
       this.#apply(shard);
     }
   }
@@ -143,46 +145,37 @@ class Signs {
     return this.#program.gate.isOpen(id) && this.#isConnected(id) ? this.#shards.get(id).rivalry : undefined;
   }
 
-  async #post(channel, options, request) {
+  #post(channel, options, request) {
     const body = options.body?.toJSON?.() ?? options.body ?? {};
     if (this.#nonces.isChosen(body)) return request({ ...options, body: withoutMark(body) });
     const rivalry = this.#rank > 0 ? this.#rivalryOf(channel) : undefined;
     if (!rivalry?.beginMark()) return request(options);
     let message;
-    try {
-      message = await request({ ...options, body: this.#nonces.marked(body, this.#rank) });
-      return message;
-    } finally {
-      rivalry.endMark(message?.id ? BigInt(message.id) : undefined, performance.now());
-    }
+    // An `await` would take the place of a caller in an error's stack.
+    return request({ ...options, body: this.#nonces.marked(body, this.#rank) })
+      .then((result) => (message = result))
+      .finally(() => rivalry.endMark(message?.id ? BigInt(message.id) : undefined, performance.now()));
   }
 
-  async #answer(interaction, send) {
+  #answer(interaction, send) {
     const { rivalry } = interaction.shard;
-    if (!interaction.delay) {
-      const milliseconds = rivalry.delayOf(interaction, performance.now());
-      interaction.delay = milliseconds > 0 ? sleep(milliseconds) : Promise.resolve();
+    if (!rivalry.beginAnswer(interaction, performance.now())) {
+      this.#answers.onLost(interaction, true);
+      return Promise.resolve(refusal());
     }
-    await interaction.delay; // A second answer must not overtake the first.
-    let verdict;
-    while ((verdict = rivalry.beginAnswer(interaction, performance.now())) === "hold") await sleep(POLL_MS);
-    if (verdict === "fail") {
-      this.#answers.onLost(interaction);
-      return Response.json(ALREADY_ACKNOWLEDGED, { status: 400 });
-    }
-    let [outcome, response, code] = ["unknown"];
-    try {
-      [outcome, response, code] = await readOutcome(await send());
-      // The loser of a race can also get the error for a late answer. That is no sign, but would crash the bot too.
-      const isBlameless = rivalry.isAlone || interaction.wasQueued || performance.now() - interaction.createdAt < ANSWER_MS;
-      if (interaction.attempts === 1 && (outcome === "taken" || (code === UNKNOWN_INTERACTION && isBlameless))) {
-        this.#answers.onLost(interaction);
-      }
+    let outcome = "unknown";
+    return new Promise((resolve) => resolve(send())).then(readCode).then(([response, code]) => {
+      outcome = outcomeOf(response.status, code);
+      // A successor cannot know whether a host that is cut off still runs.
+      const mayBeOurFault = rivalry.isAlone || interaction.wasQueued;
+      const isInTime = mayBeOurFault || performance.now() - interaction.createdAt < ANSWER_MS;
+      if (interaction.attempts === 1 && mayHaveLost(code, isInTime)) this.#answers.onLost(interaction, mayBeOurFault);
       return response;
-    } finally {
+    }).finally(() => {
+      if (interaction.attempts === 1 && interaction.deliveredAt) this.#times.add(interaction.command, performance.now() - interaction.deliveredAt);
       rivalry.endAnswer(interaction, outcome, performance.now());
       this.#apply(interaction.shard);
-    }
+    });
   }
 }
 

@@ -3,31 +3,19 @@
 const { AsyncLocalStorage } = require("node:async_hooks");
 const { EventEmitter, captureRejectionSymbol } = require("node:events");
 const { performance } = require("node:perf_hooks");
+const { ANSWER_MS, WITH_TOKEN } = require("./answers.js");
 
 const READY_EVENTS = ["ready", "clientReady", "shardReady"];
-const ANSWER = /^\/(interactions|webhooks)\/\d+\/([^/?]+)/;
-const FIRST_ANSWER_MS = 3000;
 /** By the type of the first answer. "Thinking" lasts as long as the token. A deferred update needs no second answer. */
 const SECOND_ANSWER_MS = { 5: 15 * 60_000, 6: 10_000 };
-const ABANDONED_MS = 10_000;
 const SWEEP_MS = 60_000;
 
-/** `emit` discards what the listeners return. This replaces it just above EventEmitter, so that overrides still run. */
-function interceptListeners(emitter, run) {
-  let base = emitter;
-  while (Object.getPrototypeOf(base) !== EventEmitter.prototype) base = Object.getPrototypeOf(base);
-  const { emit } = base;
-  base.emit = function (name, ...args) {
-    if (this !== emitter || name === "error") return emit.call(this, name, ...args);
-    const listeners = this.rawListeners(name);
-    for (const listener of listeners) run(name, () => listener.apply(this, args), args);
-    return listeners.length > 0;
-  };
-}
+/** @type {(emitter: EventEmitter) => object} The prototype just above EventEmitter. A patch there lets overrides run. */
+const baseOf = (emitter) => (Object.getPrototypeOf(emitter) === EventEmitter.prototype ? emitter : baseOf(Object.getPrototypeOf(emitter)));
 
 class Work {
-  /** @type {Map<Promise<unknown>, number>} When each began. */
-  #running = new Map();
+  /** @type {Set<{ start: number, onEnd?: () => void }>} */
+  #running = new Set();
   /** @type {Map<string, number>} Until when an answer can be expected, by the interaction's token. */
   #unanswered = new Map();
   /** @type {Set<{ end?: Promise<unknown>, hasWaited: boolean }>} Those of a standby that still run. */
@@ -41,8 +29,8 @@ class Work {
    */
   constructor(client, isStandby) {
     if (isStandby) this.#context = new AsyncLocalStorage();
-    // The client has `captureRejections`, and its `ws` does not.
-    interceptListeners(client, (name, listener, args) => this.#run(name, listener)?.catch((error) => process.nextTick(() => {
+    // As with the client's `captureRejections`.
+    this.#watchListeners(client, baseOf(client), (result, name, args) => result.then(undefined, (error) => process.nextTick(() => {
       if (client[captureRejectionSymbol]) client[captureRejectionSymbol](error, name, ...args);
       else client.emit("error", error);
     })));
@@ -51,24 +39,25 @@ class Work {
 
   /** @param {import("discord.js").Client} client */
   onLogin({ rest, ws }) {
-    interceptListeners(ws, (name, listener) => this.#run(name, listener)?.catch((error) => Promise.reject(error)));
+    this.#watchListeners(ws, ws, () => {});
     // Many bots neither await nor return the promise of a command, so only their requests show that it runs.
-    ws.prependListener("INTERACTION_CREATE", ({ token }) => this.expectAnswer(token));
     const request = rest.request.bind(rest);
-    rest.request = async (options) => {
-      const [, route, token] = (options.method !== "GET" && ANSWER.exec(options.fullRoute)) || [];
+    rest.request = (options) => {
+      const [, route, token] = (options.method !== "GET" && WITH_TOKEN.exec(options.fullRoute)) || [];
       if (route === "webhooks") this.#unanswered.delete(token);
-      const result = await this.track(request(options));
-      if (route === "interactions" && this.#unanswered.delete(token) && options.body?.type in SECOND_ANSWER_MS) {
-        this.#unanswered.set(token, performance.now() + SECOND_ANSWER_MS[options.body.type]);
-      }
-      return result;
+      if (route !== "interactions") return this.track(request(options));
+      return this.track(request(options).then((result) => {
+        if (this.#unanswered.delete(token) && options.body?.type in SECOND_ANSWER_MS) {
+          this.#unanswered.set(token, performance.now() + SECOND_ANSWER_MS[options.body.type]);
+        }
+        return result;
+      }));
     };
   }
 
   /** @param {string} token of an interaction that this process handles */
   expectAnswer(token) {
-    this.#unanswered.set(token, performance.now() + FIRST_ANSWER_MS);
+    this.#unanswered.set(token, performance.now() + ANSWER_MS);
   }
 
   get isDone() {
@@ -82,36 +71,29 @@ class Work {
   }
 
   /**
-   * @param {any} result counts as work if it is a promise
-   * @returns {any} what to use in its place. The caller must handle a rejection
+   * V8 finds the callers for an error's stack only along promises with a single `then`.
+   * @param {any} result counts as work if it is a promise. Other objects, such as queries, may begin to run at their `then`
+   * @returns {any} what to use in its place
    */
   track(result) {
-    if (typeof result?.then !== "function") return result;
-    const promise = Promise.resolve(result);
-    const end = () => this.#running.delete(promise);
-    this.#running.set(promise, performance.now());
-    promise.then(end, end);
-    return promise;
+    if (!(result instanceof Promise)) return result;
+    const run = { start: performance.now() };
+    this.#running.add(run);
+    return result.then((value) => {
+      this.#end(run);
+      return value;
+    }, (error) => {
+      this.#end(run);
+      throw error;
+    });
   }
 
   /**
    * @param {number} milliseconds
-   * @returns {Promise<unknown>[]} the running work that is younger than this
+   * @returns {Promise<unknown>[]} the ends of the running work that is younger than this
    */
   recent(milliseconds) {
-    return [...this.#running].filter(([, start]) => performance.now() - start < milliseconds).map(([promise]) => promise);
-  }
-
-  /**
-   * Any running handler may be the one that awaits the result, so they all count as work only for a little longer.
-   * @returns {Promise<never>} it never settles
-   */
-  abandon() {
-    const now = performance.now();
-    setTimeout(() => {
-      for (const [promise, start] of this.#running) if (start <= now) this.#running.delete(promise);
-    }, ABANDONED_MS).unref();
-    return new Promise(() => {});
+    return [...this.#running].filter(({ start }) => performance.now() - start < milliseconds).map((run) => new Promise((resolve) => (run.onEnd = resolve)));
   }
 
   /** The calling code waits until the process is active. */
@@ -134,14 +116,32 @@ class Work {
     return ends;
   }
 
-  /** Ready handlers are no work to finish, since many of them loop for ever. */
-  #run(name, listener) {
-    const isReadyEvent = READY_EVENTS.includes(name);
-    const handler = isReadyEvent && this.#context && { hasWaited: false };
-    const result = handler ? this.#context.run(handler, listener) : listener();
-    if (typeof result?.then !== "function") return undefined;
-    if (!isReadyEvent) return this.track(result);
-    if (!handler) return Promise.resolve(result);
+  #end(run) {
+    this.#running.delete(run);
+    run.onEnd?.();
+  }
+
+  /** `emit` discards what the listeners return, so this replaces that of `owner`. */
+  #watchListeners(emitter, owner, onThenable) {
+    const [{ emit }, work] = [owner, this];
+    owner.emit = function (name, ...args) {
+      if (this !== emitter || name === "error") return emit.call(this, name, ...args);
+      if (this.listenerCount(name) === 0) return false;
+      // Ready handlers are no work to finish, since many of them loop for ever.
+      const isReadyEvent = READY_EVENTS.includes(name);
+      for (const listener of this.rawListeners(name)) {
+        const result = isReadyEvent ? work.#runReadyHandler(listener.bind(this, ...args)) : work.track(listener.apply(this, args));
+        if (typeof result?.then === "function") onThenable(result, name, args);
+      }
+      return true;
+    };
+  }
+
+  #runReadyHandler(listener) {
+    if (!this.#context) return listener();
+    const handler = { hasWaited: false };
+    const result = this.#context.run(handler, listener);
+    if (typeof result?.then !== "function") return result;
     this.#readyHandlers.add(handler);
     handler.end = Promise.resolve(result).finally(() => this.#readyHandlers.delete(handler));
     return handler.end;
