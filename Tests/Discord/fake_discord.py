@@ -35,7 +35,7 @@ class FakeDiscord:
         `forget` ends all sessions without a connection. `set` takes settings as JSON. `talk?rate=200` begins to send messages, and `talk?rate=0` ends it.
         `send?kind=interaction&guild=3` sends one event; `talk` takes `kind`, too. `reset_token?token=NEW` ends all sessions.
         `refuse` closes all connections, or those with `?via=ADDRESS`, and refuses new ones until `admit`.
-        `silence`, `unsilence`, `join`, `leave` and `kill_resume_addresses` are in README.md.
+        `send_all`, `silence`, `unsilence`, `join`, `leave` and `kill_resume_addresses` are in README.md.
         """
         act, query = request.match_info["act"], request.query
         self.state.log("control", act=act, **query)
@@ -53,6 +53,9 @@ class FakeDiscord:
             return answer({})
         if act == "send":
             await self.traffic.send(query["kind"], int(query.get("guild", "0")), query.get("custom_id"))
+        elif act == "send_all":
+            for kind, guild in await request.json():
+                await self.traffic.send(kind, guild)
         elif act == "reset_token":
             await self.gateway.replace_token(query["token"])
         elif act == "join":

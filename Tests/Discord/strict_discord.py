@@ -16,6 +16,7 @@ import fake_discord as base
 from discord_api import objects, rest, state, traffic
 from discord_api.objects import ID_OFFSET
 from fake_voice import Voice
+from scripted_rest import ScriptedRest
 
 GUILD = (
     dict.fromkeys(["afk_channel_id", "application_id", "banner", "description", "public_updates_channel_id",
@@ -66,6 +67,7 @@ class FakeDiscord(base.FakeDiscord):
 
         app = super().application()
         app.middlewares.append(extend)
+        app.middlewares.append(ScriptedRest(self.state).middleware)
         app.add_routes(Voice(self.gateway).routes())
         return app
 
