@@ -214,6 +214,20 @@ def test_only_a_mark_of_the_bot_itself_counts_and_only_once_it_is_alone():
     assert process.delivery.is_open(0)
 
 
+def test_a_late_interaction_is_dropped_if_a_sign_from_before_it_arrives_meanwhile(monkeypatch):
+    async def play():
+        for id in (1, 3):
+            process.delivery.receive(0, "INTERACTION_CREATE", {"id": str(id)}, handled.append, (id,))
+        process.signs.read(0, {"id": "2", "author": {"id": "5"}, "nonce": new_mark(2)}, "5")
+        assert not handled
+        await asyncio.sleep(0.02)
+
+    monkeypatch.setattr(Rivalry, "delay", lambda *_: 0.01)
+    process, handled = Process(rank=1, alone=True), []
+    asyncio.run(play())
+    assert handled == [1]
+
+
 def test_channels_are_learned_from_events_and_marked_only_behind_an_open_gate():
     process = Process(rank=1)
     process.receive("MESSAGE_CREATE", channel_id="1")

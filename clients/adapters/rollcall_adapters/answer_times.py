@@ -24,7 +24,7 @@ class AnswerTimes:
 
     def add(self, command: str, seconds: float) -> None:
         """The time runs from the start of its handlers to Discord's response."""
-        times = self._times[command] = self._times.pop(command, None) or deque(maxlen=ANSWERS_KEPT)
+        times = self._times[command] = self._times.pop(command, deque(maxlen=ANSWERS_KEPT))
         times.append(seconds)
         if len(self._times) > COMMANDS_MAX:
             del self._times[next(iter(self._times))]

@@ -30,8 +30,8 @@ class Delivery:
         """The shards whose events wait for the bot to restore its state."""
         self.given_way: set[int] = set()
         """The shards whose events only update the cache, because another process answers there."""
-        self.on_own_event: Callable[[int, str, dict[str, Any]], float] | None = None
-        """Returns the seconds by which the library must get the event late."""
+        self.on_own_event: Callable[[int, str, dict[str, Any]], asyncio.Future[bool] | None] | None = None
+        """If the library must get the event late, the result tells then whether it is still this process's."""
         self.predecessor: Predecessor | None = None
         self.successor: Successor | None = None
         self.loop: asyncio.AbstractEventLoop | None = None
@@ -148,8 +148,8 @@ class Delivery:
             later = functools.partial(_deliver, name, deliver, True, *arguments)
             if self.successor.hold(click, guild_of(name, data), age, later):
                 return True  # To lose this click to a predecessor is no sign of a rival.
-        if self.on_own_event is not None and (seconds := self.on_own_event(shard_id, name, data)):
-            asyncio.get_running_loop().call_later(seconds, _deliver, name, deliver, True, *arguments)
+        if self.on_own_event is not None and (late := self.on_own_event(shard_id, name, data)):
+            late.add_done_callback(lambda _: _deliver(name, deliver, True, *arguments) if late.result() else None)
             return True
         return False
 

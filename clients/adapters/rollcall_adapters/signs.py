@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 import secrets
 import string
@@ -118,18 +119,23 @@ class Signs:
         self._rivalries[interaction.shard_id].end_answer(interaction, outcome, time.monotonic())
         self._apply(interaction.shard_id)
 
-    def _learn(self, shard_id: int, name: str, data: dict[str, Any]) -> float:
+    def _learn(self, shard_id: int, name: str, data: dict[str, Any]) -> asyncio.Future[bool] | None:
         channel_id = data.get("id" if name in ("CHANNEL_CREATE", "THREAD_CREATE") else "channel_id")
         if isinstance(channel_id, str) and channel_id.isdecimal() and (data.get("guild_id") or _is_direct(name, data)):
             _keep(self._channel_shards, int(channel_id), guild_of(name, data) % self._shard_count, CHANNELS_MAX)
         if name != "INTERACTION_CREATE" or (id := int(data["id"])) in self.interactions:
-            return 0
+            return None
         age, now = (self._delivery.guesses.clock() - (time_of(name, data) or 0)) / 1000, time.monotonic()
         interaction = Interaction(id, now - age, shard_id=shard_id, command=command_of(data), delivered_at=now)
         _keep(self.interactions, id, interaction, INTERACTIONS_MAX)
-        seconds = self._rivalries[shard_id].delay(interaction, self._times.room(interaction.command, age), now)
+        rivalry = self._rivalries[shard_id]
+        if not (seconds := rivalry.delay(interaction, self._times.room(interaction.command, age), now)):
+            return None
         interaction.delivered_at += seconds
-        return seconds
+        loop = asyncio.get_running_loop()
+        late: asyncio.Future[bool] = loop.create_future()
+        loop.call_later(seconds, lambda: late.set_result(not rivalry.leaves_to_rival(interaction, time.monotonic())))
+        return late
 
     def _apply(self, shard_id: int) -> None:
         if not self._rivalries[shard_id].has_given_way:
