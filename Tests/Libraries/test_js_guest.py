@@ -19,6 +19,23 @@ TYPED_BOTS = {
     "any subclass": """import { attach, peers } from "./adapter/hybrid"; class Bot extends Client { cluster?: number }
         peers(attach(new Bot(options)));"""}
 
+UNHANDLED_ERRORS = """
+const rest = { request: () => Promise.reject(Object.assign(new Error("lost"), { status: 400 })) };
+new (require("./answers.js").Answers)(rest).onLost({ token: "t" }, false);
+rest.request({ fullRoute: "/interactions/1/t/callback" });
+rest.request({ fullRoute: "/webhooks/1/t" }).catch((error) => process.nextTick(() => { throw error; }));
+setTimeout(() => Promise.reject(new Error(["a", "bug"].join(" "))), 10);
+setInterval(() => {}, 1000);
+"""
+
+
+@pytest.mark.parametrize("runtime", ["node", pytest.param("bun", marks=pytest.mark.long)])
+def test_the_errors_of_a_lost_answer_do_not_end_the_process_and_others_do(runtime):
+    program = shutil.which(runtime) or pytest.skip(f"needs {runtime}")
+    done = subprocess.run([program, "-e", UNHANDLED_ERRORS], cwd=ROOT / "clients/discord.js", capture_output=True, text=True,
+                          timeout=60)
+    assert (done.returncode, done.stderr.count("Ignoring an unhandled error"), "a bug" in done.stderr) == (1, 2, True)
+
 
 def test_outside_exec():
     run_node(LIBRARY_BOTS / "standalone_test.js")

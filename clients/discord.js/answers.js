@@ -14,6 +14,7 @@ const WITH_TOKEN = /^\/(interactions|webhooks)\/\d+\/([^/?]+)/;
 const CLASSES = ["CommandInteraction", "MessageComponentInteraction", "ModalSubmitInteraction"];
 /** These throw, without a request, until the library has seen the first answer succeed. */
 const FOLLOW_UPS = ["editReply", "followUp", "deleteReply"];
+const UNHANDLED = ["uncaughtException", "unhandledRejection"];
 
 /** @type {(url: string) => string | undefined} The interaction that a request answers. */
 const interactionOf = (url) => CALLBACK.exec(url)?.[1];
@@ -95,16 +96,27 @@ class Answers {
         };
       }
     }
+    if (process.versions.bun) return this.#listenUnderBun();
     // A listener would change what happens to all other errors.
     const emit = process.emit.bind(process);
-    process.emit = (name, ...args) => this.#absorbs(name, args[0]) || emit(name, ...args);
+    const isFatal = (event) => event === "uncaughtException" && process.listenerCount(event) === 0;
+    process.emit = (event, ...args) => (UNHANDLED.includes(event) && this.#absorbs(args[0], isFatal(event))) || emit(event, ...args);
   }
 
-  /** @type {(event: string, error: any) => boolean} Many bots exit in their listeners for these events. */
-  #absorbs(event, error) {
-    if (event !== "uncaughtException" && event !== "unhandledRejection") return false;
+  /** Bun does not call `process.emit`, so a listener has to end the process after any other error. */
+  #listenUnderBun() {
+    for (const event of UNHANDLED) {
+      process.prependListener(event, (error) => {
+        if (process.listenerCount(event) > 1 || this.#absorbs(error, true)) return;
+        console.error(error);
+        process.exit(1);
+      });
+    }
+  }
+
+  /** @type {(error: any, isFatal: boolean) => boolean} A rival's errors reach no listener of the process, since many of them exit. */
+  #absorbs(error, isFatal) {
     const hasRival = this.#excused.get(error) ?? this.#excused.get(error?.cause);
-    const isFatal = event === "uncaughtException" && process.listenerCount(event) === 0;
     if (!(hasRival || (hasRival === false && isFatal))) return false;
     console.error(`rollcall-discord.js: Ignoring an unhandled error, since another process may have answered first: ${error.message}`);
     return true;
