@@ -103,7 +103,11 @@ let package = Package(
             exclude: ["README.md"],
             swiftSettings: strict),
         .target(
-            name: "Calls", dependencies: ["CRollcallSodium", "GossipCore", "Membership", "Sharding"],
+            name: "Calls",
+            dependencies: [
+                "CRollcallSodium", "GossipCore", "Membership", "Sharding",
+                .product(name: "DequeModule", package: "swift-collections"),
+            ],
             exclude: ["README.md"], swiftSettings: strict),
         .target(
             name: "CViewerAssets", exclude: ["page"]),

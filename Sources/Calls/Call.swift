@@ -49,11 +49,14 @@ struct Call: Hashable, Sendable {
 
     /// Each lane has its own limits, so that the calls of one cannot crowd out those of another.
     enum Lane: UInt8, Sendable {
+        /// Only these take turns. The others could be needed by the calls that they would wait for.
         case plain
         /// The handler of another call has made it.
         case nested
         /// It waits for a shard that switches.
         case waiting
+        /// An adapter asks for itself, as during a switch. Nodes up to 0.7.0 read it as `plain`.
+        case adapter
     }
 
     var application: ApplicationID
@@ -101,7 +104,7 @@ struct Fault: Error, Hashable, Sendable {
         )
     }
 
-    static let busy = Fault(.busy, "Too many calls or bytes are in flight. Try again later.")
+    static let busy = Fault(.busy, "The queue of calls is full. Try again later.")
 }
 
 /// Compact JSON, or why there is none.

@@ -1,3 +1,4 @@
+import GossipCore
 import Membership
 import Sharding
 
@@ -60,6 +61,17 @@ package struct CallAnswer: Hashable, Sendable {
                 }
             }
         }
+    }
+
+    /// For a call whose time ended before it left the queue.
+    init(expired call: Call, _ map: MeshMap) {
+        let route = CallRoute(call, map)
+        let entry = Entry(
+            node: map.nodes[map.own]?.name ?? "",
+            shards: route?.missing(for: call.target, answered: [], excused: []) ?? [],
+            result: .failure(
+                Fault(.timeout, "The call waited in the queue until its timeout, and has not run.")))
+        self.init([entry], missing: [], shards: route?.count ?? 0)
     }
 
     /// The totals of a pool. The coordinator counts the guilds, so that every node says the same.

@@ -15,15 +15,24 @@ package enum CallLimits {
     /// The connections of processes at one node.
     static let processesMax = 1_024
 
-    /// Open calls from one process, from all of a node, and to one process.
+    /// Open plain calls from one process, from all of a node, and to one process. Further ones wait in a queue.
     static let callsEachMax = 128
     static let callsMax = 1_024
     static let invocationsMax = 512
-    /// The other lanes take this many times more: every call to a process may make one of its own.
-    static func factor(of lane: Call.Lane) -> Int { lane == .plain ? 1 : invocationsMax / callsEachMax }
+    /// The same for the arguments of one process's open calls.
+    static let openBytesEachMax = 4 << 20
+    /// The lane of calls that wait for a switch takes this many times more.
+    static let switchFactor = 4
+    /// The open and queued calls of a lane: from one process, and from a node or to one process. Further ones are refused.
+    static let pendingEachMax = 8_192
+    static let pendingMax = 32_768
+    /// The arguments in a node's queue. The other half of its memory is left for the open calls.
+    static let queueBytesMax = memoryBytesMax / 2
+    /// The bytes that wait for one process or node.
+    static let targetBytesMax = 16 << 20
     /// Arguments, values and unsent bytes of a node. Beyond it, calls are refused.
     static let memoryBytesMax = 64 << 20
-    /// A connection with more unsent bytes gets no further call.
+    /// Plain calls wait while a connection of theirs has more unsent bytes.
     static let backlogBytesBusy = 8 << 20
     /// With more it is closed.
     static let backlogBytesMax = 48 << 20

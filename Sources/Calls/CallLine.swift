@@ -96,10 +96,13 @@ extension Call {
         guard let arguments = fields.json("args", bytesMax: CallLimits.valueBytesMax) else {
             return .failure(Fault(.tooLarge, "The arguments have over 1 MiB of JSON."))
         }
+        // `rollcall:shard` carries the bot's own `broadcastEval`.
+        let isAdapters = name.utf8.starts(with: "rollcall:".utf8) && name != "rollcall:shard"
         return .success(
             Call(
                 application: application, target: target, name: name, arguments: arguments,
-                timeout: .seconds(seconds), lane: fields.has("within") ? .nested : .plain))
+                timeout: .seconds(seconds),
+                lane: isAdapters ? .adapter : fields.has("within") ? .nested : .plain))
     }
 
     /// The line that tells a process to run it.

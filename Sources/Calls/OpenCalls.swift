@@ -92,7 +92,7 @@ struct OpenCalls: Sendable {
     }
 
     private var calls: [UInt64: Open] = [:]
-    private var counts: [Account: Int] = [:]
+    private var accounts: [Account: (calls: Int, argumentBytes: Int)] = [:]
     private var lastID: UInt64 = 0
     private(set) var bytes = 0
     /// No call times out or asks again before this.
@@ -100,22 +100,31 @@ struct OpenCalls: Sendable {
 
     func isOpen(_ id: UInt64) -> Bool { calls[id] != nil }
 
-    /// - Parameter queued: the callers of this lane whose calls have not started yet.
-    func hasRoom(for caller: Caller, in lane: Call.Lane, queued: [Caller] = []) -> Bool {
-        let factor = CallLimits.factor(of: lane)
-        guard counts[Account(lane: lane), default: 0] + queued.count < CallLimits.callsMax * factor else {
-            return false
-        }
-        guard let process = caller.process else { return true }
-        let open = counts[Account(process: process, lane: lane), default: 0]
-        return open + queued.count { $0.process == process } < CallLimits.callsEachMax * factor
+    /// - Parameter process: nil for the whole node.
+    func count(of process: UInt64?, in lane: Call.Lane) -> Int {
+        accounts[Account(process: process, lane: lane)]?.calls ?? 0
     }
 
-    private mutating func book(_ change: Int, for caller: Caller, in lane: Call.Lane) {
+    /// Whether a further call may enter this lane now.
+    func hasRoom(for process: UInt64?, in lane: Call.Lane) -> Bool {
+        let factor: Int
+        switch lane {
+        case .nested, .adapter: return true
+        case .plain: factor = 1
+        case .waiting: factor = CallLimits.switchFactor
+        }
+        guard count(of: nil, in: lane) < CallLimits.callsMax * factor else { return false }
+        guard let process, let open = accounts[Account(process: process, lane: lane)] else { return true }
+        return open.calls < CallLimits.callsEachMax * factor
+            && open.argumentBytes < CallLimits.openBytesEachMax * factor
+    }
+
+    private mutating func book(_ change: Int, _ call: Call, for caller: Caller) {
         for process in caller.process == nil ? [nil] : [nil, caller.process] {
-            let account = Account(process: process, lane: lane)
-            let count = counts[account, default: 0] + change
-            counts[account] = count > 0 ? count : nil
+            let account = Account(process: process, lane: call.lane)
+            let (count, bytes) = accounts[account] ?? (0, 0)
+            accounts[account] =
+                count + change > 0 ? (count + change, bytes + change * call.arguments.count) : nil
         }
     }
 
@@ -130,7 +139,7 @@ struct OpenCalls: Sendable {
             caller: caller, call: call, deadline: deadline, route: route,
             bytes: call.arguments.count)
         bytes += call.arguments.count
-        book(1, for: caller, in: call.lane)
+        book(1, call, for: caller)
         dueAt = min(dueAt ?? deadline, deadline)
         return beginRound(lastID, route, map, at: now)
     }
@@ -221,11 +230,15 @@ struct OpenCalls: Sendable {
         if missing.allSatisfy({ open.route.isSwitching($0, for: open.call.target, idle: open.idle) }) {
             open.sawSwitchAt = now
         }
-        guard let sawSwitchAt = open.sawSwitchAt, now - sawSwitchAt < CallLimits.mapLag,
-            open.call.lane == .waiting || hasRoom(for: open.caller, in: .waiting)
-        else { return finish(id) }
-        book(-1, for: open.caller, in: exchange(&open.call.lane, with: .waiting))
-        book(1, for: open.caller, in: .waiting)
+        guard let sawSwitchAt = open.sawSwitchAt, now - sawSwitchAt < CallLimits.mapLag else {
+            return finish(id)
+        }
+        // Otherwise it keeps its place, and the caller's further calls queue behind it.
+        if hasRoom(for: open.caller.process, in: .waiting) {
+            book(-1, open.call, for: open.caller)
+            open.call.lane = .waiting
+            book(1, open.call, for: open.caller)
+        }
         let (age, pauses) = (now + open.call.timeout - open.deadline, CallLimits.retryPauses)
         let retryAt = now + min(max(age / 8, pauses.lowerBound), pauses.upperBound)
         (open.retryAt, dueAt) = (retryAt, min(dueAt ?? retryAt, retryAt))
@@ -240,13 +253,16 @@ struct OpenCalls: Sendable {
         guard !next.isEmpty else { return endRound(id, at: now) }
         for node in next { calls[id]?.legs[node] = .sent }
         calls[id]?.awaited = next.count
-        return next.map { .send(to: $0, .call(id, open.call)) }
+        // The target must not start a call that its caller has given up.
+        var call = open.call
+        call.timeout = max(open.deadline - now, .zero)
+        return next.map { .send(to: $0, .call(id, call)) }
     }
 
     private mutating func finish(_ id: UInt64) -> [Effect] {
         guard var open = calls.removeValue(forKey: id) else { return [] }
         bytes -= open.bytes
-        book(-1, for: open.caller, in: open.call.lane)
+        book(-1, open.call, for: open.caller)
         open.endRound()
         var entries = open.distinctEntries
         let answered = open.call.answered

@@ -5,32 +5,20 @@ import Sharding
 struct Processes: Sendable {
     typealias Message = (to: CallConnection, message: PeerMessage)
 
-    private struct Invocation: Sendable {
-        var origin: CallConnection
-        var call: UInt64
-        var place: Int
-        var lane: Call.Lane
-        var deadline: Instant
-
-        func ending(_ result: CallResult) -> Message { (origin, .result(call, place: place, result)) }
-    }
-
     private struct Process: Sendable {
         let application: ApplicationID
         var card = ProcessCard()
-        var invocations: [UInt64: Invocation] = [:]
-
-        func hasRoom(in lane: Call.Lane) -> Bool {
-            let limit = CallLimits.invocationsMax * CallLimits.factor(of: lane)
-            return invocations.count < limit || invocations.values.count { $0.lane == lane } < limit
-        }
+        var invocations = Invocations()
     }
 
     private var processes: [UInt64: Process] = [:]
+    /// The processes that may have queued calls.
+    private(set) var backedUp: Set<UInt64> = []
     private var lastInvocation: UInt64 = 0
     private var idleLeftAt: [ApplicationID: Instant] = [:]
 
     var count: Int { processes.count }
+    var queuedBytes: Int { backedUp.reduce(0) { $0 + (processes[$1]?.invocations.queuedBytes ?? 0) } }
     var hasInvocations: Bool { processes.values.contains { !$0.invocations.isEmpty } }
 
     func application(of process: UInt64) -> ApplicationID? { processes[process]?.application }
@@ -48,23 +36,31 @@ struct Processes: Sendable {
     mutating func remove(_ process: UInt64, at now: Instant) -> [Message] {
         if let gone = processes[process], gone.card.shards.isEmpty { idleLeftAt[gone.application] = now }
         let fault = Fault(.lost, "The process ended, or lost its node, before it answered.")
-        return processes.removeValue(forKey: process)?.invocations.values.map { $0.ending(.failure(fault)) }
+        return processes.removeValue(forKey: process)?.invocations.all.map { $0.ending(.failure(fault)) }
             ?? []
     }
 
     /// A process that has lost a shard may not have said so yet. The latest claim to a guild counts.
-    mutating func serve(_ card: ProcessCard, as process: UInt64) {
-        guard let application = processes[process]?.application else { return }
+    /// - Returns: the lines of its queued calls. Their callers count on this process, so it gets them before it finishes.
+    mutating func serve(_ card: ProcessCard, as process: UInt64, at now: Instant) -> [[UInt8]] {
+        guard let application = processes[process]?.application else { return [] }
         for (other, rival) in processes where rival.application == application {
             processes[other]?.card.shards.removeAll { shard in card.shards.contains(where: shard.shares) }
         }
         processes[process]?.card = card
+        var lines: [[UInt8]] = []
+        while let line = processes[process]?.invocations.startNext(at: now, canAnswer: { _ in true }) {
+            lines.append(line)
+        }
+        return lines
     }
 
-    /// - Parameter hasRoom: whether a process can be sent more.
-    /// - Returns: the messages for the caller, and the lines for the processes.
+    /// Plain calls are queued for `startNext`.
+    /// - Parameter room: how many more bytes the node may keep.
+    /// - Returns: the messages for the caller, and the line for the processes that run it at once.
     mutating func run(
-        _ call: Call, id: UInt64, from origin: CallConnection, at now: Instant, hasRoom: (UInt64) -> Bool
+        _ call: Call, id: UInt64, from origin: CallConnection, at now: Instant, room: Int,
+        unsent: (CallConnection) -> Int
     )
         -> (messages: [Message], line: [UInt8], targets: [UInt64])
     {
@@ -77,27 +73,43 @@ struct Processes: Sendable {
         let cards = targets.compactMap { processes[$0]?.card }
         messages.append((origin, .taken(id, cards, hasIdle: hasIdle(of: call.application, at: now))))
         lastInvocation += 1
+        let line = targets.isEmpty ? [] : call.line(id: lastInvocation)
         for (place, target) in targets.enumerated() {
-            let invocation = Invocation(
+            let invocation = Invocations.Invocation(
                 origin: origin, call: id, place: place, lane: call.lane, deadline: now + call.timeout)
-            if hasRoom(target), processes[target]?.hasRoom(in: call.lane) == true {
-                processes[target]?.invocations[lastInvocation] = invocation
-                running.append(target)
-            } else {
+            if (place + 1) * line.count > room
+                || processes[target]?.invocations.isFull(call.lane, unsent: unsent(.process(target))) == true
+            {
                 messages.append(invocation.ending(.failure(.busy)))
+            } else if call.lane == .plain {
+                processes[target]?.invocations.enqueue(invocation, id: lastInvocation, line: line)
+                backedUp.insert(target)
+            } else {
+                processes[target]?.invocations.start(invocation, id: lastInvocation)
+                running.append(target)
             }
         }
-        return (messages, running.isEmpty ? [] : call.line(id: lastInvocation), running)
+        return (messages, line, running)
+    }
+
+    /// - Returns: the line of the process's next queued call, if that can start now.
+    mutating func startNext(in process: UInt64, at now: Instant, unsent: (CallConnection) -> Int) -> [UInt8]?
+    {
+        if processes[process]?.invocations.queuedBytes ?? 0 == 0 {
+            backedUp.remove(process)
+            return nil
+        }
+        guard processes[process]?.invocations.hasFreeTurn == true,
+            unsent(.process(process)) < CallLimits.backlogBytesBusy
+        else { return nil }
+        return processes[process]?.invocations.startNext(at: now) { unsent($0) < CallLimits.backlogBytesBusy }
     }
 
     mutating func take(_ result: CallResult, id: UInt64, from process: UInt64) -> Message? {
-        processes[process]?.invocations.removeValue(forKey: id)?.ending(result)
+        processes[process]?.invocations.end(id)?.ending(result)
     }
 
-    /// The caller has a timer of its own.
     mutating func expire(at now: Instant) {
-        for (key, process) in processes where !process.invocations.isEmpty {
-            processes[key]?.invocations = process.invocations.filter { now < $0.value.deadline }
-        }
+        for process in Array(processes.keys) { processes[process]?.invocations.expire(at: now) }
     }
 }

@@ -35,38 +35,17 @@ package struct Switchboard: Sendable {
         case restart(application: String, process: UInt64, id: UInt64)
     }
 
-    private enum Question: Sendable {
-        case call(Call)
-        case totals
-        case restart(session: String)
-
-        var lane: Call.Lane { if case .call(let call) = self { call.lane } else { .plain } }
-        var bytes: Int {
-            switch self {
-            case .call(let call): call.arguments.count
-            case .totals: 0
-            case .restart(let session): session.utf8.count
-            }
-        }
-    }
-
-    /// A question that waits for the pools.
-    private struct Waiting: Sendable {
-        var caller: OpenCalls.Caller
-        var application: ApplicationID
-        var question: Question
-        var since: Instant
-    }
+    private typealias Question = CallQueue.Question
 
     private var map: MeshMap
     private var processes = Processes()
     private var cutters: [UInt64: LineCutter] = [:]
     private var calls = OpenCalls()
-    private var waiting: [Waiting] = []
+    private var queue = CallQueue()
     private var peers = Peers()
     private var restarts = RestartGuard()
     private var backlogs: [CallConnection: (bytes: Int, movedAt: Instant)] = [:]
-    /// Those of `backlogs`, `waiting` and `cutters`.
+    /// Those of `backlogs` and `cutters`.
     private var queuedBytes = 0
     private var reported: [NodeID] = []
     private var reviewAt: Instant?
@@ -77,10 +56,18 @@ package struct Switchboard: Sendable {
 
     package init(_ map: MeshMap) { self.map = map }
 
-    package var needsPools: Bool { !waiting.isEmpty }
-    package var nextDeadline: Instant? { [calls.dueAt, reviewAt].compactMap(\.self).min() }
-    package var keptBytes: Int { queuedBytes + calls.bytes }
+    package var needsPools: Bool { nextTurn != nil }
+    package var nextDeadline: Instant? { [calls.dueAt, queue.dueAt, reviewAt].compactMap(\.self).min() }
+    package var keptBytes: Int { queuedBytes + queue.bytes + calls.bytes + processes.queuedBytes }
     private var room: Int { CallLimits.memoryBytesMax - keptBytes }
+
+    /// The queue whose first question can start. The plain calls of a process also wait until it reads its answers.
+    private var nextTurn: CallQueue.Key? {
+        queue.nextTurn { key in
+            let unread = key.lane == .plain ? key.process.map { unsent(to: .process($0)) } : nil
+            return calls.hasRoom(for: key.process, in: key.lane) && unread ?? 0 < CallLimits.backlogBytesBusy
+        }
+    }
 
     package mutating func handle(_ input: Input, at now: Instant) -> [Output] {
         self.now = now
@@ -109,16 +96,28 @@ package struct Switchboard: Sendable {
             queuedBytes -= min(count, unsent)
         case .pools(let map):
             self.map = map
-            for question in exchange(&waiting, with: []) { start(question) }
+            while let key = nextTurn, let entry = queue.popFirst(of: key) { carryOut(entry) }
         case .wake(let map):
             self.map = map
+            for entry in queue.expire(at: now) { carryOut(entry) }
             carryOut(calls.wake(map, at: now))
             if reviewAt.map({ $0 <= now }) == true { review() }
         case .restartAnswered(let process, let id, let refusal):
             let answer = refusal.map { CallAnswer(refusing: Fault(.failed, $0)) } ?? .done
             carryOut([.answer(.line(process: process, id: id), answer)])
         }
+        startQueuedInvocations()
         return exchange(&outputs, with: [])
+    }
+
+    private mutating func startQueuedInvocations() {
+        for process in processes.backedUp.sorted() {
+            while let line = processes.startNext(
+                in: process, at: now, unsent: { [backlogs] in backlogs[$0]?.bytes ?? 0 })
+            {
+                write(line, to: .process(process))
+            }
+        }
     }
 
     private mutating func read(_ bytes: [UInt8], from process: UInt64) {
@@ -132,7 +131,8 @@ package struct Switchboard: Sendable {
         }
         for line in lines where cutters[process] != nil {
             switch CallLine(line, of: application) {
-            case .serve(let card): processes.serve(card, as: process)
+            case .serve(let card):
+                for call in processes.serve(card, as: process, at: now) { write(call, to: .process(process)) }
             case .call(let id, let call):
                 admit(call.map(Question.call), of: application, for: .line(process: process, id: id))
             case .restart(let id, let session):
@@ -158,20 +158,28 @@ package struct Switchboard: Sendable {
     ) {
         do throws(Fault) {
             let question = try question.get()
-            let queued = waiting.filter { $0.question.lane == question.lane }.map(\.caller)
-            guard calls.hasRoom(for: caller, in: question.lane, queued: queued), question.bytes < room,
-                caller.process.map({ hasRoom(.process($0)) }) ?? true
-            else { throw .busy }
-            queuedBytes += question.bytes
-            waiting.append(Waiting(caller: caller, application: application, question: question, since: now))
+            guard queueHasRoom(for: question, of: caller.process) else { throw .busy }
+            queue.append(
+                CallQueue.Entry(caller: caller, application: application, question: question, since: now))
         } catch {
             carryOut([.answer(caller, CallAnswer(refusing: error))])
         }
     }
 
-    private mutating func start(_ asked: Waiting) {
-        queuedBytes -= asked.question.bytes
+    private func queueHasRoom(for question: Question, of process: UInt64?) -> Bool {
+        let lane = question.lane
+        if question.bytes >= room { return false }
+        if lane == .plain, queue.bytes + question.bytes > CallLimits.queueBytesMax { return false }
+        if queue.count(in: lane) + calls.count(of: nil, in: lane) >= CallLimits.pendingMax { return false }
+        guard let process else { return true }
+        return queue.count(of: .init(process: process, lane: lane)) + calls.count(of: process, in: lane)
+            < CallLimits.pendingEachMax
+    }
+
+    private mutating func carryOut(_ asked: CallQueue.Entry) {
         switch asked.question {
+        case .call(let call) where asked.hasExpired(at: now):
+            carryOut([.answer(asked.caller, CallAnswer(expired: call, map))])
         case .call(let call):
             carryOut(calls.start(call, for: asked.caller, until: asked.since + call.timeout, map, at: now))
         case .totals: carryOut([.answer(asked.caller, CallAnswer(totalsOf: map.pool(of: asked.application)))])
@@ -191,12 +199,9 @@ package struct Switchboard: Sendable {
     private mutating func take(_ message: PeerMessage, from connection: CallConnection) {
         switch (message, connection) {
         case (.call(let id, let call), .accepted), (.call(let id, let call), .dialled(map.own)):
-            var room = room
-            let (messages, line, targets) = processes.run(call, id: id, from: connection, at: now) {
-                [backlogs] process in
-                room -= call.arguments.count
-                let unsent = [.process(process), connection].map { backlogs[$0]?.bytes ?? 0 }
-                return room > 0 && unsent.allSatisfy { $0 < CallLimits.backlogBytesBusy }
+            let (messages, line, targets) = processes.run(call, id: id, from: connection, at: now, room: room)
+            {
+                [backlogs] in backlogs[$0]?.bytes ?? 0
             }
             reply(messages)
             for target in targets { write(line, to: .process(target)) }
@@ -230,7 +235,7 @@ package struct Switchboard: Sendable {
 
     private mutating func send(_ message: PeerMessage, to node: NodeID) {
         guard case .call(let id, let call) = message else { return }
-        guard call.arguments.count < room, hasRoom(.dialled(node)) else {
+        guard call.arguments.count < room, unsent(to: .dialled(node)) < CallLimits.targetBytesMax else {
             return carryOut(calls.fail(node, .busy, only: id, at: now))
         }
         let isNew = peers.status(of: node) == nil
@@ -250,9 +255,7 @@ package struct Switchboard: Sendable {
         )
     }
 
-    private func hasRoom(_ connection: CallConnection) -> Bool {
-        backlogs[connection]?.bytes ?? 0 < CallLimits.backlogBytesBusy
-    }
+    private func unsent(to connection: CallConnection) -> Int { backlogs[connection]?.bytes ?? 0 }
 
     private mutating func write(_ bytes: [UInt8], to connection: CallConnection) {
         if case .process(let process) = connection, cutters[process] == nil { return }

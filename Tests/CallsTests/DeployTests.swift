@@ -79,9 +79,20 @@ struct DeployTests {
         var exchange = closed()
         exchange.bots[1].answer = nil
         for _ in 0..<CallLimits.invocationsMax { #expect(exchange.call(from: 0, fields) == "none") }
-        #expect(exchange.call(from: 0, fields).contains(#""complete":false"#))
+        #expect(exchange.call(from: 0, fields) == "none")
         exchange.bots[1].answer = #""value":1"#
         #expect(exchange.call(from: 0, #""shard":1"#).contains(complete))
+    }
+
+    @Test("More calls than their lane takes wait for the standby")
+    func flood() {
+        var exchange = closed()
+        for _ in 0..<700 { exchange.send(from: 0, #""shard":2"#) }
+        exchange.run(seconds: 1)
+        let standby = exchange.start(.init(node: 1), on: [2])
+        exchange.run(seconds: 1)
+        #expect(exchange.bots[0].answers.values.count { $0.contains(complete) } == 700)
+        #expect(exchange.bots[standby].runs.count == 700)
     }
 
     @Test("Messages of 0.5.0 are read")

@@ -16,6 +16,8 @@ struct Exchange {
         var isConnected = true
         /// The name of each call that it has run.
         var runs: [String] = []
+        /// The ids of the calls that it has not answered.
+        var held: [UInt64] = []
         var answers: [UInt64: String] = [:]
     }
 
@@ -73,6 +75,12 @@ struct Exchange {
     mutating func serve(_ shards: [Int], of count: Int? = nil, as bot: Int) {
         let list = shards.map { "[\($0),\(count ?? pool.size?.shards ?? 1)]" }.joined(separator: ",")
         say(#"{"type":"serve","process":"p\#(bot)","shards":[\#(list)]}"#, as: bot)
+    }
+
+    mutating func answerHeld(_ answer: String, as bot: Int) {
+        for id in exchange(&bots[bot].held, with: []) {
+            say(#"{"type":"result","id":\#(id),\#(answer)}"#, as: bot)
+        }
     }
 
     mutating func kill(_ bot: Int) {
@@ -178,6 +186,7 @@ struct Exchange {
             return
         }
         bots[bot].runs.append(fields.text("name") ?? "")
-        if let answer = bots[bot].answer { say(#"{"type":"result","id":\#(id),\#(answer)}"#, as: bot) }
+        bots[bot].held.append(id)
+        if let answer = bots[bot].answer { answerHeld(answer, as: bot) }
     }
 }

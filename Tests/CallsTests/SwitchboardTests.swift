@@ -147,24 +147,13 @@ struct SwitchboardTests {
                 #""process":null,"node":"n1","shards":[1],"error":"timeout""#))
     }
 
-    @Test("The 129th open call of a process is refused, and those of others are not")
-    func inFlight() {
-        var exchange = three()
-        exchange.bots[1].answer = nil
-        for _ in 0..<CallLimits.callsEachMax { exchange.send(from: 0, #""shard":1"#) }
-        #expect(exchange.call(from: 0, #""shard":2"#).contains(#""error":"busy""#))
-        #expect(exchange.call(from: 2, #""shard":0"#).contains(#""complete":true"#))
-        exchange.run(seconds: 10)
-        #expect(exchange.call(from: 0, #""shard":2"#).contains(#""complete":true"#))
-    }
-
     @Test("A process that never reads takes bounded memory, and loses only its own connection", .slow)
     func deaf() {
         var exchange = three()
         exchange.bots[1].reads = false
         let arguments = #""shard":1,"timeout":1,"args":"\#(String(repeating: "x", count: 500_000))""#
         let answers = (0..<25).map { _ in exchange.call(from: 0, arguments, seconds: 1) }
-        #expect(answers[0].contains(#""error":"timeout""#) && answers[24].contains(#""error":"busy""#))
+        #expect(answers.allSatisfy { $0.contains(#""error":"timeout""#) })
         #expect(exchange.peakBytes < CallLimits.backlogBytesBusy + 1_000_000)
         exchange.run(seconds: 10)
         #expect(

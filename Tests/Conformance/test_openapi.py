@@ -330,14 +330,16 @@ def called(bench: Bench) -> requests.Response:
 
 
 def flooded(bench: Bench) -> requests.Response:
-    """A node takes 1,024 open calls: 128 from each process, and 512 to each."""
+    """A node keeps 32 MiB of queued arguments, behind the 4 MiB of a process's open calls."""
     node = bench.start("flooded", max_shards=50)
-    lines = [serving(node, shard) for shard in range(8)]
-    for shard, line in enumerate(lines):
-        for _ in range(128):
-            line.send(type="call", id=1, name="never", shard=shard, timeout=100)
-    eventually("all have arrived", lambda: [line.runs.count("never") for line in lines] == [128] * 8)
-    return ask(node, "POST /call")
+    line, arguments = serving(node), "x" * 200_000
+    for _ in range(200):
+        line.send(type="call", id=1, name="never", args=arguments, shard=0, timeout=100)
+
+    def refusals() -> list[requests.Response]:
+        answer = ask(node, "POST /call", body={"name": "who", "args": arguments, "shard": 0})
+        return [answer] if answer.status_code == 429 else []
+    return eventually("the queue is full", refusals, within=60)[0]
 
 
 def silent(bench: Bench) -> requests.Response:

@@ -47,7 +47,7 @@ class Line {
   canRestart = false;
   /** @type {(isServing: boolean) => void} Runs after the node is told that the process takes calls, or no longer does. */
   onServe = () => {};
-  /** The call whose handler runs. Its own calls have separate limits, or the calls that wait for them could use up all. */
+  /** The call whose handler runs. Its own calls pass the queue, which may be full of calls that wait for them. */
   #within = new AsyncLocalStorage();
   #runningHandlers = 0;
   #program;
@@ -95,15 +95,14 @@ class Line {
    * @param {unknown} args
    * @returns {Promise<any>} the node's answer
    */
-  ask(fields, args) {
-    return new Promise((resolve, reject) => {
-      const id = ++this.#lastId;
-      const line = `${JSON.stringify({ ...fields, id, within: this.#within.getStore() }).slice(0, -1)},"args":${toJSON(args, "The arguments have")}}\n`;
+  async ask(fields, args) {
+    const id = ++this.#lastId;
+    const line = `${JSON.stringify({ ...fields, id, within: this.#within.getStore() }).slice(0, -1)},"args":${toJSON(args, "The arguments have")}}\n`;
+    const outcome = await new Promise((resolve) => {
       const end = (outcome) => {
         timers.forEach(clearTimeout);
         this.#questions.delete(id);
-        if (outcome instanceof Error) reject(outcome);
-        else resolve(outcome);
+        resolve(outcome);
       };
       const milliseconds = Math.min(Number(fields.timeout) || 10, 100) * 1000 + 2 * PATIENCE_MS;
       const timers = [setTimeout(() => end(new CallError("timeout", "The node gave no answer.")), milliseconds)];
@@ -112,6 +111,9 @@ class Line {
       this.#questions.set(id, question);
       this.#send([question]);
     });
+    // An error that is made here has the caller in its stack, instead of a timer or the socket.
+    if (outcome instanceof CallError) throw new CallError(outcome.code, outcome.message);
+    return outcome;
   }
 
   #send(questions) {
@@ -174,4 +176,4 @@ class Line {
   }
 }
 
-module.exports = { CallError, Line };
+module.exports = { CallError, Line, toJSON };

@@ -20,7 +20,7 @@ PATIENCE_SECONDS = 2.0
 
 log = logging.getLogger("rollcall")
 _within: ContextVar[int | None] = ContextVar("within", default=None)
-"""The call whose handler runs. Its own calls have separate limits, or the calls that wait for them could use up all."""
+"""The call whose handler runs. Its own calls pass the queue, which may be full of calls that wait for them."""
 
 
 class Host(Protocol):
