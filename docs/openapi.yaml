@@ -471,7 +471,7 @@ paths:
               schema: {anyOf: [{$ref: "#/components/schemas/CallRefusal"}, {$ref: "#/components/schemas/Error"}]}
         "422": {$ref: "#/components/responses/Invalid"}
         "429":
-          description: Too many calls or bytes are in flight.
+          description: The queue of calls is full.
           content: {application/json: {schema: {$ref: "#/components/schemas/CallRefusal"}}}
         "502":
           description: A target gave no value, or a shard has no process.
@@ -2765,7 +2765,7 @@ components:
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync, hidden node,
               unreported, witness,
               shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares,
-              link, calls, load, memory, memory limit, balance, versions, cannot start]
+              link, calls, load, memory, memory limit, balance, versions, cannot start, rest limit, no signs]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.

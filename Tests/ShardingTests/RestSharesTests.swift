@@ -15,10 +15,15 @@ struct RestSharesTests {
 
         mutating func beat(_ process: Int) throws {
             now = now + .milliseconds(200)
+            _ = shares.review(at: now)
             let (wish, count) = (try #require(RestDemand(limit: 50, demand: demands[process])), demands.count)
             told[process] = shares.share(
                 of: .name(UInt32(process)), on: process, wish, at: now
             ) { $1 < count }
+        }
+
+        mutating func run(seconds: Int) throws {
+            for step in 0..<seconds * 5 { try beat(step % demands.count) }
         }
 
         mutating func settle() throws {
@@ -76,6 +81,19 @@ struct RestSharesTests {
         #expect(bots.whole == [25, 0])
     }
 
+    @Test("Only a lasting shortage exhausts the limit", arguments: [[80], [80, 0], [30, 30]] as [[UInt64]])
+    func exhaustion(demands: [UInt64]) throws {
+        var bots = Bots(demands: demands)
+        for seconds in [20, 20, 35] {
+            bots.demands = demands
+            try bots.run(seconds: seconds)
+            #expect(bots.shares.isExhausted == (seconds > 30))
+            bots.demands = demands.map { _ in 20 }
+            try bots.run(seconds: 10)
+            #expect(!bots.shares.isExhausted)
+        }
+    }
+
     @Test("Demand, share and the total of guilds survive their encodings")
     func encodings() {
         var report = SessionReport()
@@ -90,6 +108,7 @@ struct RestSharesTests {
         #expect(PoolRecord(encoded: record.encoded) == record)
         var summary = PoolSummary(term: 1)
         summary.health.guilds = GuildTotal(guilds: 5, isComplete: true)
+        summary.health.isAtRestLimit = true
         let clock = WallTime(milliseconds: 1)
         #expect(ShardRow(encoded: ShardRow.pool(summary).encoded(at: clock), at: clock) == .pool(summary))
     }

@@ -8,6 +8,8 @@ struct ClusterWatch: Sendable {
         var home: NodeID
         var guilds: Int?
         var isStarting = false
+        /// The nodes that went out of reach while they ran it, and still are.
+        var lostHomes: Set<NodeID> = []
     }
 
     private var clusters: [String: Memory] = [:]
@@ -16,11 +18,18 @@ struct ClusterWatch: Sendable {
 
     /// Where it was last up.
     func origin(of cluster: FleetPicture.Cluster) -> NodeID? { clusters[cluster.identity]?.home }
+    func lostHomes(of cluster: FleetPicture.Cluster) -> Set<NodeID> {
+        clusters[cluster.identity]?.lostHomes ?? []
+    }
     func guilds(of cluster: FleetPicture.Cluster) -> Int? { clusters[cluster.identity]?.guilds }
 
     /// - Parameter log: passes the origins on to nodes that have not watched.
     mutating func look(at pool: ShardPool, _ evidence: Evidence, _ log: inout OnsetLog) {
         let former = exchange(&clusters, with: [:])
+        // A fast failover can end while the node is only suspect.
+        let unreachable = Set(
+            evidence.picture.members.lazy.filter { $0.record.state == .suspect || $0.record.state == .dead }
+                .map(\.record.id))
         for cluster in evidence.clusters(of: pool) {
             var memory = former[cluster.identity] ?? Memory(home: cluster.home)
             if cluster.isUp || memory.guilds == nil, let guilds = cluster.guildCount {
@@ -31,7 +40,9 @@ struct ClusterWatch: Sendable {
                 let key = Shards.hash("origin/" + cluster.identity)
                 if !evidence.isDead(memory.home) { memory.home = log.current(key)?.node ?? memory.home }
                 if evidence.isDead(memory.home) { log.note(key, node: memory.home) }
+                memory.lostHomes.insert(memory.home)
             }
+            memory.lostHomes.formIntersection(unreachable)
             if !cluster.isUp || memory.isStarting {
                 let first = pool.holder(of: cluster.shardIDs.first)
                 if let first, memory.isStarting, first.shardState == .connected {

@@ -16,7 +16,8 @@ enum ConnectionProblems {
             ]
         return
             (shards + [
-                token(pool, evidence), unreported(pool, evidence), WitnessProblem.find(pool, evidence),
+                token(pool, evidence), unreported(pool, evidence),
+                WitnessProblem.find(pool, evidence) ?? WitnessPrice.missingSigns(pool, evidence),
             ]).compactMap(\.self)
     }
 

@@ -191,6 +191,8 @@ extension Problem.Kind {
         case .upgrade: .seconds(5)
         // A host learns of the adapter some seconds after the first program has shown it.
         case .witness: .seconds(8)
+        // The first interactions of a busy bot are in its next figures.
+        case .noSigns: .seconds(6)
         default: .zero
         }
     }

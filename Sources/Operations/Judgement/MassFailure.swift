@@ -37,6 +37,7 @@ extension Problem {
     func joining(_ parts: [Problem]) -> Problem {
         var whole = self
         whole.consequences = parts.flatMap(\.consequences)
+        whole.lostHosts = parts.flatMap(\.lostHosts)
         whole.isBeingRepaired = severity == .down && !parts.contains { $0.action == .now }
         for part in parts { whole.explains.merge(part.explains) { $0.union($1) } }
         return whole

@@ -15,7 +15,12 @@ enum NodeProblems {
             problem(member, evidence).map { (member.record, $0) }
         }
         let (regions, rest) = RegionProblems.grouping(found, evidence)
-        return regions + MassFailure.grouping(rest) + removed(evidence) + alone(evidence)
+        let losses = (regions + MassFailure.grouping(rest)).map { loss in
+            var problem = loss
+            problem.why = loss.why + WitnessPrice.ofLosing(loss.lostHosts, evidence)
+            return problem
+        }
+        return losses + removed(evidence) + alone(evidence)
     }
 
     private static func problem(_ member: Member, _ evidence: Evidence) -> Problem? {
@@ -99,7 +104,7 @@ enum NodeProblems {
             Diagnosis($0, evidence)?.impacts(ofLosing: member.record.id) ?? []
         }
         var problem = Incident(cause: .hostLost(member.record), impacts: impacts).problem(evidence)
-        problem.since = member.sinceWall
+        (problem.since, problem.lostHosts) = (member.sinceWall, [member.record.id])
         let others = evidence.losses(of: member.record.id, besides: problem.explains)
         if !others.isEmpty {
             (problem.severity, problem.isBeingRepaired) = (.down, false)

@@ -20,7 +20,19 @@ enum PoolProblems {
         let programs = (Diagnosis(pool, evidence)?.faultsOfPrograms ?? []).map { $0.problem(evidence) }.filter
         { new in !outages.contains { $0.kind == new.kind } }
         return outages + programs + limits(pool, size) + droppedExtras(pool)
-            + LoadProblems.find(pool, evidence)
+            + LoadProblems.find(pool, evidence) + restLimit(pool)
+    }
+
+    private static func restLimit(_ pool: ShardPool) -> [Problem] {
+        guard pool.health.isAtRestLimit, pool.holders.contains(where: \.isRunning) else { return [] }
+        return [
+            Problem(
+                .restLimit, pool.name, .warning, "Requests\(suffix(pool)) to Discord wait for the REST limit",
+                why:
+                    "Processes keep asking for more than their shares of --rest-limit, so commands may answer late.",
+                remedy:
+                    "Send fewer requests, or ask Discord for a higher global limit and raise --rest-limit.")
+        ]
     }
 
     private static func droppedExtras(_ pool: ShardPool) -> [Problem] {

@@ -65,6 +65,8 @@ extension Problem {
         case .shardStarting: "Shards\(ofPool) are no longer stuck while starting"
         case .crashLoop: "Shards\(ofPool) no longer identify again and again"
         case .witness: "The hosts\(ofPool) can run on without a majority"
+        case .noSigns: "The clusters\(ofPool) are no longer known to miss the signs of a successor"
+        case .restLimit: "Requests\(ofPool) no longer keep waiting for the REST limit"
         case .load: "Lagging event loops\(ofPool) are no longer a problem of their own"
         case .memory: "No host\(ofPool) is short of memory any more"
         case .memoryLimit: "No cluster\(ofPool) is stuck above --max-memory any more"

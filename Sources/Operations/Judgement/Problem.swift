@@ -84,6 +84,8 @@ package struct Problem: Hashable, Sendable {
         case balance
         case versions
         case cannotStart = "cannot start"
+        case restLimit = "rest limit"
+        case noSigns = "no signs"
     }
 
     /// Whether the operator has to act. The raw values are those of `/v1/overview`.
@@ -122,6 +124,8 @@ package struct Problem: Hashable, Sendable {
     var isBeingRepaired = false
     /// By application: the shards whose outage is part of this story.
     var explains: [String: Set<Int>] = [:]
+    /// The hosts of `exec` whose loss it tells.
+    var lostHosts: [NodeID] = []
 
     package var action: Action {
         isBeingRepaired ? .wait : severity == .down ? .now : severity == .warning ? .soon : .none
@@ -204,7 +208,7 @@ extension Problem.Kind {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
             .crashLoop, .botToken, .extra, .spares, .unreported, .witness, .load, .memory, .memoryLimit,
-            .balance, .versions, .cannotStart:
+            .balance, .versions, .cannotStart, .restLimit, .noSigns:
             true
         default: false
         }

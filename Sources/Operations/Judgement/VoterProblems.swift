@@ -184,7 +184,7 @@ enum VoterProblems {
             } else if terms.runsWithoutMajority {
                 " Bots run on, but no new one gets a shard, and new clusters get no number."
             } else if evidence.clustersRunOn {
-                " Its own clusters run on until a successor answers, so do not restart them. The state of the others is unknown."
+                " Its own clusters run on until a successor answers, so do not restart them. The state of the others is unknown.\(WitnessPrice.withoutMajority(evidence))"
             } else {
                 """
                  Its bots stop within \(Int(terms.promise.seconds)) s, and no bot gets a shard there. New clusters get no number.

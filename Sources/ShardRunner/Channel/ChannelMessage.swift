@@ -192,6 +192,8 @@ package struct ProgramFigures: Decodable, Hashable, Sendable {
     package var events: UInt64?
     /// In seconds, since the last figures.
     package var loopDelay: Double?
+    /// Whether it identifies with the intent GUILD_MESSAGES.
+    package var messageIntent: Bool?
 
     fileprivate var isPlausible: Bool {
         ((shards ?? []).compactMap(\.latency) + (durations ?? []) + [loopDelay ?? 0]).allSatisfy {

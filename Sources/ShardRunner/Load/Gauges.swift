@@ -27,6 +27,7 @@ struct ClusterGauge: Sendable {
     }
 
     mutating func take(_ figures: ProgramFigures, at now: Instant) {
+        load.seesNoSigns = figures.messageIntent == false && figures.interactions ?? 0 == 0
         // Figures also follow each change of state.
         if let counted, now - counted.at < .seconds(1) { return }
         if let (former, at) = exchange(&counted, with: (figures.events, now)), let former,

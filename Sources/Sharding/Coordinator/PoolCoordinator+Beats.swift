@@ -49,6 +49,7 @@ extension PoolCoordinator {
         if report.gateway ?? .connected == .connected { receivers.note(session, since: nil) }
         supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
         supervisor.backoff.onBeat(report.gateway, of: session.shard)
+        if restShares.review(at: now) { changed.insert(ShardRow.poolKey) }
         switch resize.step(on: session.shard, leases) {
         case .goOn(let order):
             let order = order ?? standbyOrder(for: lease, report, at: now)

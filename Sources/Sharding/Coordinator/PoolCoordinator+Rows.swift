@@ -44,6 +44,7 @@ extension PoolCoordinator {
             }
             var health = supervisor.health
             health.hasGrownInVain = record?.growthTrial?.hasFailed == true
+            health.isAtRestLimit = restShares.isExhausted
             (health.guilds, health.sparePlaces) = (guildTotal, places(on: 0))
             return .pool(
                 PoolSummary(

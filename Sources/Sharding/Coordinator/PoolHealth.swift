@@ -52,6 +52,8 @@ package struct PoolHealth: Hashable, Sendable {
     package var standbys = StandbySummary()
     /// `GrowthTrial.hasFailed`.
     package var hasGrownInVain = false
+    /// `RestShares.isExhausted`.
+    package var isAtRestLimit = false
 
     static let loopsMax = 8
     /// With 8 loops, the longest row stays below 800 bytes.
@@ -83,7 +85,7 @@ extension PoolHealth {
             writer.node(loop.node)
         }
         writer.varint(UInt64(spares))
-        let hasStandbys = standbys != StandbySummary() || hasGrownInVain
+        let hasStandbys = standbys != StandbySummary() || hasGrownInVain || isAtRestLimit
         guard !sparePlaces.isEmpty || guilds != nil || hasStandbys else { return }
         writer.byte(UInt8(sparePlaces.count))
         for place in sparePlaces {
@@ -98,7 +100,8 @@ extension PoolHealth {
         for place in sparePlaces { writer.varint(UInt64(place.room)) }
         // With flag 2, no hosts precede the node.
         let lacksHosts = standbys.hosts == nil && standbys.unsignedAt != nil
-        let flags: UInt8 = (standbys.isRoomComing ? 1 : 0) | (lacksHosts ? 2 : 0) | (hasGrownInVain ? 4 : 0)
+        var flags: UInt8 = (standbys.isRoomComing ? 1 : 0) | (lacksHosts ? 2 : 0) | (hasGrownInVain ? 4 : 0)
+        if isAtRestLimit { flags |= 8 }
         if flags != 0 || standbys.hosts != nil { writer.byte(flags) }
         standbys.hosts?.write(to: &writer)
         if let node = standbys.unsignedAt { writer.node(node) }
@@ -135,5 +138,6 @@ extension PoolHealth {
             flags & 1 != 0, flags & 2 == 0 ? HostRoom(from: &reader) : nil
         )
         (standbys.unsignedAt, hasGrownInVain) = (reader.node(), flags & 4 != 0)
+        isAtRestLimit = flags & 8 != 0
     }
 }

@@ -35,7 +35,16 @@ struct RestShares: Sendable {
     /// Until then bots keep the shares of a former coordinator, since not all demands are known.
     private let startsAt: Instant
 
+    /// The first and the last of a series of beats whose demand cannot be met.
+    private var shortage: (since: Instant, last: Instant)?
+    /// Whether requests have been waiting for longer than a burst explains.
+    private(set) var isExhausted = false
+
     private static let whole = 100
+    /// A process beats at least every 5 s.
+    private static let shortageGap = Instant.Span.seconds(6)
+    /// A burst counts in the demand for 5 s, and other processes may take 10 s to give up their shares.
+    private static let shortagePatience = Instant.Span.seconds(30)
 
     init(startsAt: Instant) { self.startsAt = startsAt }
 
@@ -58,7 +67,18 @@ struct RestShares: Sendable {
         let share = Self.usable(max(min(target, limit - given + process.share), min(target, floor)))
         given += share - process.share
         processes[key]?.share = share
+        // A demand is cut to the limit, so a single process can get all of that and still wait.
+        if wish.demand * Self.whole > max(target, Self.whole) || wish.demand == wish.limit {
+            shortage = (shortage?.since ?? now, now)
+        }
         return share
+    }
+
+    /// - Returns: whether `isExhausted` has changed.
+    mutating func review(at now: Instant) -> Bool {
+        if let last = shortage?.last, now - last > Self.shortageGap { shortage = nil }
+        let hasLasted = shortage.map { $0.last - $0.since >= Self.shortagePatience } ?? false
+        return exchange(&isExhausted, with: hasLasted) != hasLasted
     }
 
     /// Small demands are met, and the large ones get equal parts of the rest. Half of what nobody wants is spread, for bursts.

@@ -16,6 +16,8 @@ package struct ClusterLoad: Hashable, Sendable {
     /// From its last figures; nil unless its adapter measures them.
     package var delayMilliseconds: Int?
     package var eventsPerMinute: Int?
+    /// Whether it is known to get no sign of a successor: it lacks the message intent, and has had no interaction.
+    package var seesNoSigns = false
 
     package init() {}
 
@@ -104,7 +106,7 @@ extension ClusterLoad: LoadFigures {
     static var fields: [WritableKeyPath<Self, Int>] {
         [
             \.memory, \.bareMemory, \.freshMemory, \.memoryLimit, \.processor, \.isSettled.figure,
-            \.delayMilliseconds.figure, \.eventsPerMinute.figure,
+            \.delayMilliseconds.figure, \.eventsPerMinute.figure, \.seesNoSigns.figure,
         ]
     }
 }
