@@ -35,12 +35,13 @@ test("a collector that follows an event outlasts a switch, whatever has opened i
   const [client, got] = [newClient(), []];
   const collectors = new Collectors(client, Object.assign(new EventEmitter(), { gate: { discordNow: Date.now() } }), new Work(client));
   client.guilds._add({ id: "1", channels: [{ id: "2", type: 0 }] });
-  const open = (name, time) => nextTurn(new InteractionCollector(client, { channel: "2", time }).on("collect", () => got.push(name)));
+  const open = (name) => nextTurn(new InteractionCollector(client, { channel: "2", time: 600_000 }).on("collect", () => got.push(name)));
   client.removeAllListeners();
-  await open("loop", 600_000);
+  const loop = await open("loop");
   collectors.background.onEvent({ t: "MESSAGE_CREATE", d: { channel_id: "2" } });
-  await open("command", 900_000);
-  await open("next round", 600_000);
+  await open("command");
+  loop.stop();
+  await open("next round");
   collectors.isFinishing = true;
   assert(await collectors.offer("interactionCreate", [{ id: "3", channelId: "2", user: {} }]));
   assert.deepEqual(got, ["command"]);

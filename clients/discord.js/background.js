@@ -15,8 +15,8 @@ const channelOf = ({ channelId, channel, message }) => channelId ?? channel?.id 
 const signatureOf = (collector) => [collector.constructor.name, channelOf(collector), collector.options.max, collector.options.time, collector.filter].join();
 
 class Background {
-  /** @type {Set<string>} */
-  #signatures = new Set();
+  /** @type {Map<string, Collector>} The latest round of each loop, by its signature. */
+  #rounds = new Map();
   /** @type {Set<string> | undefined} Until the set-up is over, the channels in which users have done something. */
   #usedChannels = new Set();
   /** By Discord's clock. */
@@ -38,8 +38,10 @@ class Background {
 
   /** @param {Collector} collector a new one */
   claims(collector) {
-    if (this.#usedChannels && !this.#mayFollowEvent(collector)) this.#signatures.add(signatureOf(collector));
-    return this.#signatures.size > 0 && this.#signatures.has(signatureOf(collector));
+    const isFirstRound = this.#usedChannels !== undefined && !this.#mayFollowEvent(collector);
+    const isRound = isFirstRound || (this.#rounds.size > 0 && this.#rounds.get(signatureOf(collector))?.ended === true);
+    if (isRound) this.#rounds.set(signatureOf(collector), collector);
+    return isRound;
   }
 
   /** @param {Collector} collector */

@@ -39,6 +39,7 @@ function attach(client, options = {}) {
   if (client?.ws?._ws === undefined || !`${Object.getPrototypeOf(client.ws).constructor}`.includes("buildIdentifyThrottler")) {
     throw new TypeError("attach() takes an instance of Client of discord.js 14.12 or a later 14.");
   }
+  if (typeof options !== "object" || !options) throw new TypeError("The options of attach() are an object, such as { eval: true }.");
   const unknown = Object.keys(options).find((name) => !["eval", "key", "shard"].includes(name));
   if (unknown) throw new TypeError(`attach() has no option "${unknown}", only "eval", "key" and "shard".`);
   if (![undefined, true, false].includes(options.shard)) throw new TypeError('The option "shard" is true or false. It chooses no shard.');
@@ -47,14 +48,14 @@ function attach(client, options = {}) {
   }
   const isManaged = Boolean(process.env.ROLLCALL_EXEC);
   if (isManaged ? attachments.size > 0 : attachments.get(client)?.sharding) {
-    throw new Error("Call attach() once in a process. A second bot would run the same shards.");
+    throw new Error("Call attach() once in a process, and before `new ClusterClient()`. A second bot would run the same shards.");
   }
   if (client.ws._ws) throw new Error("Call attach() before client.login().");
   if (isManaged) attachments.set(client, manage(client));
   else console.error("rollcall-discord.js: This bot was not started by member-agent, so it runs as a single process.");
   const parts = partsOf(client);
   parts.sharding = sharding(client, parts.program, parts.peers, parts.line, parts.startup, options);
-  if (isManaged || options.eval || options.shard) {
+  if (isManaged || options.eval === true || options.shard) {
     if (options.shard !== false) client.shard ??= parts.sharding.shard;
     client.cluster ??= parts.sharding.cluster;
   }

@@ -24,6 +24,12 @@ function toJSON(value, what) {
   return text;
 }
 
+/** @type {(error: any) => { error: string, name?: string, message: string }} The result of a handler that has thrown. */
+function failureOf(error) {
+  const code = error instanceof CallError && error.code === "too_large" ? error.code : "failed";
+  return { error: code, name: error?.name, message: String(error?.message ?? error).slice(0, 2000) };
+}
+
 /** The `onread` of a socket that passes on each whole line. */
 function lineReader(take) {
   let parts = [];
@@ -157,10 +163,7 @@ class Line {
   async #run({ id, name, args }, socket) {
     const answer = (members) => socket.writable && socket.write(`{"type":"result","id":${id},${members}}\n`);
     const succeed = (value) => answer(`"value":${toJSON(value, "The value has")}`);
-    const fail = (error) => {
-      const code = error instanceof CallError && error.code === "too_large" ? error.code : "failed";
-      answer(JSON.stringify({ error: code, name: error?.name, message: String(error?.message ?? error).slice(0, 2000) }).slice(1, -1));
-    };
+    const fail = (error) => answer(JSON.stringify(failureOf(error)).slice(1, -1));
     const handler = this.handlers.get(name);
     if (!handler) return answer('"error":"no_handler","message":"The process has no such handler."');
     this.#runningHandlers++;
@@ -176,4 +179,4 @@ class Line {
   }
 }
 
-module.exports = { CallError, Line, toJSON };
+module.exports = { CallError, Line, failureOf, toJSON };

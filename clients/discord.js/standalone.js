@@ -4,6 +4,7 @@ const { EventEmitter } = require("node:events");
 const { setImmediate: nextTurn } = require("node:timers/promises");
 const { Activity } = require("./activity.js");
 const { failureOf, toJSON } = require("./line.js");
+const { millisecondsOf } = require("./marks.js");
 const { Peers } = require("./peers.js");
 
 const TIMEOUT_SECONDS_MAX = 100;
@@ -67,13 +68,14 @@ class StandaloneLine {
 
   /** @type {(fields: Record<string, any>, args: unknown, shards: number[], count: number) => Promise<object>} */
   async #call({ name, shard, guild, timeout }, args, shards, count) {
-    const isTarget = guild === undefined ? shard === undefined || (Number.isInteger(shard) && shard >= 0) : shard === undefined && /^\d+$/.test(guild);
-    if (typeof name !== "string" || !name || !isTarget || !(timeout > 0 && timeout <= TIMEOUT_SECONDS_MAX)) {
-      return { error: "invalid", message: `A call has a name, at most one shard or guild, and a timeout of up to ${TIMEOUT_SECONDS_MAX} s.` };
-    }
+    const invalid = (message) => ({ error: "invalid", message });
+    if (typeof name !== "string" || !name) return invalid("A call needs the name of a handler.");
+    if (shard !== undefined && guild !== undefined) return invalid("A call goes to a shard or to a guild, not to both.");
+    if (!/^\d+$/.test(shard ?? guild ?? 0)) return invalid(`${shard ?? guild} is not the id of a shard or guild.`);
+    if (!(timeout > 0 && timeout <= TIMEOUT_SECONDS_MAX)) return invalid(`The timeout must be positive, and at most ${TIMEOUT_SECONDS_MAX} s.`);
     if (shard >= count) return { error: "no_such_shard", message: `The bot has no shard ${shard}.` };
-    const target = guild === undefined ? shard : Number((BigInt(guild) >> 22n) % BigInt(count));
-    const wanted = target === undefined ? Array.from({ length: count }, (_, id) => id) : [target];
+    const target = guild === undefined ? shard : millisecondsOf(guild) % count;
+    const wanted = target === undefined ? Array.from({ length: count }, (_, id) => id) : [Number(target)];
     const missing = wanted.filter((id) => !shards.includes(id));
     const results = missing.length < wanted.length ? [{ process: null, node: "local", shards, ...(await this.#run(name, args, timeout)) }] : [];
     return { complete: missing.length === 0 && !results[0].error, results, missing };
