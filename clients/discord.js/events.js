@@ -143,7 +143,7 @@ class Events {
     const { data: packet, shardId } = dispatch;
     const { gate } = this.#program;
     this.#reporter.counts.events++;
-    if (isUnmarked(packet.t) && this.#client.ws.status === READY && gate.passesUnmarked(shardId)) {
+    if (isUnmarked(packet.t) && this.#client.ws.status === READY && gate.pass(shardId, packet)) {
       this.#passing = packet;
       return emit("dispatch", dispatch);
     }
@@ -157,7 +157,10 @@ class Events {
       if (late) this.#handover.work.track(late.then((isStillOwn) => isStillOwn && this.#deliver(dispatch, true, emit)));
       else this.#deliver(dispatch, isOwn, emit);
     };
-    if (!this.#voice.interceptEvent(shardId, packet, deliver)) gate.receive(shardId, packet, deliver);
+    if (this.#voice.interceptEvent(shardId, packet, deliver)) return true;
+    const isOwn = gate.pass(shardId, packet);
+    if (isOwn === undefined) gate.receive(shardId, packet, deliver);
+    else deliver(isOwn);
     return true;
   }
 

@@ -1,7 +1,7 @@
 // Runs the gates of this process's shards with the real clocks and the lease, and delivers the events that they release.
 
 const { performance } = require("node:perf_hooks");
-const { Estimates, markOf } = require("./marks.js");
+const { Estimates, isUnmarked, markOf } = require("./marks.js");
 const { ShardGate } = require("./shard-gate.js");
 
 /** After so many events of a shard, the event loop gets a turn. */
@@ -193,11 +193,21 @@ class Gate {
     this.#drain(gate);
   }
 
-  /** @param {number} shard if true, a presence or typing needs no `receive` */
-  passesUnmarked(shard) {
+  /**
+   * The short way through a gate that holds nothing back.
+   * @param {number} shard
+   * @param {{ t: string, d: any }} packet
+   * @returns {boolean | undefined} whether it is the process's own, or undefined if it needs `receive`
+   */
+  pass(shard, packet) {
     const gate = this.#shards.get(shard);
     const now = performance.now();
-    return gate.passesUnmarked(now) && this.#hasLeaseAt(now) && !this.#restoring.has(gate);
+    if (!gate.passesUnmarked(now) || !this.#hasLeaseAt(now) || this.#restoring.has(gate)) return undefined;
+    if (isUnmarked(packet.t)) return true;
+    const event = markOf(packet);
+    if (event.time !== undefined) this.#estimates.next(packet.d.guild_id, event.time);
+    gate.receive(event, now);
+    return gate.release(true, now).isOwn;
   }
 
   #hasLeaseAt(now) {

@@ -29,6 +29,7 @@ const CRC_TABLE = Int32Array.from({ length: 256 }, (_, value) => {
   return value;
 });
 
+const SEPARATOR = "|".charCodeAt(0);
 const NUMBER = new DataView(new ArrayBuffer(8));
 
 /** @type {(sum: number, byte: number) => number} */
@@ -78,7 +79,11 @@ function digest(value, start) {
  */
 function keysOf(name, data) {
   const subject = subjectOf(name, data);
-  const content = NAMED_BY_SUBJECT.has(name) ? Object.fromEntries(FLAGS.filter((flag) => data[flag]).map((flag) => [flag, true])) : data;
+  let content = data;
+  if (NAMED_BY_SUBJECT.has(name)) {
+    content = {};
+    for (const flag of FLAGS) if (data[flag]) content[flag] = true;
+  }
   const key = Object.keys(content).length > 0 ? digest(content, subject) : subject;
   return { key: Math.max(key, KEY_MIN), subject: Math.max(subject, KEY_MIN) };
 }
@@ -90,7 +95,10 @@ function subjectOf(name, data) {
     data.roles?.length, data.self_mute, data.self_deaf,
   ];
   let sum = crc32(name);
-  for (const value of values) sum = crc32(`${typeof value === "boolean" ? Number(value) : value ?? ""}`, crc32("|", sum));
+  for (const value of values) {
+    sum = ~addByte(~sum, SEPARATOR) >>> 0;
+    if (value !== undefined && value !== null) sum = crc32(`${typeof value === "boolean" ? Number(value) : value}`, sum);
+  }
   return sum;
 }
 
@@ -108,7 +116,9 @@ function markOf({ t: name, d }) {
   const data = d && typeof d === "object" && !Array.isArray(d) ? d : { d };
   const guild = millisecondsOf(JOIN_AND_LEAVE.includes(name) || name === "GUILD_UPDATE" ? data.id : data.guild_id);
   if (TIMED.includes(name)) return { guild, time: timeOf(data.id), key: Math.max(crc32(`${data.id}`), KEY_MIN) };
-  return isUnmarked(name) ? { guild } : { guild, ...keysOf(name, data) };
+  if (isUnmarked(name)) return { guild };
+  const { key, subject } = keysOf(name, data);
+  return { guild, key, subject };
 }
 
 const BLOCKED_MS = 1000;
