@@ -105,7 +105,7 @@ extension PoolCoordinator {
         guard granted.allSatisfy({ $0.phase == .held }) else { return nil }
         for lease in granted { _ = answer(lease, to: connect, size, at: now) }
         let first = granted[0]
-        var absence = connect.claim?.offer.map { receivers.absence(of: $0, first.session, at: now) }
+        var absence = connect.claim?.offer.map { succession.absence(of: $0, first.session, at: now) }
         absence?.endedAt = first.seat.beginsAt
         return .claimed(
             ClusterGrant(
@@ -117,31 +117,9 @@ extension PoolCoordinator {
     private mutating func offerStandbys(
         to request: SessionID, _ claim: ClusterClaim, _ connect: Connect, at now: Instant
     ) -> CoordinatorAnswer? {
-        guard !claim.hasFailedTrial else { return nil }
-        var shards: [Int] = []
-        if resize.isLive, resize.joint == nil, now >= standbys.opensAt {
-            let choice = ClusterChoice(claim: claim, leases: leases, resize: resize, now: now)
-            shards = choice.straddling(standbys)
-        }
-        let isStraddling = !shards.isEmpty
-        guard conditions.allowsStandbys, isStraddling || !standbys.open.isEmpty else { return nil }
-        if !isStraddling {
-            shards = standbys.take(for: claim, connect.spare, among: spares, leases, resize, ledger, now)
-        }
-        guard !shards.isEmpty else { return nil }
-        let transfer = standbys.transfers[shards[0]]
-        let repaired = transfer?.cause == .repair ? transfer?.grant.id : nil
-        let need = Placement.Need.cluster(
-            shards, suspects: repaired.flatMap { repairs[$0]?.suspects } ?? [],
-            home: transfer?.cause == .recycling ? transfer?.grant.holder.instance : nil)
-        if isStraddling || repaired != nil || transfer?.cause == .leaving || transfer?.cause == .recycling,
-            spares.prefersAnother(
-                to: connect.spare, for: need, fit: fit(ofStandbyOn: shards), isStandby: !isStraddling, at: now
-            )
-        {
+        guard let shards = withSuccession(at: now, { $0.takeShards(for: claim, connect.spare, $1) }) else {
             return nil
         }
-        if let repaired { repairs[repaired]?.onStandby(at: claim.host) }
         addStandbys(on: shards, for: request, claim, connect, at: now)
         return standbyGrant(of: request)
     }
@@ -150,7 +128,7 @@ extension PoolCoordinator {
         to request: SessionID, _ claim: ClusterClaim, _ connect: Connect, at now: Instant
     ) -> CoordinatorAnswer? {
         guard claim.wantsTrial, let shard = standbys.trialShard(leases, resize, at: now),
-            fit(ofStandbyOn: [shard])(claim.host).isEnough
+            ledger.fit(of: .init([shard], of: resize.counts.current))(claim.host).isEnough
         else { return nil }
         addStandbys(on: [shard], isTrial: true, for: request, claim, connect, at: now)
         return standbyGrant(of: request)
@@ -165,7 +143,7 @@ extension PoolCoordinator {
         (terms.instance, terms.wantsShortLease) = (claim.host, claim.abilities.contains(.shortLease))
         for (index, shard) in shards.enumerated() {
             let session = request.member(index).granted(shard, resize.counts.generation, in: term)
-            standbys.add(session, terms, isTrial: isTrial, at: connect.asker.node, now)
+            succession.addStandby(session, terms, isTrial: isTrial, at: connect.asker.node, now)
         }
         spares.onClaimServed(connect.spare, at: now)
     }

@@ -46,7 +46,7 @@ extension PoolCoordinator {
             seat.health.onBeat(isIdle ? .starting : report.gateway, at: now)
         }
         if report.cluster != 0 { clocks.onBeat(report, of: session, at: now) }
-        if report.gateway ?? .connected == .connected { receivers.note(session, since: nil) }
+        if report.gateway ?? .connected == .connected { succession.noteReceiver(session, since: nil) }
         supervisor.failover.onBeat(report.gateway, of: session.shard, at: now)
         supervisor.backoff.onBeat(report.gateway, of: session.shard)
         if restShares.review(at: now) { changed.insert(ShardRow.poolKey) }
@@ -117,7 +117,7 @@ extension PoolCoordinator {
         ledger.onEnd(of: session.grant)
         if standbys[session] != nil {
             pacer.end(session, at: now)
-            standbys.drop(session.shard, hasFailed: true, &leases, at: now)
+            dropStandby(on: session.shard, hasFailed: true, at: now)
             return .ended
         }
         guard let lease = lease(of: session) else { return missing(session) }
@@ -143,7 +143,7 @@ extension PoolCoordinator {
     /// Its process handles no more events, and does not identify.
     mutating func onSurrender(_ session: SessionID, at now: Instant) {
         pacer.end(session, at: now)
-        if !standbys.table.isEmpty { standbys.onSurrender(of: resize.counts.successors(of: session.shard)) }
+        if !standbys.table.isEmpty { succession.onSurrender(of: resize.counts.successors(of: session.shard)) }
         leases.updateGrant(on: session.shard) { $0.keptUntil = nil }
     }
 
@@ -154,15 +154,13 @@ extension PoolCoordinator {
         // No session began then. A rolling restart announces a repair in this way.
         if since.milliseconds == 0 {
             supervisor.backoff = IdentifyBackoff()
-            for transfer in standbys.transfers.all { callOffRepair(on: transfer.grant.shards[0], at: now) }
-            repairs = repairs.filter { standbys.transfers[of: $0.key] != nil }
-            keepsRepairsUntil = now + Repair.restartSpan
+            withSuccession(at: now) { $0.onRollingRestart($1) }
         }
         guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
             return .notFound
         }
         if lease.grant.leave == nil {
-            if now >= keepsRepairsUntil { callOffRepair(on: shard, at: now) }
+            withSuccession(at: now) { $0.onAction(on: shard, $1) }
             leases.updateGrant(on: shard) { $0.leave = (reason, now + Grant.leaveSpan) }
             let process = leases.shards(ofProcessOn: shard)
             let isWhole = !process.contains { leases[$0]?.health.isDark == true }
@@ -184,7 +182,7 @@ extension PoolCoordinator {
         connects[request.request]?.isGivenUp = true
         leases.refuse(request)
         if let standby = standbys.cluster(of: request).first, standby.report == nil {
-            standbys.drop(standby.session.shard, hasFailed: false, &leases, at: now)
+            dropStandby(on: standby.session.shard, hasFailed: false, at: now)
         }
         guard let shard = leases.grant(of: request)?.shards.first, let lease = leases[shard],
             !leases[lease.grant.shards].contains(where: \.seat.hasBeaten)

@@ -32,10 +32,10 @@ extension PoolCoordinator {
         kept.prolong(&leases, terms, at: now)
         // A host that keeps its leases may have given turns itself.
         for lease in leases[leases.held] where lease.grant.keptUntil != nil {
-            receivers.note(lease.session, since: nil)
+            succession.noteReceiver(lease.session, since: nil)
         }
         leases.excuseLapses(at: now)
-        standbys.excuseSilence(at: now)
+        succession.excuseSilence(at: now)
         for request in connects.keys where leases.grant(of: request) != nil {
             connects[request]?.askedAt = now
         }
@@ -95,7 +95,7 @@ extension PoolCoordinator {
             connect.abilities.contains(.shortLease) && conditions.mayExtendRegisters
             && leases.allowsShortLease(on: shard)
         grant(session, to: connect, isShort: isShort, at: now)
-        receivers.note(session, since: nil)
+        succession.noteReceiver(session, since: nil)
         return nil
     }
 

@@ -106,7 +106,7 @@ extension PoolCoordinator {
             onTurn(of: waiting, at: now)
             return .permit
         case .wait(let span):
-            standbys.onWaitForTurn(at: now)
+            succession.onWaitForTurn(at: now)
             return .turn(UInt64(max(span.nanoseconds / 1_000_000, 1)))
         case .superseded: return .later(1_000)
         }
@@ -128,12 +128,12 @@ extension PoolCoordinator {
         let former = standby == nil ? leases[waiting.session.shard]?.seat.permitted : standby?.permitted
         if waiting.asker.isPolling, former == request { pacer.refund(waiting.shards) }
         guard standby == nil else {
-            return standbys.onPermit(for: waiting.session.shard, request: request, at: now)
+            return succession.onPermit(for: waiting.session.shard, request: request, at: now)
         }
         for session in [waiting.session] + waiting.others
         where leases[session.shard]?.seat.permitted != request {
             leases.update(session.shard) { $0.permitted = request }
-            receivers.note(session, since: now)
+            succession.noteReceiver(session, since: now)
             // A turn for several shards lasts for minutes, and is usually cut short.
             countIdentify(
                 of: session.shard, at: now + waiting.span, pausingFrom: waiting.others.isEmpty ? nil : now)

@@ -52,12 +52,7 @@ struct PoolCoordinator: Sendable {
     var connects: OrderedDictionary<SessionID, Connect> = [:]
     var handovers = Handovers()
     var spares = Spares()
-    var standbys = Standbys()
-    /// By grant.
-    var repairs: [SessionID: Repair] = [:]
-    /// A restart has begun all repairs anew, so until then their standbys have the code that it wants.
-    var keepsRepairsUntil = Instant.zero
-    var receivers = Receivers()
+    var succession = Succession()
     var clocks = ShardClocks()
     var kept = KeptLeases()
     var hostTurns: HostTurns
@@ -65,7 +60,6 @@ struct PoolCoordinator: Sendable {
     /// As of the last review.
     var nodeLoads: [NodeLoad] = []
     var standbyPlaces: [StandbyPlace] = []
-    var recycling = Recycling()
     /// Nothing is granted before this.
     let grantsFrom: Instant
     /// Until then a promise of a former coordinator may run that is longer than those of this node.
@@ -172,12 +166,14 @@ struct PoolCoordinator: Sendable {
         }
         leases.expire(at: now)
         if !hasReadAll {
-            for lease in leases[Array(0..<leases.reach)] { receivers.note(lease.session, since: nil) }
+            for lease in leases[Array(0..<leases.reach)] {
+                succession.noteReceiver(lease.session, since: nil)
+            }
             for lease in leases[leases.held] where lease.holder.cluster != 0 {
                 clocks.start(lease.session, at: now)
             }
             leases.excuseLapses(at: now)
-            standbys.excuseSilence(at: now)
+            succession.excuseSilence(at: now)
         }
         hasReadAll = hasReadAll || leases.isRead
         advanceJointSwitch(at: now)
@@ -208,8 +204,7 @@ struct PoolCoordinator: Sendable {
             onTurn(of: waiting, at: now)
         }
         if supervisor.isDue(at: now) {
-            standbys.review(&leases, resize, at: now)
-            standbys.yieldRoom(&leases, resize, hasRoom: supervisor.health.spares > 0, at: now)
+            withSuccession(at: now) { $0.reviewStandbys($1) }
             let former = supervisor.health
             let failing = supervisor.review(
                 &leases, &spares, resize, pacer, budget, discord, standbySummary(at: now), terms: terms,
@@ -218,7 +213,7 @@ struct PoolCoordinator: Sendable {
             reviewLoad(at: now)
             reviewStandbyPlaces()
             repair(failing, at: now)
-            recycle(at: now)
+            if !nodeLoads.isEmpty { withSuccession(at: now) { $0.recycle($1) } }
             countGuilds(at: now)
             holdSharesBack(at: now)
         }
@@ -300,7 +295,8 @@ struct PoolCoordinator: Sendable {
         if size?.buckets != record.size?.buckets { pacer.emptyQueues() }
         // Under another count, a shard's number stands for other guilds.
         if size?.shards != record.size?.shards {
-            (supervisor, receivers) = (PoolSupervisor(), Receivers())
+            supervisor = PoolSupervisor()
+            succession.forgetReceivers()
             clocks.onResize(record)
         }
         size = record.size

@@ -17,10 +17,6 @@ extension PoolCoordinator {
             ? nil : ledger.need(of: .init(lease.grant.shards, of: resize.counts.count(of: lease.session)))
     }
 
-    func fit(ofStandbyOn shards: [Int]) -> (UInt64) -> Placement.Fit {
-        ledger.fit(of: .init(shards, of: resize.counts.current))
-    }
-
     /// The beat for the first shard of a process speaks for all.
     mutating func noteLoad(_ report: SessionReport, of session: SessionID, at node: NodeID, _ now: Instant) {
         guard report.load != nil else { return }

@@ -11,22 +11,7 @@ extension PoolCoordinator {
     mutating func succeed(_ shard: Int, since: WallTime, _ order: StandbyOrder, at now: Instant)
         -> CoordinatorAnswer
     {
-        // No session began then. An action that has stopped withdraws its orders in this way.
-        if since.milliseconds == 0 { standbys.transfers.withdraw(order.serial) }
-        guard let lease = leases[shard], lease.phase == .held, lease.session.madeAt == since else {
-            return .notFound
-        }
-        // If a shard of its cluster has switched or is not heard, a standby for the others would split the cluster.
-        let cluster = leases[lease.grant.shards]
-        guard cluster.count == 1 || cluster.allSatisfy({ $0.phase == .held && $0.seat.heardAt != nil }) else {
-            return .ended
-        }
-        if now >= keepsRepairsUntil { callOffRepair(on: shard, at: now) }
-        for holder in leases[leases.shards(ofProcessOn: shard)] {
-            standbys.want(holder.grant, for: .order(order), at: now)
-        }
-        standbys.review(&leases, resize, at: now)
-        return .ended
+        withSuccession(at: now) { $0.onOrder(order, for: shard, since: since, $1) }
     }
 
     /// Makes a bot that gets no shard a standby, if one is needed.
@@ -34,13 +19,13 @@ extension PoolCoordinator {
         -> CoordinatorAnswer?
     {
         guard connect.abilities.contains(.succeed), conditions.allowsStandbys, resize.joint == nil,
-            let shard = standbys.take(for: connect.cluster, connect.spare, among: spares, now)
+            let shard = succession.takeShard(for: connect.cluster, connect.spare, among: spares, now)
         else { return nil }
         var terms = StandbyReport(shards: resize.counts.current)
         (terms.instance, terms.cluster) = (connect.instance, connect.cluster)
         terms.wantsShortLease = connect.abilities.contains(.shortLease)
         let session = request.granted(shard, resize.counts.generation, in: term)
-        standbys.add(session, terms, at: connect.asker.node, now)
+        succession.addStandby(session, terms, at: connect.asker.node, now)
         spares.forget(connect.spare)
         return welcome(session, terms)
     }
@@ -61,17 +46,17 @@ extension PoolCoordinator {
             guard standbys.table[session.shard] == nil, !leases.hasEnded(session),
                 Standbys.fits(session, terms, resize)
             else { return .notFound }
-            standbys.add(session, terms, isTrial: report.isTrial, at: node, now)
+            succession.addStandby(session, terms, isTrial: report.isTrial, at: node, now)
         }
-        standbys.onBeat(of: session.shard, report, at: node, now)
+        succession.onBeat(ofStandbyOn: session.shard, report, at: node, now)
         if report.isStopping {
-            standbys.drop(
-                session.shard, hasFailed: standbys.transfers[session.shard]?.cause != .leaving, &leases,
+            dropStandby(
+                on: session.shard, hasFailed: standbys.transfers[session.shard]?.cause != .leaving,
                 at: now)
             return .notFound
         }
         if resize.joint?.isSpent(report.progress) == true {
-            standbys.drop(session.shard, hasFailed: false, &leases, at: now)
+            dropStandby(on: session.shard, hasFailed: false, at: now)
             return .notFound
         }
         // A holder that is only slow answers sooner than a standby that still waits for its turn.
@@ -80,7 +65,9 @@ extension PoolCoordinator {
         {
             promoteStandbys(at: now)
         }
-        let step = report.progress.flatMap { self.step(forStandby: session, $0) }
+        let step = report.progress.flatMap {
+            resize.joint?.onBeat(ofStandby: session, $0) ?? succession.step(forStandby: session, $0, resize)
+        }
         return .renewed(
             promise: promiseMilliseconds(isShort: terms.wantsShortLease),
             step.map { .step($0) })
@@ -121,7 +108,7 @@ extension PoolCoordinator {
             if terms.asksWitness, !conditions.allowsAges, begin == 0, standby.report?.gateway == .connected,
                 !standby.hasHolderEnded, leases.grant(of: standby.session) == nil
             {
-                standbys.drop(shard, hasFailed: false, &leases, at: now)
+                dropStandby(on: shard, hasFailed: false, at: now)
             } else {
                 promote(standby, from: begin, at: now)
             }
@@ -133,7 +120,7 @@ extension PoolCoordinator {
         let shard = standby.session.shard
         // The shards that its process has got earlier may be lost already.
         guard leases.grant(of: standby.session)?.phase ?? .held == .held else {
-            return standbys.drop(shard, hasFailed: false, &leases, at: now)
+            return dropStandby(on: shard, hasFailed: false, at: now)
         }
         let holder = Grant.Holder(
             instance: standby.terms.instance, cluster: report.standby?.cluster ?? standby.terms.cluster,
@@ -152,16 +139,16 @@ extension PoolCoordinator {
         }
         leases.add(seat, to: grant)
         if !standby.session.wasGranted(in: term) {
-            receivers.note(seat.session, since: nil)
+            succession.noteReceiver(seat.session, since: nil)
         } else if let first = standby.identifies.first {
-            receivers.note(seat.session, since: begin == 0 ? now : first)
+            succession.noteReceiver(seat.session, since: begin == 0 ? now : first)
         }
         if standbys.transfers[shard]?.cause != .repair {
             supervisor.backoff.onRelease(of: shard)
         } else if !standby.identifies.isEmpty, let bot = holder.place {
             supervisor.backoff.onIdentify(of: shard, by: bot, at: now)
         }
-        standbys.onPromotion(of: shard)
+        succession.onPromotion(of: shard)
         changed.insert(shard)
     }
 
@@ -197,7 +184,10 @@ extension PoolCoordinator {
             return lease.seat.beginsAt > 0 ? .at(lease.seat.beginsAt) : .now
         }
         if lease.seat.beginsAt > 0 { leases.onBegin(of: shard) }
-        return order(forHolder: lease, report, at: now)
+        guard let procedure = succession.procedure(for: lease.session, report, &resize.joint, at: now) else {
+            return nil
+        }
+        return withSuccession(at: now) { $0.order(forHolder: lease, report, procedure, $1) }
     }
 
     func standbySummary(at now: Instant) -> StandbySummary {

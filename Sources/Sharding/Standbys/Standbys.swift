@@ -58,6 +58,8 @@ struct Standbys: Sendable {
     private var crowdedSince: Instant?
     private(set) var failure: StandbySummary.Failure?
     var transfers = Transfers()
+    /// One session of each standby that has ended since the last `takeDropped`.
+    private var dropped: [SessionID] = []
     /// The shards that need a standby, those of one process together.
     private(set) var open: [Int] = []
     /// The place that got the last one. It gets the next ones too, so that a process is not split.
@@ -97,6 +99,8 @@ struct Standbys: Sendable {
         transfers.want(grant, for: cause, at: now)
         for shard in grant.shards { table[shard]?.wantedAt = now }
     }
+
+    mutating func takeDropped() -> [SessionID] { exchange(&dropped, with: []) }
 
     mutating func pass(_ step: SwitchStep, to shard: Int) { table[shard]?.step = step }
 
@@ -238,15 +242,15 @@ struct Standbys: Sendable {
     }
 
     /// Ends a standby, with the others of its cluster. If its program had begun to run, that ends its order too.
-    mutating func drop(_ shard: Int, hasFailed: Bool, _ leases: inout LeaseTable, at now: Instant) {
+    mutating func drop(_ shard: Int, hasFailed: Bool, _ leases: LeaseTable, at now: Instant) {
         guard let standby = table[shard] else { return }
         for member in shards.removeValue(forKey: standby.session.grant) ?? [] { table[member] = nil }
-        leases.refuse(standby.session)
+        dropped.append(standby.session)
         guard hasFailed, standby.report != nil, !standby.isTrial else { return }
         open = []
         let cause = transfers[shard]?.cause
         guard cause != .leaving, cause != .repair, cause != .recycling else {
-            for other in leases.shards(ofProcessOn: shard) { transfers.advance(to: .calledOff, on: other) }
+            for other in leases.shards(ofProcessOn: shard) { transfers.decide(.callOff, on: other) }
             return
         }
         guard failure == nil || now >= pause.until else { return }
@@ -257,13 +261,13 @@ struct Standbys: Sendable {
     }
 
     /// Before a joint switch, a standby cannot take over from a dead process, so it must not keep the next one from starting.
-    mutating func yieldRoom(_ leases: inout LeaseTable, _ resize: Resize, hasRoom: Bool, at now: Instant) {
+    mutating func yieldRoom(_ leases: LeaseTable, _ resize: Resize, hasRoom: Bool, at now: Instant) {
         guard !hasRoom, resize.joint?.grantsFormer == true, let last = table.keys.max(),
             leases.hasVacancy(below: resize.counts.former ?? 0, at: now)
         else { return crowdedSince = nil }
         guard let since = crowdedSince else { return crowdedSince = now }
         guard now - since >= Transfer.life else { return }
-        drop(last, hasFailed: false, &leases, at: now)
+        drop(last, hasFailed: false, leases, at: now)
         crowdedSince = nil
     }
 
@@ -274,7 +278,7 @@ struct Standbys: Sendable {
     }
 
     /// Ends the standbys that have failed or are not needed, and finds the shards that need one.
-    mutating func review(_ leases: inout LeaseTable, _ resize: Resize, at now: Instant) {
+    mutating func review(_ leases: LeaseTable, _ resize: Resize, at now: Instant) {
         transfers.review(leases, resize, at: now)
         for (shard, standby) in table.sorted(by: { $0.key < $1.key }) {
             let hasMoved = leases[shard].map { $0.phase == .held && !resize.counts.isFormer($0.session) }
@@ -283,15 +287,15 @@ struct Standbys: Sendable {
                 ? allowsTrials(leases, resize)
                 : resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Transfers.keepSpan
             // The first failure ends all standbys of an action, except in the middle of a switch.
-            let isMoot = transfers[shard]?.phase == .calledOff && !standby.mayBeSwitching(at: now)
+            let isMoot = transfers[shard]?.decision == .callOff && !standby.mayBeSwitching(at: now)
             if !isWanted || isMoot || !Self.fits(standby.session, standby.terms, resize) {
-                drop(shard, hasFailed: false, &leases, at: now)
+                drop(shard, hasFailed: false, leases, at: now)
             } else if now - standby.heardAt > (standby.report == nil ? Transfer.life : Self.silence)
                 || now - (standby.answeredAt ?? now) > Self.silence
                 || standby.identifies.count > Self.identifiesMax
                 || resize.isUnderWay && now - max(standby.progressAt, waitedAt) > Self.patience
             {
-                drop(shard, hasFailed: true, &leases, at: now)
+                drop(shard, hasFailed: true, leases, at: now)
             }
         }
         // A failed deploy says nothing about the code that a resize starts.
@@ -317,7 +321,7 @@ struct Standbys: Sendable {
                 joint.stage == .loading && !(0..<(resize.counts.former ?? 0)).contains(where: leases.isFree)
             return isDue ? Array(0..<resize.counts.current) : []
         }
-        let holders = transfers.all.filter { $0.isActive(at: now) && $0.phase == .loading }.flatMap {
+        let holders = transfers.all.filter { $0.isActive(at: now) && $0.decision == .proceed }.flatMap {
             transfer in
             leases[transfer.grant.shards].filter { $0.phase == .held && $0.grant.id == transfer.grant.id }
         }

@@ -91,9 +91,8 @@ struct JointSwitch: Sendable {
         (self.stage, awaited, deadline) = (stage, Set(parties), now + stageSpan)
     }
 
-    mutating func onBeat(ofHolder holder: SessionID, _ progress: SwitchProgress?, at now: Instant)
-        -> Transfer.Phase
-    {
+    /// - Returns: how many of its parts have arrived; nil unless they were awaited.
+    mutating func onBeat(ofHolder holder: SessionID, _ progress: SwitchProgress?, at now: Instant) -> Int? {
         switch (stage, progress) {
         case (.closing, .pledged(attempt, let page)) where awaited.contains(holder):
             let first = holder.shard % counts.groups
@@ -102,16 +101,11 @@ struct JointSwitch: Sendable {
             events[holder.shard] = parts
             if parts.count >= counts.size(of: first) { awaited.remove(holder) }
             if awaited.isEmpty { enter(.restoring, awaiting: standbys, at: now) }
-            return .collecting(attempt: attempt, parts: parts.count)
-        case (.closing, .pledged(attempt, _)), (.restoring, .pledged(attempt, _)): return .restoring
-        case (.unread, .pledged), (.writing, .pledged), (.done, .pledged): return .restoring
-        case (_, .pledged(let aborted, _)): return .reopened(attempt: aborted)
-        case (.calling, .some):
-            awaited.remove(holder)
-            return .calling
-        case (.closing, .some): return .closing(attempt: attempt)
-        default: return .loading
+            return parts.count
+        case (.calling, .some): awaited.remove(holder)
+        default: break
         }
+        return nil
     }
 
     mutating func onBeat(ofStandby standby: SessionID, _ progress: SwitchProgress) -> SwitchStep {
@@ -125,6 +119,15 @@ struct JointSwitch: Sendable {
         default: break
         }
         return .pace(milliseconds: paceMilliseconds)
+    }
+
+    /// Whether a holder that has pledged to this attempt must keep its gate closed.
+    func mayCommit(_ pledge: UInt64) -> Bool {
+        switch stage {
+        case .unread, .writing, .done: true
+        case .closing, .restoring: pledge == attempt
+        case .loading, .calling: false
+        }
     }
 
     /// Whether a standby has restored for an attempt that was aborted. It restores only once.

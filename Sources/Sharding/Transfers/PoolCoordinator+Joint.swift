@@ -61,11 +61,11 @@ extension PoolCoordinator {
             let stalled = joint.awaited.lazy.filter({ [standbys] in standbys[$0]?.hasStalled(at: now) == true
             }).min()
         {
-            standbys.drop(stalled.shard, hasFailed: true, &leases, at: now)
+            dropStandby(on: stalled.shard, hasFailed: true, at: now)
             resize.joint?.abort(at: now)
         } else if !isWhole || now >= joint.deadline {
             if isWhole, joint.stage == .restoring, let late = joint.awaited.min() {
-                standbys.drop(late.shard, hasFailed: true, &leases, at: now)
+                dropStandby(on: late.shard, hasFailed: true, at: now)
             }
             resize.joint?.abort(at: now)
         } else if joint.stage == .calling, joint.awaited.isEmpty,
@@ -124,13 +124,6 @@ extension PoolCoordinator {
         return .renewed(
             promise: promiseMilliseconds(isShort: false),
             .step(leases.mayHaveInSlot(holder) ? pace : .commit(attempt: attempt)))
-    }
-
-    /// What becomes of a pledge after an operator has turned the resize back, or changed its mode.
-    func outcome(ofAbandoned attempt: UInt64) -> Transfer.Phase {
-        guard leases.isRead else { return .restoring }
-        let isDecided = (0..<leases.reach).contains { leases[$0]?.seat.beginsAt == attempt }
-        return isDecided ? .committed(attempt: attempt) : .reopened(attempt: attempt)
     }
 
     /// Whether all processes can take part in a joint switch.

@@ -19,7 +19,7 @@ extension PoolCoordinator {
                 lease.grant.mayRunOn,
                 lease.phase == .held
             {
-                receivers.note(lease.session, since: lease.seat.heardAt)
+                succession.noteReceiver(lease.session, since: lease.seat.heardAt)
             }
         }
         promoteStandbys(at: now)
@@ -29,7 +29,7 @@ extension PoolCoordinator {
         if answered.count(where: { $0.seat.hasBeaten && now - ($0.seat.heardAt ?? .zero) < Self.reportLife })
             == offer.shards.count
         {
-            return .renewed(promise: 0, .step(.finish(receivers.absence(of: offer, request, at: now))))
+            return .renewed(promise: 0, .step(.finish(succession.absence(of: offer, request, at: now))))
         }
         // Two processes with as many shards must not change places at each reconnect.
         let reconnecting = holders.count {
@@ -52,9 +52,7 @@ extension PoolCoordinator {
             return isInTheWay ? .noShards : .renewed(promise: 0, .step(.wait))
         }
         for lease in holders where lease.phase == .held && lease.session.shard == lease.grant.shards[0] {
-            callOffRepair(on: lease.session.shard, at: now)
-            standbys.transfers.want(lease.grant, for: .comeback, at: now)
-            displace(lease.grant, by: max(offer.connected, 1))
+            withSuccession(at: now) { $0.onComeback(against: lease.grant, with: max(offer.connected, 1), $1) }
         }
         guard holders.isEmpty else { return nil }
         grant(
@@ -62,7 +60,7 @@ extension PoolCoordinator {
         let time = present.count == offer.shards.count ? present.compactMap(\.switchedAt).max() ?? 0 : 0
         for lease in leases[offer.shards] {
             leases.update(lease.session.shard) { $0.beginsAt = time }
-            receivers.note(lease.session, since: nil)
+            succession.noteReceiver(lease.session, since: nil)
         }
         return nil
     }

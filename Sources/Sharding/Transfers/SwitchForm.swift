@@ -7,12 +7,30 @@ enum SwitchForm {
     /// - Parameter pace: the period of beats, if all holders commit together.
     case steps(withAges: Bool, pace: Int?)
 
+    static func of(_ holder: SessionID, _ report: SessionReport, _ standbys: Standbys, _ pool: PoolFacts)
+        -> SwitchForm
+    {
+        guard report.switching == nil else { return .inPlace }
+        let counts = ShardCounts(
+            current: pool.resize.counts.current, former: pool.resize.counts.count(of: holder))
+        let reports = counts.successors(of: holder.shard).lazy.map { standbys.table[$0]?.report }
+        let hasSteps =
+            pool.resize.joint != nil
+            || report.progress != nil && reports.allSatisfy { $0?.progress != nil }
+                && counts.size(of: 0) <= HandledEvents.standbysMax
+        guard hasSteps else { return .atOnce }
+        return .steps(
+            withAges: pool.conditions.allowsAges && report.hasAges
+                && reports.allSatisfy { $0?.hasAges == true },
+            pace: pool.resize.joint?.paceMilliseconds)
+    }
+
     /// - Parameter shards: the successors' number of shards.
     /// - Returns: nil if the holder is to handle its events, also one that has closed its gate without a pledge.
     func order(in phase: Transfer.Phase, for cause: Transfer.Cause?, shards: Int) -> Switching.Order? {
         switch (phase, self) {
         case (.loading, .inPlace): .prepare(shards: UInt64(shards))
-        case (.loading, _), (.calledOff, _): nil
+        case (.loading, _): nil
         case (.closing(let attempt), .steps(let withAges, _)):
             .step(.close(attempt: attempt, shards: shards, withAges: withAges))
         case (.closing, _): .now

@@ -19,24 +19,12 @@ struct Transfer: Sendable {
         var serial: UInt32? { if case .order(let order) = self { order.serial } else { nil } }
     }
 
-    /// The phases from `calling` to `reopened` are derived from the beats, so that they outlive a coordinator. `SwitchForm`
-    /// encodes a phase as an order.
-    enum Phase: Comparable, Sendable {
-        case loading
-        /// All parties speed up their beats, so that several holders can close together.
-        case calling
-        /// The successors are ready, so the holder closes its gate and saves.
-        case closing(attempt: UInt64)
-        /// So many parts of what it has handled have arrived.
-        case collecting(attempt: UInt64, parts: Int)
-        /// It keeps its events while the successors restore.
-        case restoring
-        case committed(attempt: UInt64)
-        /// The attempt has failed, and a holder that has pledged may go on.
-        case reopened(attempt: UInt64)
-        /// The successor already answers on so many shards, which is more, so the holder stands aside without a switch.
-        case yielding(to: Int)
-        case calledOff
+    /// What the coordinator has decided. The `Phase` follows from this and the beats.
+    enum Decision: Comparable, Sendable {
+        case proceed
+        /// The holder stands aside for a successor that answers on so many shards.
+        case yield(to: Int)
+        case callOff
     }
 
     /// A cause is repeated every 2 s at least.
@@ -46,15 +34,15 @@ struct Transfer: Sendable {
     /// As it was when the cause was last repeated.
     var grant: Grant
     var askedAt: Instant
-    /// `loading`, `yielding` or `calledOff`. It only moves forward.
-    private(set) var phase = Phase.loading
+    /// It only moves forward.
+    private(set) var decision = Decision.proceed
 
     init(of grant: Grant, for cause: Cause, at now: Instant) {
         precondition(grant.phase == .held, "only a grant that is held can be transferred")
         (self.grant, self.cause, askedAt) = (grant, cause, now)
     }
 
-    func isActive(at now: Instant) -> Bool { phase != .calledOff && now - askedAt < Self.life }
+    func isActive(at now: Instant) -> Bool { decision != .callOff && now - askedAt < Self.life }
 
     /// Whether its standby may run there.
     /// - Parameter claim: nil for a client of single shards.
@@ -70,11 +58,11 @@ struct Transfer: Sendable {
         }
     }
 
-    mutating func advance(to next: Phase) {
+    mutating func decide(_ next: Decision) {
         precondition(
-            next == .calledOff || cause != .resize,
+            next == .callOff || cause != .resize,
             "a successor under another count has only some of the guilds")
-        phase = max(phase, next)
+        decision = max(decision, next)
     }
 }
 
@@ -105,20 +93,20 @@ struct Transfers: Sendable {
             transfer = Transfer(of: grant, for: cause, at: now)
         }
         (transfer.grant, transfer.askedAt) = (grant, now)
-        if let withdrawn, cause.serial == withdrawn { transfer.advance(to: .calledOff) }
+        if let withdrawn, cause.serial == withdrawn { transfer.decide(.callOff) }
         byGrant[grant.id] = transfer
         for shard in grant.shards { grantOnShard[shard] = grant.id }
     }
 
-    mutating func advance(to phase: Transfer.Phase, on shard: Int) {
-        if let id = grantOnShard[shard] { byGrant[id]?.advance(to: phase) }
+    mutating func decide(_ decision: Transfer.Decision, on shard: Int) {
+        if let id = grantOnShard[shard] { byGrant[id]?.decide(decision) }
     }
 
     /// Calls off all transfers of an action.
     mutating func withdraw(_ serial: UInt32) {
         withdrawn = serial
         for (id, transfer) in byGrant where transfer.cause.serial == serial {
-            byGrant[id]?.advance(to: .calledOff)
+            byGrant[id]?.decide(.callOff)
         }
     }
 
