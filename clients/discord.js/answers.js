@@ -60,6 +60,11 @@ class Answers {
     this.#lost.set(token, hasRival);
   }
 
+  /** @type {(interaction: { token: string }) => boolean} */
+  hasLost({ token }) {
+    return this.#lost.get(token) !== undefined;
+  }
+
   /**
    * @param {{ token: string }} interaction
    * @param {Promise<unknown>} answer its follow-ups wait for this

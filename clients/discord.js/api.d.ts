@@ -19,7 +19,7 @@ export function peers(client: Client): Peers;
 
 export interface Peers {
   readonly isLeader: boolean;
-  /** Whether `exec` has started this process beside the one that still has its shards. */
+  /** Whether this process waits to take over from the one that still has its shards. */
   readonly isStandby: boolean;
   /** Resolves when a standby has taken over, and at once in any other process. */
   waitUntilActive(): Promise<void>;

@@ -3,6 +3,7 @@
 const { performance } = require("node:perf_hooks");
 const { isClick } = require("./clicks.js");
 const { REPLIES, isUnmarked } = require("./marks.js");
+const { isCommand } = require("./outcomes.js");
 const { Voice } = require("./voice.js");
 
 const REQUEST_MEMBERS = 8;
@@ -24,6 +25,7 @@ class Events {
   #signs;
   #clicks;
   #reporter;
+  #outcomes;
   #voice;
   /** Sends a command to the gateway, unwatched. */
   #send;
@@ -42,7 +44,7 @@ class Events {
   #asked = new Map();
   /** The requests to repeat when a shard is ready again, by its id. */
   #lost = new Map();
-  /** The guilds whose `guildCreate` ran in the former process. */
+  /** The guilds whose `guildCreate` ran in another process. */
   #joined = new Set();
   #hasLoadedMembers = false;
   /** @type {"setting up" | "catching up" | "armed"} */
@@ -60,14 +62,16 @@ class Events {
    * @param {import("./signs.js").Signs} signs
    * @param {import("./clicks.js").Clicks} clicks
    * @param {import("./reporter.js").Reporter} reporter
+   * @param {import("./outcomes.js").Outcomes} outcomes
    */
-  constructor(client, program, handover, signs, clicks, reporter) {
+  constructor(client, program, handover, signs, clicks, reporter, outcomes) {
     this.#client = client;
     this.#program = program;
     this.#handover = handover;
     this.#signs = signs;
     this.#clicks = clicks;
     this.#reporter = reporter;
+    this.#outcomes = outcomes;
     this.#voice = new Voice(client, program);
     const { ws } = client;
     const [attachEvents, handlePacket] = [ws.attachEvents.bind(ws), ws.handlePacket.bind(ws)];
@@ -86,6 +90,10 @@ class Events {
       };
     }
     setInterval(() => this.#report(), LOADING_MS).unref();
+    program.on("standby", () => {
+      [this.#stage, this.#loadedAt] = ["setting up", Infinity];
+      this.#report();
+    });
   }
 
   /** Gives the collectors an event that belongs to the successor. */
@@ -152,20 +160,22 @@ class Events {
     if (packet.t === "READY" || packet.t === "RESUMED") gate.onSession(shardId);
     if (packet.t === "RATE_LIMITED" && this.#askAgain(packet.d)) return true;
     if (this.#load(packet, shardId)) return emit("dispatch", dispatch);
+    let hasWaited = this.#client.ws.status !== READY;
     const deliver = (isOwn) => {
       const late = isOwn && packet.t === "INTERACTION_CREATE" && this.#signs.delay(packet.d);
-      if (late) this.#handover.work.track(late.then((isStillOwn) => isStillOwn && this.#deliver(dispatch, true, emit)));
-      else this.#deliver(dispatch, isOwn, emit);
+      if (late) this.#handover.work.track(late.then((isStillOwn) => isStillOwn && this.#deliver(dispatch, true, emit, true)));
+      else this.#deliver(dispatch, isOwn, emit, hasWaited);
     };
     if (this.#voice.interceptEvent(shardId, packet, deliver)) return true;
     const isOwn = gate.pass(shardId, packet);
     if (isOwn === undefined) gate.receive(shardId, packet, deliver);
     else deliver(isOwn);
+    hasWaited = true; // If the gate still holds it.
     return true;
   }
 
-  #deliver(dispatch, isOwn, emit) {
-    const { data: packet, shardId } = dispatch;
+  #deliver(dispatch, isOwn, emit, hasWaited) {
+    const { data: packet } = dispatch;
     if (isClick(packet) && (isOwn || this.#handover.collectors.isFinishing)) this.#clicks.onClick(packet.d, isOwn);
     else if (!isOwn && (packet.t === "INTERACTION_CREATE" || (packet.t === "MESSAGE_CREATE" && !this.#client.isReady()))) return;
     if (isOwn && packet.t === "INTERACTION_CREATE") {
@@ -173,8 +183,9 @@ class Events {
       this.#handover.work.expectAnswer(packet.d.token);
     }
     if (!isOwn) this.#mutedPackets.add(packet);
-    if (!isOwn && packet.t === "GUILD_CREATE" && this.#program.gate.phaseOf(shardId) !== "finished") this.#joined.add(packet.d.id);
-    this.#muting(!isOwn, () => emit("dispatch", dispatch));
+    if (!isOwn && packet.t === "GUILD_CREATE") this.#joined.add(packet.d.id);
+    const handle = () => emit("dispatch", dispatch);
+    this.#muting(!isOwn, isOwn && isCommand(packet) ? () => this.#outcomes.observe(packet.d, hasWaited, handle) : handle);
   }
 
   /** Discord sends the members of a guild once in 30 s, and the former process may have asked. */
@@ -216,6 +227,8 @@ class Events {
   #loadJoined() {
     const { cache } = this.#client.guilds;
     if (this.#joined.size === 0 || !this.#hasLoadedMembers) return;
+    // A process that has finished needs them only if it is called back.
+    if (this.#program.gate.phaseOf(this.#program.shardIds[0]) === "finished") return;
     for (const id of this.#withoutMembers) if (cache.get(id)?.available && !this.#joined.has(id)) return;
     for (const id of this.#joined) {
       const guild = cache.get(id);

@@ -25,7 +25,7 @@ class Gate {
    */
   constructor(shardIds, isStandby) {
     this.#shards = new Map(shardIds.map((id) => [id, new ShardGate(id, isStandby)]));
-    if (isStandby) setInterval(() => this.#drainAll(), EXPIRY_MS).unref();
+    setInterval(() => this.#drainAll(), EXPIRY_MS).unref();
     setInterval(() => this.#estimates.tick(), TICK_MS).unref();
   }
 
@@ -169,6 +169,10 @@ class Gate {
   finish() {
     for (const gate of this.#shards.values()) gate.finish();
     this.#drainAll();
+  }
+
+  standByAgain() {
+    for (const gate of this.#shards.values()) gate.standByAgain();
   }
 
   /** @returns {number} the time from which the events are the next process's */

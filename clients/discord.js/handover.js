@@ -22,6 +22,16 @@ function within(milliseconds, promises) {
   return Promise.race([Promise.allSettled(promises).then(() => true), sleep(milliseconds, false, { ref: false })]);
 }
 
+/** The state of one stay on the shards. A process that is called back begins another, while steps of the last may still run. */
+class Tenure {
+  /** @type {Promise<boolean> | undefined} Whether the bot has restored its state without an error. */
+  restoring;
+  /** @type {Promise<void>[]} */
+  openings = [];
+  /** Whether it has lost its shards without a switch. */
+  isReplaced = false;
+}
+
 class Handover {
   /** @type {Record<"beforeSwitch" | "afterSwitch", (() => unknown)[]>} */
   hooks = { beforeSwitch: [], afterSwitch: [] };
@@ -31,11 +41,7 @@ class Handover {
   #program;
   #line;
   #waiting = [];
-  #restoring;
-  #openings = [];
-  #hasHookFailed = false;
-  /** Whether it has lost its shards for good, without a switch. */
-  #isReplaced = false;
+  #tenure = new Tenure();
 
   /**
    * @param {import("discord.js").Client} client
@@ -58,9 +64,10 @@ class Handover {
     program.on("reopen", () => this.#reopen());
     program.on("finish", () => this.#finish());
     program.on("switch", () => this.#switchWithoutSteps());
+    program.on("standby", () => this.#standByAgain());
     program.on("restore", (order) => this.#restore(order));
     program.on("forget", (order) => program.gate.forgetParts(order));
-    program.on("begin", (order) => this.#openings.push(this.#begin(order)));
+    program.on("begin", (order) => this.#tenure.openings.push(this.#begin(order)));
   }
 
   /** @returns {Promise<void>} */
@@ -78,21 +85,22 @@ class Handover {
 
   #skip(order) {
     this.#program.gate.skip(order);
-    this.#isReplaced ||= order.until === undefined;
+    this.#tenure.isReplaced ||= order.until === undefined;
     // A process that has slept through its absence must end its term, and claim its calls anew.
     this.#standAside();
   }
 
   async #close(order) {
+    const tenure = this.#tenure;
     // A job must not overlap with the next leader's. Events need not be held for that.
-    await Promise.all([...this.#openings, within(HOOKS_MS, this.jobs), this.activity.pause("switch")]);
+    await Promise.all([...tenure.openings, within(HOOKS_MS, this.jobs), this.activity.pause("switch")]);
     await this.heartbeats.catchUp();
-    if (this.#isReplaced) return;
+    if (tenure.isReplaced) return;
     this.#program.gate.close();
     this.#line.refresh();
     await within(LAST_HANDLERS_MS, this.work.recent(LAST_HANDLERS_MS));
     await this.#runHooks("beforeSwitch");
-    if (this.#isReplaced) return;
+    if (tenure.isReplaced) return;
     // Only now, because the standby counts the ages in a part from its arrival.
     for (const part of this.#program.gate.parts(order, this.#program.shardCount)) this.#program.send({ type: "closed", ...part });
     this.#program.send({ type: "saved" });
@@ -105,7 +113,7 @@ class Handover {
   }
 
   async #finish() {
-    if (!this.#isReplaced) this.#keepCollecting();
+    if (!this.#tenure.isReplaced) this.#keepCollecting();
     this.#program.gate.finish();
     await this.#finishWork();
   }
@@ -118,21 +126,24 @@ class Handover {
 
   /** `exec` has the deadline. */
   async #finishWork() {
+    const tenure = this.#tenure;
     await sleep(Math.max(FINISH_MS_MIN, this.#program.gate.lateWait));
     await Promise.all(this.#program.shardIds.map((shard) => this.#readLastEvents(shard)));
-    while (this.#program.gate.hasBacklog || !this.work.isDone || this.collectors.isWaiting) await sleep(FINISH_POLL_MS);
+    const isBusy = () => this.#program.gate.hasBacklog || !this.work.isDone || this.collectors.isWaiting;
+    while (tenure === this.#tenure && isBusy()) await sleep(FINISH_POLL_MS);
+    if (tenure !== this.#tenure) return;
     this.collectors.isFinishing = false;
     this.#program.send({ type: "finished" });
   }
 
   async #readLastEvents(shard) {
-    const mayResume = this.#isReplaced && this.#program.gate.hasHadSession(shard);
+    const mayResume = this.#tenure.isReplaced && this.#program.gate.hasHadSession(shard);
     const end = performance.now() + RESUME_MS;
     while (!(await this.heartbeats.catchUp([shard])) && mayResume && performance.now() < end) await sleep(FINISH_POLL_MS);
   }
 
   async #switchWithoutSteps() {
-    await Promise.all([...this.#openings, this.activity.pause("switch")]);
+    await Promise.all([...this.#tenure.openings, this.activity.pause("switch")]);
     await Promise.all([this.#runHooks("beforeSwitch"), within(HOOKS_MS, this.jobs)]);
     this.#keepCollecting();
     this.#program.send({ type: "switched", from: this.#program.gate.finishWithoutSteps() });
@@ -140,33 +151,43 @@ class Handover {
     await this.#finishWork();
   }
 
+  #standByAgain() {
+    this.#tenure = new Tenure();
+    this.collectors.isFinishing = false;
+    this.activity.resume("switch"); // The functions still wait for the gate.
+  }
+
   async #restore(order) {
     if (this.#program.gate.restore(order)) await this.heartbeats.catchUp([order.shard]);
-    await (this.#restoring ??= this.#activate());
+    const hasRestored = await (this.#tenure.restoring ??= this.#activate());
     // The old process goes on, with the state that this one could not restore.
-    if (this.#hasHookFailed) process.exit(1);
+    if (!hasRestored) process.exit(1);
     this.#program.send({ type: "restored", shard: order.shard });
   }
 
   async #begin(order) {
     // The process that has died may have handled what is still unread here.
     if (order.from === 0 && this.#client.isReady()) await this.heartbeats.catchUp([order.shard]);
-    await this.#program.gate.begin(order, (this.#restoring ??= this.#activate()));
+    await this.#program.gate.begin(order, (this.#tenure.restoring ??= this.#activate()));
     this.#line.refresh();
   }
 
   async #activate() {
     this.#program.isStandby = false;
     for (const resolve of this.#waiting.splice(0)) resolve();
-    await Promise.all([within(READY_HANDLERS_MS, this.work.onActive()), this.#runHooks("afterSwitch"), nextTurn()]);
+    const [, hasRestored] = await Promise.all([within(READY_HANDLERS_MS, this.work.onActive()), this.#runHooks("afterSwitch"), nextTurn()]);
+    return hasRestored;
   }
 
+  /** @returns {Promise<boolean>} false if one has failed */
   async #runHooks(name) {
+    let hasFailed = false;
     const runs = this.hooks[name].map((hook) => Promise.resolve().then(hook).catch((error) => {
-      this.#hasHookFailed = true;
+      hasFailed = true;
       console.error("A hook failed:", error);
     }));
     if (!(await within(HOOKS_MS, runs))) console.error(`A hook of ${name}() has not ended within ${HOOKS_MS / 1000} s. The switch goes on.`);
+    return !hasFailed;
   }
 }
 

@@ -9,6 +9,7 @@ const { answerLibrary } = require("./gateway-info.js");
 const { Handover } = require("./handover.js");
 const { CallError, Line } = require("./line.js");
 const { forgetInheritedShards, watchClients } = require("./other-clients.js");
+const { Outcomes } = require("./outcomes.js");
 const { Peers } = require("./peers.js");
 const { Program } = require("./program.js");
 const { Reporter } = require("./reporter.js");
@@ -86,12 +87,13 @@ function manage(client) {
     program.open();
     program.onToken(token ?? client.token);
     if (!reporter) {
-      reporter = new Reporter(client, program, line);
       new RestShare(client, program);
       handover.work.onLogin(client);
       const answers = new Answers(client.rest);
+      const outcomes = new Outcomes(program, handover.work, answers);
+      reporter = new Reporter(client, program, line, outcomes);
       const signs = new Signs(client, program, answers, (shard) => reporter.stateOf(shard) === "connected");
-      new Events(client, program, handover, signs, new Clicks(client, program, line, handover, answers), reporter);
+      new Events(client, program, handover, signs, new Clicks(client, program, line, handover, answers), reporter, outcomes);
       answerLibrary(client, program);
     }
     try {

@@ -54,7 +54,7 @@ class Peers extends EventEmitter {
     setInterval(() => this.#notice(), WATCH_MS).unref();
   }
 
-  /** Whether `exec` has started this process beside the one that still has its shards. */
+  /** Whether this process waits to take over from the one that still has its shards. */
   get isStandby() {
     return this.#program.isStandby;
   }

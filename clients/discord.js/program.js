@@ -6,7 +6,7 @@ const { createInterface } = require("node:readline");
 const { readAssignment, warnOfOverrides } = require("./assignment.js");
 const { Gate } = require("./gate.js");
 
-const EMITTED = ["leader", "rest", "lease", "skip", "close", "restore", "forget", "reopen", "finish", "begin", "switch"];
+const EMITTED = ["leader", "rest", "lease", "skip", "close", "restore", "forget", "reopen", "finish", "begin", "switch", "standby"];
 const PULSE_MS = 250;
 
 /**
@@ -33,6 +33,11 @@ class Program extends EventEmitter {
     this.isStandby = Boolean(this.#env.ROLLCALL_STANDBY);
     this.gate = new Gate(this.shardIds, this.isStandby);
     this.on("lease", (lease) => this.gate.renew(lease));
+    this.on("standby", () => {
+      this.isStandby = true;
+      this.gate.standByAgain();
+      this.#sendPulse();
+    });
   }
 
   /** An empty connection tells `exec` that a login is to come. `open` reports a broken channel. */
@@ -61,7 +66,7 @@ class Program extends EventEmitter {
       if (type === "refused") fail(message);
       if (type === "error") console.error(`member-agent exec: ${message}`);
     });
-    this.send({ type: "hello", gate: true, steps: true, ages: true, signs: true });
+    this.send({ type: "hello", gate: true, steps: true, ages: true, signs: true, returns: true });
     this.#socket.cork(); // After a refusal, a further write would fail and hide the reason.
     this.send({ type: "alive" });
     setInterval(() => this.send({ type: "alive" }), Number(this.#env.WATCHDOG_USEC ?? 10e6) / 5000).unref();

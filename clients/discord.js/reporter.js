@@ -20,6 +20,7 @@ class Reporter {
   #client;
   #program;
   #line;
+  #outcomes;
   #onRateLimit = () => this.counts.ratelimits++;
   #loopDelay = new LoopDelay(STATE_MS);
   /** The close code of each shard that has lost its connection. */
@@ -34,11 +35,13 @@ class Reporter {
    * @param {import("discord.js").Client} client
    * @param {import("./program.js").Program} program
    * @param {import("./line.js").Line} line
+   * @param {import("./outcomes.js").Outcomes} outcomes
    */
-  constructor(client, program, line) {
+  constructor(client, program, line, outcomes) {
     this.#client = client;
     this.#program = program;
     this.#line = line;
+    this.#outcomes = outcomes;
     setInterval(() => {
       this.#loopDelay.tick();
       this.#sendStates();
@@ -151,7 +154,7 @@ class Reporter {
     for (const { shardId } of guilds.cache.values()) if (shards.has(shardId)) shards.get(shardId).guilds++;
     this.#program.send({
       type: "figures", shards: [...shards.values()], cached_users: users.cache.size, loop_delay: this.#loopDelay.seconds, ...this.counts,
-      message_intent: Boolean(options.intents & GUILD_MESSAGES),
+      message_intent: Boolean(options.intents & GUILD_MESSAGES), ...this.#outcomes.nextFigures(),
     });
   }
 }

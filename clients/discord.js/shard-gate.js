@@ -181,6 +181,13 @@ class ShardGate {
     [this.#phase, this.#leftFrom, this.#usesEstimates] = ["finished", time ?? this.#leftFrom, time !== undefined];
   }
 
+  /** A gate that has finished becomes the standby of its successor. It still knows the events that have passed. */
+  standByAgain() {
+    [this.#phase, this.isArmed, this.#leftFrom, this.#usesEstimates] = ["standby", false, 1, false];
+    this.#orphanedAt = [-Infinity, 0];
+    this.#parts.clear();
+  }
+
   /**
    * @param {{ shards: number, parts: Part[] }} order
    * @param {number} now

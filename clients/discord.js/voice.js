@@ -7,6 +7,7 @@ class Voice {
   #program;
   /** The last command in each guild. */
   #heldCommands = new Map();
+  #wasCalledBack = false;
 
   /**
    * @param {import("discord.js").Client} client
@@ -18,6 +19,15 @@ class Voice {
     // They go first, because the held events may cause newer ones.
     program.prependListener("reopen", () => this.#sendHeld(() => program.gate.hasLease));
     program.on("lease", () => this.#sendHeld((shard) => program.gate.isOpen(shard)));
+    program.on("standby", () => {
+      this.#wasCalledBack = true;
+      this.#heldCommands.clear();
+    });
+  }
+
+  /** Unlike a new standby, it still has players. They must leave the successor's connections alone until it restores. */
+  get #isReturning() {
+    return this.#wasCalledBack && this.#program.isStandby;
   }
 
   #sendHeld(isDue) {
@@ -39,7 +49,7 @@ class Voice {
     const isHeld = phase === "closed" || (phase === "open" && (!gate.hasLease || gate.hasGivenWay(shard)));
     if (isHeld) this.#heldCommands.set(data?.guild_id, { shard, send: async () => send() });
     else this.#heldCommands.delete(data?.guild_id);
-    return isHeld || phase === "finished";
+    return isHeld || phase === "finished" || this.#isReturning;
   }
 
   /**
@@ -52,7 +62,7 @@ class Voice {
   interceptEvent(shard, { t: name, d: data }, deliver) {
     if (name !== "VOICE_SERVER_UPDATE" && !(name === "VOICE_STATE_UPDATE" && data.user_id === this.#client.user?.id)) return false;
     const { gate, isStandby } = this.#program;
-    if (gate.hasGivenWay(shard)) return true;
+    if (gate.hasGivenWay(shard) || this.#isReturning) return true;
     const phase = gate.phaseOf(shard);
     if (phase === "standby" || (phase === "open" && gate.hasLease)) deliver(!isStandby);
     // discord.js tells its voice adapters even of muted events, and they would fight the standby for the channel.

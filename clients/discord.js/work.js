@@ -13,7 +13,13 @@ const SWEEP_MS = 60_000;
 /** @type {(emitter: EventEmitter) => object} The prototype just above EventEmitter. A patch there lets overrides run. */
 const baseOf = (emitter) => (Object.getPrototypeOf(emitter) === EventEmitter.prototype ? emitter : baseOf(Object.getPrototypeOf(emitter)));
 
+/** @typedef {{ onStart: () => void, onEnd: (hasRejected: boolean) => void }} Observer */
+
 class Work {
+  /** @type {Observer | undefined} Follows the asynchronous handlers that start while it is set. */
+  observer;
+  /** @type {(token: string) => void} Runs when Discord has accepted the first answer to an interaction. */
+  onAnswer = () => {};
   /** @type {Set<{ start: number, onEnd?: () => void }>} */
   #running = new Set();
   /** @type {Map<string, number>} Until when an answer can be expected, by the interaction's token. */
@@ -47,6 +53,7 @@ class Work {
       if (route === "webhooks") this.#unanswered.delete(token);
       if (route !== "interactions") return this.track(request(options));
       return this.track(request(options).then((result) => {
+        this.onAnswer(token);
         if (this.#unanswered.delete(token) && options.body?.type in SECOND_ANSWER_MS) {
           this.#unanswered.set(token, performance.now() + SECOND_ANSWER_MS[options.body.type]);
         }
@@ -73,17 +80,21 @@ class Work {
   /**
    * V8 finds the callers for an error's stack only along promises with a single `then`.
    * @param {any} result counts as work if it is a promise. Other objects, such as queries, may begin to run at their `then`
+   * @param {Observer} [observer]
    * @returns {any} what to use in its place
    */
-  track(result) {
+  track(result, observer) {
     if (!(result instanceof Promise)) return result;
     const run = { start: performance.now() };
     this.#running.add(run);
+    observer?.onStart();
     return result.then((value) => {
       this.#end(run);
+      observer?.onEnd(false);
       return value;
     }, (error) => {
       this.#end(run);
+      observer?.onEnd(true);
       throw error;
     });
   }
@@ -130,7 +141,7 @@ class Work {
       // Ready handlers are no work to finish, since many of them loop for ever.
       const isReadyEvent = READY_EVENTS.includes(name);
       for (const listener of this.rawListeners(name)) {
-        const result = isReadyEvent ? work.#runReadyHandler(listener.bind(this, ...args)) : work.track(listener.apply(this, args));
+        const result = isReadyEvent ? work.#runReadyHandler(listener.bind(this, ...args)) : work.track(listener.apply(this, args), work.observer);
         if (typeof result?.then === "function") onThenable(result, name, args);
       }
       return true;
