@@ -185,7 +185,7 @@ class Events {
     if (!isOwn) this.#mutedPackets.add(packet);
     if (!isOwn && packet.t === "GUILD_CREATE") this.#joined.add(packet.d.id);
     const handle = () => emit("dispatch", dispatch);
-    this.#muting(!isOwn, isOwn && isCommand(packet) ? () => this.#outcomes.observe(packet.d, hasWaited, handle) : handle);
+    this.#muting(!isOwn, isOwn && !hasWaited && isCommand(packet) ? () => this.#outcomes.observe(packet.d, handle) : handle);
   }
 
   /** Discord sends the members of a guild once in 30 s, and the former process may have asked. */

@@ -17,7 +17,7 @@ const DURATIONS_MAX = 1000;
  * @property {number} steps those that it has yet to end: its dispatch, its running handlers, and the wait for its first answer
  * @property {boolean} isAnswered
  * @property {boolean} hasRaised
- * @property {"exempt" | "pending" | "good" | "failed"} verdict a command that has waited says nothing about the bot's code
+ * @property {"pending" | "good" | "failed"} verdict
  */
 
 /** @type {(packet: { t: string, d: any }) => boolean} */
@@ -31,7 +31,6 @@ class Outcomes {
   #young = new Map();
   #counts = { commands: 0, failed: 0 };
   #hasNews = true;
-  #figures = { commands: 0, command_errors: 0 };
   /** @type {number[]} */
   #durations = [];
 
@@ -51,19 +50,16 @@ class Outcomes {
 
   /** @returns {{ commands: number, command_errors: number, durations: number[] }} with the durations since the last call */
   nextFigures() {
-    return { ...this.#figures, durations: this.#durations.splice(0) };
+    return { commands: this.#counts.commands, command_errors: this.#counts.failed, durations: this.#durations.splice(0) };
   }
 
   /**
    * @param {{ id: string, token: string }} interaction
-   * @param {boolean} hasWaited
    * @param {() => unknown} dispatch hands it to the library
    */
-  observe({ id, token }, hasWaited, dispatch) {
-    const verdict = hasWaited ? "exempt" : "pending";
-    const command = { id, token, dueAt: performance.now() + ANSWER_MS, steps: 2, isAnswered: false, hasRaised: false, verdict };
+  observe({ id, token }, dispatch) {
+    const command = { id, token, dueAt: performance.now() + ANSWER_MS, steps: 2, isAnswered: false, hasRaised: false, verdict: "pending" };
     this.#young.set(token, command);
-    this.#figures.commands++;
     this.#work.observer = { onStart: () => command.steps++, onEnd: (hasRaised) => this.#endStep(command, hasRaised) };
     // After a `catch` and a new `throw`, Node.js could quote this line as the place of a fatal error.
     let hasThrown = true;
@@ -86,9 +82,8 @@ class Outcomes {
 
   /** @type {(command: Command, hasRaised: boolean) => void} */
   #endStep(command, hasRaised) {
-    if (hasRaised && !command.hasRaised && !this.#answers.hasLost(command)) {
+    if (hasRaised && !this.#answers.hasLost(command)) {
       command.hasRaised = true;
-      this.#figures.command_errors++;
       if (command.verdict === "good") this.#judge(command);
     }
     if (--command.steps > 0 || this.#durations.length >= DURATIONS_MAX) return;
@@ -98,7 +93,6 @@ class Outcomes {
   /** @param {Command} command */
   #judge(command) {
     const hasFailed = command.hasRaised || !(command.isAnswered || this.#answers.hasLost(command));
-    if (command.verdict === "pending") this.#counts.commands++;
     if (hasFailed) this.#counts.failed++;
     command.verdict = hasFailed ? "failed" : "good";
     this.#hasNews = true;
@@ -109,7 +103,8 @@ class Outcomes {
     for (const command of this.#young.values()) {
       if (command.dueAt > now) break;
       this.#young.delete(command.token);
-      if (command.verdict === "pending") this.#judge(command);
+      this.#counts.commands++;
+      this.#judge(command);
     }
     if (this.#hasNews) this.#program.send({ type: "outcomes", ...this.#counts });
     this.#hasNews = false;
