@@ -1,63 +1,28 @@
 // "Signs" with the real discord.js, a scripted `exec` and a scripted Discord. test_js_signs.py runs this.
-// A process can attach only one client, so the tests share it, and run in order. Guild n is on shard n.
+// A process can attach only one client, so the tests share it, and run in order.
 
 const assert = require("node:assert/strict");
-const { EventEmitter, once } = require("node:events");
-const { mkdtempSync, rmSync } = require("node:fs");
-const http = require("node:http");
-const net = require("node:net");
-const { createInterface } = require("node:readline");
-const { text } = require("node:stream/consumers");
+const { once } = require("node:events");
 const { mock } = require("node:test");
-const { setTimeout: sleep } = require("node:timers/promises");
-const { Client, MessagePayload } = require("discord.js");
-const { WebSocketServer } = require("ws");
-const { attach } = require("../../clients/discord.js");
+const { MessagePayload } = require("discord.js");
+const {
+  BOT, USER, attachClient, channelOf, connect, dispatchInteraction, gateways, guildOf, lines, newId, order, receive, refusals, requests, until, voiceCommands,
+} = require("./scripted_world.js");
 
-const [BOT, USER] = [{ id: "77", username: "bot" }, { id: "78", username: "user" }];
 const RANK = 2 ** 48 - 2;
 const markOf = (rank) => `rc${rank.toString(36).padStart(10, "0")}0123456789xyz`;
 const OWN_MARK = new RegExp(`^${markOf(RANK).slice(0, 12)}[0-9a-z]{13}$`);
-const guildOf = (shard) => `${(5 + shard) << 22}`;
-const channelOf = (shard) => `${100 + shard}`;
 
-const [lines, gateways] = [new EventEmitter().setMaxListeners(0), new Map()];
-const [requests, refusals, handled, doubled, voiceCommands] = [[], [], [], [], []];
+const [handled, doubled] = [[], []];
 const finished = once(lines, "finished");
 let queued;
-let [client, exec, sequence] = [undefined, undefined, 0];
-const newId = (age = 0) => `${(BigInt(Date.now() - age - 1_420_070_400_000) << 22n) + BigInt(++sequence)}`;
-const tell = (line) => exec.write(`${JSON.stringify(line)}\n`);
-const dispatch = (shard, t, d) => gateways.get(shard).send(JSON.stringify({ op: 0, s: ++sequence, t, d }));
+let client;
 const lastNonce = () => /"nonce":"?([^",}]*)/.exec(requests.at(-1))?.[1];
-
-async function until(condition) {
-  while (!condition()) await sleep(5);
-}
-
-/** Resolves when both sides have read all earlier lines. */
-async function order(...orders) {
-  [...orders, { type: "clock" }].forEach(tell);
-  await once(lines, "clock");
-}
 
 const lease = (fields) => order({ type: "lease", until: Date.now() + 60_000, milliseconds: 60_000, rank: RANK, ...fields });
 
-async function receive(shard, content, fields) {
-  dispatch(shard, "MESSAGE_CREATE", { id: newId(), guild_id: guildOf(shard), channel_id: channelOf(shard), author: USER, content, ...fields });
-  dispatch(shard, "CHANNEL_INFO", {}); // It passes any gate.
-  await once(client.ws, "CHANNEL_INFO");
-  await order();
-}
-
 const receiveMark = (shard, rank, fields) => receive(shard, "", { author: BOT, nonce: markOf(rank), ...fields });
 const post = (channel) => client.rest.post(`/channels/${channel}/messages`, { body: { content: "x" } }).then(lastNonce);
-
-function dispatchInteraction(shard, age, name = "ping") {
-  const id = newId(age);
-  dispatch(shard, "INTERACTION_CREATE", { id, application_id: BOT.id, type: 2, token: `t${id}`, user: USER, entitlements: [],
-    authorizing_integration_owners: {}, data: { id: "1", type: 1, name } });
-}
 
 async function receiveInteraction(...args) {
   dispatchInteraction(...args);
@@ -72,48 +37,6 @@ async function interact(shard, age = 2000) {
   const interaction = await receiveInteraction(shard, age);
   const describe = (error) => (process.emit("uncaughtException", error) ? `harmless ${error.code}` : error.code);
   return () => Object.assign(interaction, { replied: false }).reply("pong").then(() => 0, describe).finally(order);
-}
-
-async function connect(shard) {
-  await until(() => gateways.has(shard));
-  dispatch(shard, "READY", { user: BOT, application: BOT, session_id: "s", resume_gateway_url: client.ws.gateway,
-    guilds: [{ id: guildOf(shard), unavailable: true }] });
-  dispatch(shard, "GUILD_CREATE", { id: guildOf(shard), channels: [{ id: channelOf(shard), type: 0 }] });
-  await once(client, "shardReady");
-}
-
-async function startDiscord() {
-  const server = http.createServer(async (request, response) => {
-    requests.push(await text(request));
-    const [status, code] = (await refusals.shift()) ?? [200];
-    response.writeHead(status, { "Content-Type": "application/json" });
-    response.end(JSON.stringify({ code, id: newId(), url: `ws://${request.headers.host}` }));
-  });
-  new WebSocketServer({ server }).on("connection", (socket) => {
-    socket.send(JSON.stringify({ op: 10, d: { heartbeat_interval: 60_000 } }));
-    socket.on("message", (bytes) => {
-      const { op, d } = JSON.parse(bytes);
-      if (op === 1) socket.send(JSON.stringify({ op: 11 }));
-      if (op === 4) voiceCommands.push(d.guild_id);
-      if (op === 2) gateways.set(d.shard[0], socket);
-    });
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  return `http://127.0.0.1:${server.address().port}`;
-}
-
-function startExec() {
-  const folder = mkdtempSync("/tmp/signs-");
-  process.on("exit", () => rmSync(folder, { recursive: true }));
-  net.createServer((socket) => createInterface({ input: socket }).on("line", (json) => {
-    const line = JSON.parse(json);
-    if (line.type === "hello") exec = socket;
-    lines.emit(line.type, line);
-  })).listen(`${folder}/s`);
-  lines.on("hello", () => tell({ type: "welcome" }));
-  lines.on("identify", ({ shard }) => tell({ type: "turn", shard, until: Date.now() + 60_000 }));
-  lines.on("doubled", ({ shard }) => doubled.push(shard));
-  Object.assign(process.env, { ROLLCALL_EXEC: "1", ROLLCALL_CHANNEL: `${folder}/s`, SHARDS: "[0,1,2,3]", SHARD_COUNT: "5" });
 }
 
 const tests = {
@@ -296,8 +219,8 @@ const tests = {
 async function main() {
   const { error } = console;
   console.error = (line) => (/Ignoring an unhandled/.test(line) ? lines.emit("ignored") : error(line));
-  startExec();
-  client = attach(new Client({ intents: ["Guilds", "GuildMessages"], rest: { api: await startDiscord() } }));
+  lines.on("doubled", ({ shard }) => doubled.push(shard));
+  client = await attachClient();
   client.on("messageCreate", ({ content }) => content && handled.push(content));
   client.login("token");
   assert.equal((await once(lines, "hello"))[0].signs, true);
