@@ -17,7 +17,7 @@ if (MOVING) {
   note(`started ${wasStandby ? "standby" : "active"}`);
   peers(client).beforeSwitch(() => note("leaving"));
   peers(client).handle("standby", () => peers(client).isStandby);
-  client.on("interactionCreate", (interaction) => interaction.deferReply().catch(console.error));
+  client.on("interactionCreate", (interaction) => interaction.reply("done").catch(console.error));
   client.on("raw", ({ t: name, d: data }) => {
     if (process.env.CRASH) process.exit(3);
     if (name === "MESSAGE_REACTION_ADD") note(`reaction ${data.message_id}`);
