@@ -269,7 +269,7 @@ def test_only_40060_to_the_only_attempt_is_a_sign(monkeypatch, lease, newer, rou
     for each in range(id - 1, id + newer + 1):
         process.receive("INTERACTION_CREATE", id=str(each))
     monkeypatch.setattr(aiohttp.ClientSession, "_request", send)
-    watch_answers(process.signs)
+    watch_answers(process.signs, process.delivery.outcomes)
     asyncio.run(attempt(id - 1, [[40060]]))
     asyncio.run(attempt(id, rounds))
     assert process.doubled == doubled

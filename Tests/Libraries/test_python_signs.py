@@ -27,13 +27,14 @@ def channel_of(guild):
 class Scene:
     """The bot has shards 0 and 1 of 3."""
 
-    def __init__(self, stage, library, folder):
+    def __init__(self, stage, library, folder, program="signing_bot.py", **variables):
         self.fake, self.lines, self._numbers = stage.fake, [], itertools.count(1)
         # pytest's own directories can be too long for the address of a socket.
         with tempfile.TemporaryDirectory() as short, socket.create_server(f"{short}/s", family=socket.AF_UNIX) as server:
             self.bot = stage.new_bot(
-                None, command=bot_command(library, "sharded", "signing_bot.py"), SHARDS="[0,1]", SHARD_COUNT="3",
-                ROLLCALL_EXEC="1", ROLLCALL_CHANNEL=f"{short}/s", FOLDER=str(folder), **ADAPTER_VARIABLES).start()
+                None, command=bot_command(library, "sharded", program), SHARDS="[0,1]", SHARD_COUNT="3",
+                ROLLCALL_EXEC="1", ROLLCALL_CHANNEL=f"{short}/s", FOLDER=str(folder), **ADAPTER_VARIABLES,
+                **variables).start()
             server.settimeout(60)
             self._socket = accept_channel(server)
         threading.Thread(target=self._serve, daemon=True).start()

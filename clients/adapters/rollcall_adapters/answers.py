@@ -1,4 +1,4 @@
-"""Lets `Signs` judge and refuse the answers to interactions.
+"""Lets `Signs` judge and refuse the answers to interactions, and `Outcomes` count them.
 
 Every library sends its requests and their retries through aiohttp, so this is done there.
 """
@@ -12,6 +12,7 @@ import re
 from collections.abc import Callable
 from typing import Any
 
+from .outcomes import Outcomes
 from .rivalry import Outcome
 from .signs import Signs
 
@@ -20,7 +21,7 @@ ALREADY_ACKNOWLEDGED = 40060
 """A second answer can also get 10062, but so does a late one."""
 
 
-def watch_answers(signs: Signs, on_answer: Callable[[str], None] = lambda interaction: None) -> None:
+def watch_answers(signs: Signs, outcomes: Outcomes, on_answer: Callable[[str], None] = lambda interaction: None) -> None:
     from aiohttp import ClientSession
 
     send: Any = ClientSession._request
@@ -28,11 +29,12 @@ def watch_answers(signs: Signs, on_answer: Callable[[str], None] = lambda intera
     @functools.wraps(send)
     async def watched(session: Any, method: str, str_or_url: Any, **options: Any) -> Any:
         match = CALLBACK.search(str(str_or_url)) if method.upper() == "POST" else None
-        if match:
-            on_answer(match[1])
-        if not match or not (interaction := signs.interactions.get(int(match[1]))):
+        if not match:
             return await send(session, method, str_or_url, **options)
-        if not signs.begin_answer(interaction):
+        on_answer(match[1])
+        outcomes.begin_answer(cause_id := int(match[1]))
+        if (interaction := signs.interactions.get(cause_id)) and not signs.begin_answer(interaction):
+            outcomes.end_answer(cause_id, Outcome.LOST)
             return Refusal(str_or_url)
         outcome = Outcome.MAYBE_ACCEPTED
         try:
@@ -44,7 +46,9 @@ def watch_answers(signs: Signs, on_answer: Callable[[str], None] = lambda intera
                         outcome = Outcome.LOST
             return response
         finally:
-            signs.end_answer(interaction, outcome)
+            outcomes.end_answer(cause_id, outcome)
+            if interaction:
+                signs.end_answer(interaction, outcome)
 
     ClientSession._request = watched  # type: ignore[assignment]
 

@@ -15,9 +15,11 @@ from . import handlers
 from .clicks import Predecessor, Successor
 from .gate import OPEN, Event, Gate, Phase
 from .marks import UNMARKED, Guesses, guild_of, keys_of, message_key_of, snapshot_of, time_of
+from .outcomes import Outcomes
 from .waiters import Offer, click_in, current_offer
 
 BATCH_EVENTS = 100
+APPLICATION_COMMAND = 2
 
 log = logging.getLogger("rollcall_adapters")
 
@@ -26,6 +28,9 @@ class Delivery:
     def __init__(self, shard_ids: Iterable[int], is_standby: bool) -> None:
         self.gates = {shard_id: Gate(is_standby, lambda: time.monotonic() * 1000) for shard_id in shard_ids}
         self.guesses = Guesses()
+        self.outcomes = Outcomes()
+        self.has_stale_voice = False
+        """True from a return until it restores. Its voice clients would fight the successor's for their channels."""
         self.restoring: set[int] = set()
         """The shards whose events wait for the bot to restore its state."""
         self.given_way: set[int] = set()
@@ -51,7 +56,7 @@ class Delivery:
     def holds_voice(self, shard_id: int) -> bool:
         """Whether another process may have the shard's voice connections."""
         phase = self.gates[shard_id].phase
-        return not self._has_shard(shard_id) if phase is Phase.OPEN else phase is not Phase.STANDBY
+        return self.has_stale_voice or (not self._has_shard(shard_id) if phase is Phase.OPEN else phase is not Phase.STANDBY)
 
     def renew(self, until: float, monotonic: float) -> None:
         self._lease = (until, monotonic)
@@ -80,9 +85,12 @@ class Delivery:
         guess = self.guesses.time_for(guild, at) if at is not None or gate.is_guessing else None
         if gate.passes(guess) and self.is_open(shard_id) and _note(gate, name, data, guild, at):
             if not self._postpone(shard_id, name, data, deliver, arguments):
+                if name == "INTERACTION_CREATE":
+                    self._count(data)
                 handlers.passing.run(self.loop, deliver, arguments)
             return
-        content = (contextvars.copy_context(), name, data, functools.partial(deliver, *arguments))
+        is_counted = name == "INTERACTION_CREATE" and gate.is_empty and self.is_open(shard_id)
+        content = (contextvars.copy_context(), name, data, functools.partial(deliver, *arguments), is_counted)
         gate.receive(Event(content, guild, at, keys_of(name, data), guess or self.guesses.time_for(guild, at)))
         self._drain(shard_id)
 
@@ -90,16 +98,18 @@ class Delivery:
         """These events answer one process's command. They get no key, because a standby's join looks like the former one."""
         def deliver_unless_finished() -> None:
             # Libraries tell their voice clients even if muted, and those would fight the standby for the channel.
-            if gate.phase is not Phase.FINISHED and shard_id not in self.given_way:
+            if gate.phase is not Phase.FINISHED and not self.has_stale_voice and shard_id not in self.given_way:
                 deliver()
 
+        if self.has_stale_voice:
+            return
         gate, context = self.gates[shard_id], contextvars.copy_context()
         if gate.phase is Phase.STANDBY or shard_id in self.restoring:
             context.run(_deliver, name, deliver, shard_id in self.restoring)
         elif gate.is_empty and self.is_open(shard_id):
             handlers.run_as_own(deliver)
         else:
-            gate.receive(event := Event((context, name, {}, deliver_unless_finished), guild=0, guessed_time=math.inf))
+            gate.receive(event := Event((context, name, {}, deliver_unless_finished, False), guild=0, guessed_time=math.inf))
             event.is_handled = False  # A process that has just come back needs the answers to its joins.
             self._drain(shard_id)
 
@@ -115,9 +125,9 @@ class Delivery:
             return
         has_given_way = shard_id in self.given_way
         events = self.gates[shard_id].drain(has_given_way or self.is_open(shard_id))
-        for count, ((context, name, data, deliver), is_own) in enumerate(events, 1):
+        for count, ((context, name, data, deliver, is_counted), is_own) in enumerate(events, 1):
             if is_own and not has_given_way:
-                context.run(self._handle, shard_id, name, data, deliver)
+                context.run(self._handle, shard_id, name, data, deliver, is_counted)
             elif self.gates[shard_id].phase is Phase.FINISHED and not has_given_way:
                 context.run(self._offer, name, data, deliver)
                 if handlers.of_events:
@@ -136,9 +146,17 @@ class Delivery:
             del self._pauses[shard_id]
         self._drain(shard_id)
 
-    def _handle(self, shard_id: int, name: str, data: dict[str, Any], deliver: Callable[[], object]) -> None:
+    def _handle(self, shard_id: int, name: str, data: dict[str, Any], deliver: Callable[[], object],
+                is_counted: bool) -> None:
         if not self._postpone(shard_id, name, data, deliver):
+            if is_counted:
+                self._count(data)
             _deliver(name, deliver, True)
+
+    def _count(self, interaction: dict[str, Any]) -> None:
+        """Takes only one that has not waited, because any other may expire through no fault of the bot."""
+        if interaction.get("type") == APPLICATION_COMMAND:
+            self.outcomes.on_command(int(interaction["id"]), needs_answer=True)
 
     def _postpone(self, shard_id: int, name: str, data: dict[str, Any], deliver: Callable[..., object],
                   arguments: tuple[Any, ...] = ()) -> bool:

@@ -13,11 +13,13 @@ from collections.abc import Callable
 from typing import Any
 
 from . import handlers
+from .command_watch import CommandWatch
 from .delivery import Delivery
 from .discord_py_waiters import DiscordWaiters
 from .figures import Cache, Figures
 from .gateway import HEARTBEAT, NOTABLE, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
+from .outcomes import Outcomes
 from .program import Program, require_unstarted
 from .signs import Signs, creates_message
 from .stopping import Stopping
@@ -45,10 +47,12 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     _keep_member_requests(bot._connection, shards)
     _load_joined_guilds(bot._connection)
     _confirm_held_farewells(bot._connection, shards)
+    _end_lost_voice_clients(bot._connection, shards)
     _mark_messages(bot, library.abc.Messageable, program.signs)
     program.switching.views = waiters = DiscordWaiters(bot, base, library.ui)
     plain_dispatch = bot.dispatch
-    _watch_events(bot, shards, program.figures, waiters)
+    _watch_errors(library, CommandWatch(program.delivery.outcomes))
+    _watch_events(bot, shards, program.figures, waiters, program.delivery.outcomes)
     _watch_sockets(bot, shards, program.delivery, plain_dispatch)
     program.figures.watch(
         lambda: Cache(bot._connection._guilds, len(bot._connection._users),
@@ -198,7 +202,22 @@ def _close_on_signal(bot: Any, base: Any, stopping: Stopping) -> None:
     stopping.close_with(close)
 
 
-def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures, waiters: DiscordWaiters) -> None:
+def _watch_errors(library: Any, commands: CommandWatch) -> None:
+    """These errors cause no event, or the bot's error handler can prevent it."""
+    def find(module: str, name: str) -> Any:
+        return getattr(sys.modules.get(f"{library.__name__}.{module}"), name, None)
+
+    commands.watch_step(find("ext.commands", "Command"), "prepare")
+    commands.watch_error_handler(find("ext.commands", "Command"), "dispatch_error")
+    commands.watch_error_handler(find("app_commands", "Command"), "_invoke_error_handlers")  # discord.py
+    commands.watch_step(find("app_commands", "ContextMenu"), "_invoke")
+    commands.watch_error_handler(find("commands", "ApplicationCommand"), "dispatch_error")  # py-cord
+    commands.watch_error_handler(find("ext.commands", "InvokableApplicationCommand"), "_call_local_error_handler")  # disnake
+
+
+def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures, waiters: DiscordWaiters, outcomes: Outcomes) -> None:
+    commands = CommandWatch(outcomes)
+
     def on_command(context: Any, has_failed: bool) -> None:
         if getattr(context, "command", True) is not None:  # An unknown command is no failure of the bot.
             cause = getattr(context, "interaction", None) or (context if hasattr(context, "id") else context.message)
@@ -219,7 +238,11 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures, waiters:
                 for shard_id, shard in shards.items():
                     if rest in ([], [shard_id]):
                         shard.on_ready()
+            elif event == "command" and rest:
+                commands.on_invoked(rest[0])
             elif event in COMMAND_EVENTS:
+                if event == "application_command_error" and len(rest) == 2:  # Only nextcord needs this.
+                    commands.on_error(*rest)
                 with contextlib.suppress(Exception):
                     on_command(rest[0], event.endswith("error"))
             return result
@@ -234,6 +257,11 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures, waiters:
         try:
             await call(interaction)
             has_failed = getattr(interaction, "command_failed", False)
+            if has_failed:  # The tree's check refuses without an error. An error that has been noted still counts.
+                outcomes.on_mistake(interaction.id)
+        except Exception as error:
+            commands.on_error(interaction, error)
+            raise
         finally:
             # discord.py reports hybrid commands like those with a prefix.
             if interaction.type.name == "application_command" and not hasattr(interaction.command, "wrapped"):
@@ -290,6 +318,16 @@ def _confirm_held_farewells(state: Any, shards: dict[int, Shard]) -> None:
 
     for shard in shards.values():
         shard.on_voice_held = confirm
+
+
+def _end_lost_voice_clients(state: Any, shards: dict[int, Shard]) -> None:
+    """The library refuses to join in a guild for which it still has a voice client."""
+    async def end(guild_id: int) -> None:
+        if client := state._get_voice_client(guild_id):
+            await client.disconnect(force=True)
+
+    for shard in shards.values():
+        shard.end_voice_client = end
 
 
 def _watch_acks(keep_alive: Any) -> None:

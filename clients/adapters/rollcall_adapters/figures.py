@@ -12,6 +12,8 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
+from .outcomes import Outcomes
+
 DISCORD_EPOCH = 1_420_070_400
 GUILD_MESSAGES = 1 << 9
 DURATIONS_MAX = 1000
@@ -34,6 +36,7 @@ class Figures:
         self.counts: Counter[str] = Counter(interactions=0, ratelimits=0)
         self.events = 0
         self._of_identify: dict[str, bool] = {}
+        self._outcomes: Outcomes | None = None
 
     def watch(self, read: Callable[[], Cache], http_log: logging.Logger, http: object) -> None:
         def count(record: logging.LogRecord) -> bool:
@@ -46,6 +49,10 @@ class Figures:
         self._read = read
         http_log.addFilter(count)
 
+    def follow(self, outcomes: Outcomes) -> None:
+        """For a library that has no commands of its own. A command then lasts until its first answer."""
+        self._outcomes, outcomes.on_answered = outcomes, self._add_duration
+
     def on_identify(self, intents: object) -> None:
         if isinstance(intents, int):
             self._of_identify = {"message_intent": bool(intents & GUILD_MESSAGES)}
@@ -53,10 +60,15 @@ class Figures:
     def on_command(self, cause_id: int | None, has_failed: bool) -> None:
         """`cause_id` is that of the interaction or message, which has the time of the command."""
         self.counts.update(commands=1, command_errors=int(has_failed))
+        self._add_duration(cause_id)
+
+    def _add_duration(self, cause_id: int | None) -> None:
         if cause_id and len(self._durations) < DURATIONS_MAX:
             self._durations.append(round(max(time.time() - (int(cause_id) >> 22) / 1000 - DISCORD_EPOCH, 0), 3))
 
     def take(self) -> dict[str, Any]:
+        if self._outcomes is not None:
+            self.counts["commands"], self.counts["command_errors"] = self._outcomes.count()
         cache = self._read()
         guilds = Counter((int(guild_id) >> 22) % self._shard_count for guild_id in cache.guild_ids)
         shards = []

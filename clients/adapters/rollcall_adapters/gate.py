@@ -74,6 +74,7 @@ class Gate:
         self._own_from, self._own_until = 0, 1
         self._left_from = 1
         """The messages from this time on are left to the standbys."""
+        self._closed_at = -math.inf
         self._parts: dict[int, HandledList] = {}
         self._holder_count = 1
         self._matches_until = 0.0
@@ -179,7 +180,7 @@ class Gate:
             event.is_handled = True
 
     def close(self) -> None:
-        self.phase = Phase.CLOSED
+        self.phase, self._closed_at = Phase.CLOSED, self._clock()
 
     def parts(self, own_shard: int, own_count: int, count: int, limit: int, with_ages: bool) -> list[Part]:
         """Returns one for each of the standbys' `count` shards that shares guilds with this one."""
@@ -211,6 +212,11 @@ class Gate:
         if self.phase is Phase.STANDBY:  # It has never had the shard.
             self._left_from = 1
         self.phase, self._left_from, self.is_guessing = Phase.FINISHED, before or self._left_from, before is not None
+
+    def stand_by_again(self) -> None:
+        """A gate that has finished becomes the standby of its successor."""
+        self.phase, self.is_armed, self.is_guessing = Phase.STANDBY, False, False
+        self._parts, self._orphaned_at, self._left_from = {}, (-math.inf, 0), 1
 
     def restore(self, parts: list[Part], holder_count: int) -> None:
         self._parts.update((part["shard"], HandledList(part, self._clock())) for part in parts)
@@ -264,8 +270,9 @@ class Gate:
         passed: dict[HandledList, list[Sighting]] = {part: [] for part in self._parts.values()}
         held: dict[HandledList, list[Sighting]] = {part: [] for part in passed}
         for sighting in self._passed:
-            assert isinstance(sighting, Sighting), "No event passes a standby at once."
-            passed[self._part_for(sighting.guild)].append(sighting)
+            # An event from its own time as the holder may be older than its successor, and would use up a repeat's entry.
+            if isinstance(sighting, Sighting) and sighting.arrival >= self._closed_at:
+                passed[self._part_for(sighting.guild)].append(sighting)
         for event in self._held:
             if event.sighting is not None:
                 held[self._part_for(event.guild)].append(event.sighting)

@@ -54,6 +54,9 @@ class Shard:
         self._held_voice: dict[int, str | bytes] = {}
         self.send_heartbeat: Callable[[], Awaitable[object]] | None = None
         self.on_voice_held: Callable[[int], None] = lambda guild_id: None
+        self.end_voice_client: Callable[[int], object] = lambda guild_id: None
+        self.lost_voice: set[int] = set()
+        """The guilds in which another process has had the last voice connection."""
 
     @property
     def is_open(self) -> bool:
@@ -103,6 +106,8 @@ class Shard:
             self._start_probe(name, data)
             deliver()
         elif name == "VOICE_SERVER_UPDATE" or name == "VOICE_STATE_UPDATE" and data.get("user_id") == self._user_id:
+            note = self.lost_voice.add if self._program.delivery.holds_voice(self._id) else self.lost_voice.discard
+            note(int(data.get("guild_id") or 0))
             self._program.delivery.receive_own_voice(self._id, name, deliver)
         else:
             self._program.delivery.receive(self._id, name, data, deliver)
@@ -129,6 +134,10 @@ class Shard:
     @property
     def has_voice_to_send(self) -> bool:
         return bool(self._held_voice) and self.handles_events
+
+    def forget_voice(self) -> None:
+        self._held_voice.clear()
+        self.lost_voice.clear()
 
     async def send_held_voice(self) -> None:
         with contextlib.suppress(OSError):

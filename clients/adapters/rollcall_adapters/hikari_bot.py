@@ -38,9 +38,12 @@ def attach(bot: Any, base: Any, program: Program) -> None:
             has_started = True
             for shard in shards.values():
                 shard.on_ready()
+        elif isinstance(event, hikari.ExceptionEvent) and isinstance(event.failed_event, hikari.InteractionCreateEvent):
+            program.delivery.outcomes.on_error(event.failed_event.interaction.id)
 
     waiters = HikariWaiters(bot.event_manager, hikari.impl.event_manager_base.EventStream)
     _gate_events(bot.event_manager, shards, waiters, on_dispatched)
+    program.figures.follow(program.delivery.outcomes)
     program.figures.watch(
         # The views of the cache would copy every guild.
         lambda: Cache([key for key, entry in bot.cache._guild_entries.items() if entry.guild], len(bot.cache._user_entries),

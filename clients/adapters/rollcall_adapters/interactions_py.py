@@ -9,6 +9,7 @@ from importlib import import_module
 from typing import Any
 
 from . import handlers
+from .command_watch import CommandWatch, watch_calls
 from .figures import Cache, Figures
 from .gateway import HEARTBEAT_ACK, Shard, claim_ack, shards_of
 from .gateway_info import answer_library, gateway_info
@@ -38,7 +39,8 @@ def attach(bot: Any, base: Any, program: Program) -> None:
     _fail_when_a_shard_ends(bot, shards, failures)
     _close_on_signal(bot, program.stopping, end_astart=lambda: failures.put_nowait(None))
     program.switching.views = waiters = InteractionsWaiters(bot, base)
-    _watch_events(bot, interactions.events, shards, program.figures, waiters)
+    _watch_commands(bot, interactions.BaseCommand, commands := CommandWatch(program.delivery.outcomes))
+    _watch_events(bot, interactions.events, shards, program.figures, waiters, commands)
     program.figures.watch(
         lambda: Cache(bot.cache.guild_cache, len(bot.cache.user_cache),
                       getattr(bot, "latencies", None) or {program.shard_ids[0]: bot.latency}),
@@ -98,7 +100,15 @@ def _close_on_signal(bot: Any, stopping: Stopping, end_astart: Callable[[], None
     stopping.close_with(stop_once)
 
 
-def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figures, waiters: InteractionsWaiters) -> None:
+def _watch_commands(bot: Any, command: type, commands: CommandWatch) -> None:
+    """No event tells of a command's start, or of an error that goes to the handler of a command or extension."""
+    watch_calls(command, "__call__", lambda context, *_: commands.on_invoked(context) if context.client is bot else None)
+    commands.watch_step(command, "_can_run")
+    commands.watch_step(command, "call_with_binding", context_at=1)
+
+
+def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figures, waiters: InteractionsWaiters,
+                  commands: CommandWatch) -> None:
     dispatch = bot.dispatch
 
     def watching_dispatch(event: Any, *arguments: Any, **options: Any) -> None:
@@ -115,6 +125,7 @@ def _watch_events(bot: Any, events: Any, shards: dict[int, Shard], figures: Figu
             figures.on_command(getattr(event.ctx, "id", None), has_failed=False)
         elif isinstance(event, events.CommandError):
             figures.counts["command_errors"] += 1
+            commands.on_error(event.ctx, event.error)
 
     bot.dispatch = watching_dispatch
 

@@ -83,7 +83,7 @@ class Program:
         self.signs = Signs(self.delivery, self.shard_count, lambda shard_id: self.switching.shards[shard_id].is_connected,
                            self._on_given_way)
         self.loading = {shard_id: Loading() for shard_id in self.shard_ids}
-        self._guilds_left, self._loaded_at = 1, math.inf
+        self._told_outcomes: tuple[int, int] | None = None
         self._rest = RestShare(on_demand=self._send_rest)
         self._told_rest: tuple[int, bool] | None = None
         self._bot_id: str | None = None
@@ -106,7 +106,7 @@ class Program:
         if self._socket is None:
             self._socket = socket.socket(socket.AF_UNIX)
             self._socket.connect(self._environment["ROLLCALL_CHANNEL"])
-            self.send("hello", gate=True, steps=True, ages=True, signs=self.signs.find_guild is not None)
+            self.send("hello", gate=True, steps=True, ages=True, signs=self.signs.find_guild is not None, returns=True)
             lines = self._socket.makefile("rb")
             if (answer := json.loads(lines.readline() or "{}")).get("type") != "welcome":
                 self._socket = None
@@ -114,7 +114,7 @@ class Program:
             self._loop = asyncio.get_running_loop()
             # A thread, because a bot may close its event loop and start another one.
             threading.Thread(target=self._listen, args=(lines,), name="rollcall-channel", daemon=True).start()
-            watch_answers(self.signs, self.switching.successor.on_answer)
+            watch_answers(self.signs, self.delivery.outcomes, lambda each: self.switching.term.successor.on_answer(each))
         if self._watched is not (loop := asyncio.get_running_loop()):
             self._loop = self._watched = self.delivery.loop = loop
             self.stopping.on_new_loop()
@@ -123,7 +123,7 @@ class Program:
             self._repeat(FIGURES_SECONDS, self.send_figures)
             self._repeat(LOADING_SECONDS, self._send_loading)
             self._repeat(PULSE_SECONDS, self._tick)
-            self._send_pulse()
+            self._repeat(1, self._send_outcomes)
             self._repeat(1, self._rest.end_second)
             self._peers._attach(self)
             self._apply_orders()
@@ -200,23 +200,28 @@ class Program:
     def _tick(self) -> None:
         self.delivery.guesses.tick()
         self._loop_delay.tick()
+        self._send_pulse()
 
     def _send_pulse(self) -> None:
         """The old process pauses only for a standby whose event loop runs."""
         if any(gate.phase is Phase.STANDBY for gate in self.delivery.gates.values()):
-            asyncio.get_running_loop().call_later(PULSE_SECONDS, self._send_pulse)
             self.send("alive")
 
     def _send_loading(self) -> None:
-        left = sum(each.guilds_left() for each in self.loading.values())
-        self._loaded_at = min(self._loaded_at, time.monotonic()) if self.switching.prepare(not left) else math.inf
-        if time.monotonic() - self._loaded_at < CALM_SECONDS:
+        term, left = self.switching.term, sum(each.guilds_left() for each in self.loading.values())
+        term.loaded_at = min(term.loaded_at, time.monotonic()) if self.switching.prepare(not left) else math.inf
+        if time.monotonic() - term.loaded_at < CALM_SECONDS:
             left = max(left, 1)
         for each in self.loading.values():
             each.is_over |= not left
-        if left != self._guilds_left:
-            self._guilds_left = left
+        if left != term.guilds_left:
+            term.guilds_left = left
             self.send("loading", guilds=left)
+
+    def _send_outcomes(self) -> None:
+        if (counts := self.delivery.outcomes.count()) != self._told_outcomes:
+            self._told_outcomes = counts
+            self.send("outcomes", commands=counts[0], failed=counts[1])
 
     def _send_rest(self) -> None:
         if (state := (self._rest.demand, self._rest.is_banned)) != self._told_rest:

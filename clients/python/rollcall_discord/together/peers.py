@@ -73,7 +73,7 @@ class Peers:
 
     @property
     def is_standby(self) -> bool:
-        """Whether `exec` has started this process beside the one that still has its shards."""
+        """Whether `exec` has started this process, or called it back, beside the one that still has its shards."""
         return not self._is_active.is_set()
 
     async def wait_until_active(self) -> None:
@@ -217,6 +217,10 @@ class Peers:
     async def _stop(self) -> None:
         self._retire()
         await self._run_hooks([], self._activities.ending)
+
+    def _stand_by(self) -> None:
+        self._is_active.clear()
+        self._waiters, self._restore_error = set(), None
 
     async def _activate(self) -> None:
         self._is_active.set()
