@@ -22,6 +22,7 @@ const STEPS = {
     gate.finish();
     assert.equal(gate.lateWait, wait);
   },
+  standby: ({ gate }) => gate.standByAgain(),
   restore: ({ gate }, line) => gate.restore(line, line.at),
   forget: ({ gate }) => gate.forgetParts(),
   begin: ({ gate }, { from, at }) => gate.begin(from, at, at),

@@ -74,6 +74,8 @@ class Replay:
                 gate.begin(line["from"], self.now)
             case "skip":
                 gate.skip(line["from"], line.get("until"))
+            case "standby":
+                gate.stand_by_again()
             case "reopen":
                 gate.reopen()
             case "finish":
@@ -88,7 +90,7 @@ class Replay:
 def test_the_traces_have_the_rare_steps(traces):
     text = "".join(trace.read_text() for trace in traces)
     wanted = ['"reopen"', '"finish"', '"from":0', '"is_partial":true', '"is_partial":false', '"has_lease":false',
-              '"ages":true', '"ages":false', '"skip"', '"until"']
+              '"ages":true', '"ages":false', '"skip"', '"until"', '"standby"']
     assert [each for each in wanted if each not in text] == []
 
 

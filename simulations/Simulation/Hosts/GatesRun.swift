@@ -34,6 +34,8 @@ struct GatesRun {
         var holders = [run.start(shard: 0, of: 1, isStandby: false)]
         for _ in 0..<3 { holders = run.replace(holders) }
         for comesBack in [true, false] { run.standAside(holders[0], comesBack: comesBack) }
+        holders[0] = run.processes.count - 1
+        for _ in 0..<2 { holders = run.deployBadVersion(holders) }
         for id in run.processes.indices { run.read(id, until: .max) }
         var world = ProductWorld(seed: seed, hosts: 1, shards: 1)
         world.facts.count("events", run.events.count)
@@ -61,11 +63,7 @@ struct GatesRun {
         let (began, withAges) = (now, random.below(4) > 0)
         let new = (0..<counts.current).map { start(shard: $0, of: counts.current, isStandby: true) }
         pass(random.below(10_000))
-        for id in new {
-            probe(id)
-            processes[id].gate.isArmed = true
-            record(id, "arm")
-        }
+        for id in new { arm(id) }
         pass(HandledList.lateSpan + random.below([3_000, 80_000][random.below(2)]))
         guard random.below(8) > 0 else {
             for id in old { processes[id].hasEnded = true }
@@ -76,6 +74,55 @@ struct GatesRun {
             for (event, _) in originals { events[event.number].mayBeLost = true }
             return new
         }
+        return end(old, or: new, hasSwitched: switchOver(old, to: new, began: began, withAges: withAges))
+    }
+
+    /// The old processes stay connected after the switch, and are called back.
+    private mutating func deployBadVersion(_ old: [Int]) -> [Int] {
+        let began = now
+        let new = old.indices.map { start(shard: $0, of: old.count, isStandby: true) }
+        for id in new { arm(id) }
+        pass(HandledList.lateSpan)
+        guard switchOver(old, to: new, began: began, withAges: true) else {
+            return end(old, or: new, hasSwitched: false)
+        }
+        guard random.below(2) > 0 else {
+            pass(random.below(8_000))
+            crash(new, reserves: old)
+            return old
+        }
+        pass(HandledList.lateSpan + random.below(5_000))
+        for id in old {
+            probe(id)
+            standByAgain(id)
+            arm(id)
+        }
+        pass(HandledList.lateSpan)
+        return end(new, or: old, hasSwitched: switchOver(new, to: old, began: began, withAges: true))
+    }
+
+    /// The events on their way may be lost, and so may those without a time in the next `lateSpan`.
+    private mutating func crash(_ canaries: [Int], reserves: [Int]) {
+        let unread = (canaries + reserves).flatMap { processes[$0].socket }
+        let first = unread.map(\.event.number).min() ?? events.count
+        for id in canaries { processes[id].hasEnded = true }
+        pass(100 + random.below(1_000))
+        for id in reserves {
+            standByAgain(id)
+            begin(id, from: 0)
+        }
+        for number in first..<events.count { events[number].mayBeLost = true }
+        for _ in 0..<HandledList.lateSpan / 20 {
+            for id in reserves { read(id, until: now) }
+            pass(20)
+        }
+        for number in untimed where number >= first { events[number].mayBeLost = true }
+    }
+
+    /// - Parameter began: when the younger processes started.
+    /// - Returns: false if the switch is aborted.
+    private mutating func switchOver(_ old: [Int], to new: [Int], began: UInt64, withAges: Bool) -> Bool {
+        let counts = ShardCounts(current: new.count, former: old.count)
         for id in old { close(id) }
         let facts = old.map { parts(of: $0, counts, withAges: withAges) }
         if withAges { repeatEvent(before: began) }
@@ -99,12 +146,17 @@ struct GatesRun {
             record(id, "forget")
         }
         if withAges { repeatEvent(before: began) }
+        return !isAborted
+    }
+
+    /// Ends one side of a switch, and returns the other.
+    private mutating func end(_ old: [Int], or new: [Int], hasSwitched: Bool) -> [Int] {
         pass(old.map { Int(processes[$0].gate.lateWait) }.reduce(1_000, max))
-        for id in isAborted ? new : old {
+        for id in hasSwitched ? old : new {
             probe(id)
             processes[id].hasEnded = true
         }
-        return isAborted ? old : new
+        return hasSwitched ? new : old
     }
 
     /// Another process has the shard, for a while or for good. Only events without a time may be lost.
@@ -138,6 +190,17 @@ struct GatesRun {
     private mutating func setLease(_ hasLease: Bool, of id: Int) {
         processes[id].hasLease = hasLease
         record(id, "lease", #","has_lease":\#(hasLease)"#)
+    }
+
+    private mutating func arm(_ id: Int) {
+        probe(id)
+        processes[id].gate.isArmed = true
+        record(id, "arm")
+    }
+
+    private mutating func standByAgain(_ id: Int) {
+        processes[id].gate.standByAgain()
+        record(id, "standby")
     }
 
     private mutating func close(_ id: Int) {
