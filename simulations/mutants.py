@@ -23,6 +23,7 @@ NODE = "Sources/GossipCore/Node/"
 MEMBERSHIP = "Sources/Membership/"
 JUDGEMENT = "Sources/Operations/Judgement/"
 ACTIONS = "Sources/Operations/Actions/"
+DEPLOYS = "Sources/Operations/Deploys/"
 INCIDENTS = "Sources/Operations/Incidents/"
 RIVALRY = "simulations/Simulation/Hosts/Rivalry.swift"
 RUNNER = "Sources/ShardRunner/"
@@ -726,8 +727,8 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "overlooksLateCrashes",
         ACTIONS + "ShardMoves.swift",
-        "for holder in moved { successors",
-        "for holder in moved.prefix(0) { successors",
+        "for holder in moved where !input",
+        "for holder in moved.prefix(0) where !input",
         "--shards --story actions --seed 70",
         "INV-18",
     ),
@@ -1355,7 +1356,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
     Mutant(
         "resumesAfterAFailure",
         ACTIONS + "ShardRound.swift",
-        "try restart?.checkFailures(input)",
+        "try scope.checkFailures(input)",
         "",
         "--shards --story resumes --seed 4",
         "INV-18",
@@ -1768,5 +1769,70 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "[cluster.home, NodeID?.none]",
         "--shards --story incidents --seed 0",
         "INV-17",
+    ),
+    # docs/internals/deploys.md
+    Mutant(
+        "awaitsTheReservesBeat",
+        SHARDS + "Standbys/PoolCoordinator+Standbys.swift",
+        "if !leases.hasEnded(lease.session.inReserve)",
+        "if leases.hasEnded(lease.session.inReserve)",
+        "--shards --story canaries --seed 4",
+        "INV-23",
+    ),
+    Mutant(
+        "ignoresCommands",
+        DEPLOYS + "Probation.swift",
+        "if verdict == .worse {",
+        "if verdict == .worse, isOld {",
+        "--shards --story canaries --seed 2",
+        "INV-23",
+    ),
+    Mutant(
+        "keepsAHungCanary",
+        DEPLOYS + "Canary.swift",
+        "if holder.isHung {",
+        "if holder.isHung, holder.isRunning {",
+        "--shards --story canaries --seed 3",
+        "INV-23",
+    ),
+    Mutant(
+        "forgetsTheCanary",
+        ACTIONS + "RestartScope.swift",
+        "targets.canary = canary?.old",
+        "targets.canary = nil",
+        "--shards --story canaries --seed 27",
+        "INV-23",
+    ),
+    Mutant(
+        "joinsTheFirstPush",
+        DEPLOYS + "Generation.swift",
+        "!known.contains(id)",
+        "known.contains(id)",
+        "--shards --story generations --seed 0",
+        "INV-23",
+    ),
+    Mutant(
+        "supersedesEachRequest",
+        DEPLOYS + "Generation.swift",
+        "guard let id = new.deployID, !known.contains(id)",
+        "guard let id = new.deployID ?? known.first ?? present.deployID",
+        "--shards --story generations --seed 3",
+        "INV-23",
+    ),
+    Mutant(
+        "countsOldCrashes",
+        ACTIONS + "RestartScope.swift",
+        "pool.firstDarkShard != nil || pool.hasOnlyClusters",
+        "pool.firstDarkShard != nil",
+        "--shards --story generations --seed 4",
+        "INV-23",
+    ),
+    Mutant(
+        "attendsEveryDeploy",
+        RUNNER + "Host/DeployMemory.swift",
+        "now < isNewUntil",
+        "now != isNewUntil",
+        "--shards --story generations --seed 10",
+        "INV-23",
     ),
 ]

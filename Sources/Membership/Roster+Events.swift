@@ -50,6 +50,9 @@ extension Roster {
             painter.touch()
             failures.take(entry)
             if entry.stamp.ticks <= retention.horizon { retention.isStale = true }
+        case .entry(let entry) where entry.key.space == DeployLog.space:
+            painter.touch()
+            deploys.onEntry(entry, into: &effects)
         case .entryRemoved(let key) where key.space == FailureLog.space:
             painter.touch()
             failures.remove(key)

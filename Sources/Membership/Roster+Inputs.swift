@@ -49,6 +49,8 @@ extension Roster {
             cancelStop()
         case .leadRestart(let application, let state):
             noticeBoard.lead(application, state, at: moment.wall, into: &effects)
+        case .leadDeploy(let application, let news):
+            deploys.lead(application, news, as: node.own.id, at: node.commonTime, into: &effects)
         case .ticket(let ticket): noticeBoard.change(\.ticket, to: ticket, into: &effects)
         case .actionEnded(let result): noticeBoard.change(\.lastAction, to: result, into: &effects)
         case .clusterIdle(let identity, let isIdle):

@@ -17,6 +17,7 @@ package struct Roster: Sendable {
     var poolBoard: PoolBoard
     var noticeBoard: NoticeBoard
     var failures: FailureLog
+    var deploys: DeployLog
     var outputs: FailureOutputs
     var witnesses = Witnesses()
     var groupKeys: GroupKeys
@@ -66,6 +67,7 @@ package struct Roster: Sendable {
         let keys = configuration.keyring.keys.map(\.hint)
         noticeBoard = NoticeBoard(own, NodeNotice(of: node.own, settings, keys: keys))
         (failures, outputs) = (FailureLog(restored), FailureOutputs(own: own))
+        deploys = DeployLog(restored)
         groupKeys = GroupKeys(configuration, restored, at: now)
         meshLevel = MeshLevel(rollbackWindow: settings.rollbackWindow, restored)
         retention = Retention(restored, at: now)
@@ -133,6 +135,7 @@ package struct Roster: Sendable {
         for place in picture.pools.indices {
             let application = picture.pools[place].application
             picture.pools[place].source = poolBoard.source(of: application, shards, at: now)
+            picture.pools[place].deploy = deploys[application]
             picture.pools[place].restart = noticeBoard.restart(of: application, at: node)
         }
         (picture.now, picture.settings, picture.findings) = (now, settings, findings(at: now))

@@ -51,6 +51,8 @@ package enum RosterInput {
     case undrain
     /// This node has begun or ended a rolling restart of an application.
     case leadRestart(ApplicationID, RestartState)
+    /// This node has begun or ended a generation of the pool.
+    case leadDeploy(ApplicationID, Deploy.News)
     /// This node waits for its turn to act, or has it; nil when its action is over.
     case ticket(ActionTicket?)
     case actionEnded(ActionResult)

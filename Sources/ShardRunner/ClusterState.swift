@@ -21,6 +21,7 @@ enum ClusterState: Sendable {
     /// It closes its gate for a successor that may not answer yet.
     case withdrawing(Aside)
     case aside(Aside)
+    case reserve(Reserve)
     /// The shards are others', and its running handlers may end.
     case finishing(since: Instant, until: Instant)
 
@@ -32,9 +33,11 @@ enum ClusterState: Sendable {
 
     var isOpen: Bool { if case .open = self { true } else { false } }
 
+    var isReserve: Bool { if case .reserve = self { true } else { false } }
+
     var hasProgram: Bool {
         switch self {
-        case .open, .saving, .saved, .pledged, .switching, .withdrawing, .aside, .finishing: true
+        case .open, .saving, .saved, .pledged, .switching, .withdrawing, .aside, .reserve, .finishing: true
         case .gathering, .awaitingTurn, .undecided, .givingBack, .pausing, .ended: false
         }
     }
@@ -46,6 +49,7 @@ enum ClusterState: Sendable {
     var departure: (since: Instant, until: Instant)? {
         switch self {
         case .withdrawing(let aside), .aside(let aside): (aside.since, aside.until)
+        case .reserve(let reserve): (reserve.since, reserve.until)
         case .finishing(let since, let until): (since, until)
         default: nil
         }
@@ -61,6 +65,7 @@ enum ClusterState: Sendable {
         case (.open, .saving), (.open, .switching), (.saving, .saved), (.saving, .pledged): true
         case (.open, .withdrawing), (.withdrawing, .aside), (.aside, .aside): true
         case (.saved, .open), (.pledged, .open), (.aside, .open): true
+        case (.finishing, .reserve), (.reserve, .reserve), (.reserve, .open): true
         case (_, .finishing): former.isSwitching
         case (_, .awaitingTurn), (_, .undecided): former.hasProgram && !former.hasSwitched
         case (.ended, _): false

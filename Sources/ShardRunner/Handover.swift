@@ -55,6 +55,9 @@ struct Handover: Sendable {
             all.state = counts.isUneven ? .pledged : .saved(until: now + Self.restoreSpan)
         case (.switching, .switched(let time)) where !all[grants].isLost:
             commit(&all, at: now, &outbox) { _ in time }
+        case (.reserve(var reserve), .finished):
+            reserve.finishesAt = now
+            all.state = .reserve(reserve)
         case (.finishing(let since, let end), .finished):
             // An adapter of 0.6.0 says so while late messages may still come.
             let time = withAges ? now : max(now, since + ProgramGate.lateSpan)
@@ -103,7 +106,7 @@ struct Handover: Sendable {
         case .open where mayBegin: return begin(&all, at: now)
         case .saved(let end):
             if !all[grants].isLost,
-                zip(shards, attempts).allSatisfy({ $0.order == .step(.commit(attempt: $1)) })
+                zip(shards, attempts).allSatisfy({ $0.isTold(toCommit: $1) })
             {
                 return finish(&all, at: now, &outbox)
             }
@@ -114,7 +117,7 @@ struct Handover: Sendable {
             // The coordinator has decided for all shards at once.
             for (index, attempt) in attempts.enumerated() {
                 switch shards[index].order {
-                case .step(.commit(attempt)): return finish(&all, at: now, &outbox)
+                case .step(.commit(attempt, _)): return finish(&all, at: now, &outbox)
                 case .step(.reopen(attempt)): return reopen(&all, &outbox)
                 case .step(.more(attempt, let count)):
                     let rest = closed[shards[index].number]?.dropFirst(count) ?? []
@@ -129,6 +132,10 @@ struct Handover: Sendable {
             } else if now - aside.since > Aside.closingSpan {
                 all.state = .finishing(since: aside.since, until: now)
             }
+        case .reserve(var reserve):
+            all.state =
+                mayBegin
+                ? reserve.advance(&all, &gate, at: now, &outbox) : reserve.dismiss(&all.held[0], at: now)
         case .aside(var aside) where mayBegin:
             switch aside.advance(&all, gate, health, at: now, &outbox) {
             case nil: all.state = .aside(aside)
@@ -149,6 +156,13 @@ struct Handover: Sendable {
         -> ChannelNews
     {
         commit(&all, at: now, &outbox) { [closed] in closed[$0.number]?.map(\.from).max() ?? 1 }
+        switch all.held[0].shards[0].order {
+        case .step(.commit(_, .reserve)):
+            all.state = .reserve(Reserve(finishesAt: now + finishTimeout, at: now))
+            outbox.log(.info, "It stays connected until the new version has proved itself.")
+        case .step(.commit(_, .rejected)): all.held[0].isRejected = true
+        default: break
+        }
         return .finish
     }
 

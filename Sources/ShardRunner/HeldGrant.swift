@@ -70,6 +70,8 @@ struct HeldGrant: Sendable {
     var hasSigns = false
     /// Whether its sessions were given back earlier. That request may still arrive, so no renewal is safe.
     var wasReturned = false
+    /// Whether its program was a canary, and has left it to the old process.
+    var isRejected = false
     private let place: Int
     private let isShort: Bool
     private var phase = Phase.beatIsDue
@@ -295,7 +297,7 @@ struct HeldGrant: Sendable {
 
     private mutating func lose(by refusal: ShardRefusal, at now: Instant, _ outbox: inout RunnerOutbox) {
         if refusal.status == 404, let shard = shards.first(where: \.isStandby) {
-            if !isDismissed {
+            if !isDismissed, !terms.isOfReserve {
                 outbox.log(.notice, "The standby for shard \(shard.number) is no longer wanted.")
             }
         } else if refusal.status == 404, let shard = shards.first(where: \.isOffline) {

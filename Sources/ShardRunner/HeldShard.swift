@@ -27,6 +27,10 @@ struct HeldShard: Sendable {
     /// Whether the last answer said that its standbys are ready.
     var isAskedToSwitch: Bool { if case .step(.close) = order { true } else { order == .now } }
 
+    func isTold(toCommit attempt: UInt64) -> Bool {
+        if case .step(.commit(attempt, _)) = order { true } else { false }
+    }
+
     var isInStep: Bool {
         switch progress {
         case .saved, .pledged, .restoring, .restored: true

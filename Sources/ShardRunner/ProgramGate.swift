@@ -33,6 +33,16 @@ struct ProgramGate: Sendable {
     /// A health check can call a program hung that still speaks, and answers.
     func isSilent(at now: Instant) -> Bool { clock != nil && now - heardAt > watchdog + .seconds(2) }
 
+    /// Adapters send their figures every 5 s.
+    func isQuiet(at now: Instant) -> Bool { clock != nil && now - heardAt > .seconds(6) }
+
+    mutating func standByAgain(_ held: inout HeldGrant, _ outbox: inout RunnerOutbox) {
+        (waiting, lease.last, readyAt) = (Set(held.shards.map(\.number)), nil, nil)
+        if held.shards.allSatisfy(\.isStandby) { held.program?.loadingGuilds = 1 }
+        for index in held.shards.indices { held.report(.idle, of: index) }
+        outbox.actions.append(.tell(.standBy))
+    }
+
     /// Whether the program would find its lease expired if it woke.
     func hasRunOut(at now: Instant) -> Bool { now - lease.latest > .milliseconds(500) }
 
@@ -46,7 +56,7 @@ struct ProgramGate: Sendable {
     ) {
         heardAt = now
         switch message {
-        case .hello(let hasGate, let hasSteps, let hasAges, _):
+        case .hello(let hasGate, let hasSteps, let hasAges, _, _):
             (self.hasGate, lease.last, readyAt) = (hasGate, nil, nil)
             clock = hasGate && hasSteps && hasAges && all.host != nil ? DiscordClock() : nil
             if startsAsStandby { waiting = Set(all[grants].shards.map(\.number)) }
@@ -86,7 +96,9 @@ struct ProgramGate: Sendable {
             readyAt = nil
             for index in grants { all.held[index].program?.loadingGuilds = 0 }
         }
-        guard hasGate == true, var end = all[grants].lazy.map({ $0.warrant.gateEnd(at: now) }).min() else {
+        guard hasGate == true, !all.state.isReserve,
+            var end = all[grants].lazy.map({ $0.warrant.gateEnd(at: now) }).min()
+        else {
             return
         }
         if clock != nil {

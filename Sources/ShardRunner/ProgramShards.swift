@@ -109,6 +109,22 @@ struct ProgramShards: Sendable {
         updateShards(of: [0]) { $0.progress = program?.hasGate == true ? .idle : nil }
     }
 
+    /// Replaces the grant that it has given back with a standby's.
+    mutating func enterReserve(at now: Instant) {
+        let former = held[0].shards
+        comeBack(
+            to: former.map { shard in
+                var grant = shard.grant
+                grant.session = SessionID(grant.session)?.inReserve.description ?? grant.session
+                (grant.isStandby, grant.isOfReserve, grant.end) = (true, true, now + grant.span)
+                return grant
+            })
+        for index in former.indices {
+            held[0].shards[index].health = former[index].health
+            held[0].shards[index].progress = nil
+        }
+    }
+
     /// Reopens a program that stands aside, like any other without a majority. The signs then decide on each shard.
     /// - Returns: false if it could not give way, or has done so already.
     mutating func comeBackAlone(unservedSince: Instant, at now: Instant) -> Bool {

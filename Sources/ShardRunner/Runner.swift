@@ -171,6 +171,7 @@ package struct Runner: Sendable {
         take(input, at: now)
         // A grant or a renewal may have come too late to be of use.
         shards.expire(at: now)
+        if leavesBy != nil, case .reserve(let reserve) = state { state = reserve.dismiss(&held, at: now) }
         if let leavesBy, !mustEnd, now >= leavesBy || !awaitsStandby {
             mustEnd = true
             if now >= leavesBy, run?.isEnding == false {
@@ -280,7 +281,7 @@ package struct Runner: Sendable {
                 return start(on: permit.grants, awaiting: permit, at: now)
             case .waiting: state = .awaitingTurn(permit)
             }
-        case .open, .saving, .saved, .pledged, .switching, .withdrawing, .aside, .finishing:
+        case .open, .saving, .saved, .pledged, .switching, .withdrawing, .aside, .reserve, .finishing:
             guard var run = run.take() else { preconditionFailure("these states have a program") }
             run.advance(&shards, mustEnd: mustEnd, settings, at: now, &outbox)
             hasRun =

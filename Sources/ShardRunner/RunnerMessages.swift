@@ -18,6 +18,8 @@ package struct ShardGrant: Hashable, Sendable {
     package var isStandby = false
     /// Whether it is a standby that never takes over (`ProgramProof`).
     var isTrial = false
+    /// Whether it began as the session of a `Reserve`.
+    var isOfReserve = false
 
     package init(session: String, shard: Int, shards: Int, end: Instant, span: Instant.Span) {
         self.session = session

@@ -14,7 +14,7 @@ const STEPS = {
     if (key === undefined && hasLease && gate.passesUnmarked(at)) released.push([number, true]);
     else gate.receive({ number, guild, time, key, subject }, at);
   },
-  close: ({ gate }) => gate.close(),
+  close: ({ gate }, { at }) => gate.close(at),
   parts: ({ gate, shardCount }, line) => assert.deepEqual(gate.parts(line, shardCount, line.at), line.parts),
   skip: ({ gate }, line) => gate.skip(line, line.at),
   reopen: ({ gate }) => gate.reopen(),

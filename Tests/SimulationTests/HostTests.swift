@@ -239,6 +239,21 @@ struct HostTests {
         "Holders do not wait long for a hung standby, and a busy one takes over", arguments: HangScene.seeds)
     func hangs(seed: Int) { #expect(ProductStory.hangs.perform(seed: UInt64(seed)).violation == nil) }
 
+    @Test(
+        "The old process takes over from a bad canary, also after a second fault",
+        arguments: CanaryScene.seeds)
+    func canaries(seed: Int) { #expect(ProductStory.canaries.perform(seed: UInt64(seed)).violation == nil) }
+
+    @Test("A version that fails as many commands as the old one is deployed", arguments: [1, 3])
+    func goodDeploys(seed: UInt64) { #expect(ProductStory.goodDeploys.perform(seed: seed).violation == nil) }
+
+    @Test(
+        "A deploy ends with the last push, and only the new code stops it",
+        arguments: GenerationScene.allCases.indices)
+    func generations(seed: Int) {
+        #expect(ProductStory.generations.perform(seed: UInt64(seed)).violation == nil)
+    }
+
     @Test("A switch loses and doubles nothing that Discord delivers late", arguments: DisorderScene.seeds)
     func disorder(seed: Int) { #expect(ProductStory.disorder.perform(seed: UInt64(seed)).violation == nil) }
 

@@ -149,7 +149,7 @@ class Gate {
   }
 
   close() {
-    for (const gate of this.#shards.values()) gate.close();
+    for (const gate of this.#shards.values()) gate.close(performance.now());
   }
 
   /**

@@ -36,6 +36,7 @@ class ShardGate {
   #phase;
   #held = [];
   #passed = [];
+  #closedAt = -Infinity;
   /** The last ones, among which a late one may still belong. */
   #messages = [];
   /** What other sessions have received before then will not come here any more. */
@@ -142,8 +143,9 @@ class ShardGate {
     for (const entry of this.#held) entry.isHandled ||= entry.event.time === undefined;
   }
 
-  close() {
-    [this.#phase, this.#usesEstimates] = ["closed", false];
+  /** @param {number} now */
+  close(now) {
+    [this.#phase, this.#usesEstimates, this.#closedAt] = ["closed", false, now];
   }
 
   /**
@@ -249,7 +251,8 @@ class ShardGate {
     this.#matchesUntil = now + SKEW_MS;
     this.#forget(now);
     const streams = new Map(parts.map((part) => [part, { passed: [], held: [] }]));
-    for (const each of this.#passed) streams.get(this.#partFor(each.guild)).passed.push(each);
+    // An event from its own time as the holder may be older than its successor, and would use up a repeat's entry.
+    for (const each of this.#passed) if (each.arrival >= this.#closedAt) streams.get(this.#partFor(each.guild)).passed.push(each);
     for (const entry of this.#held) {
       if (entry.sighting) streams.get(this.#partFor(entry.event.guild)).held.push(entry);
       else entry.isHandled = entry.event.time === undefined;

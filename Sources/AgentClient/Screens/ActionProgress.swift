@@ -13,6 +13,7 @@ package struct ActionAnswer: Codable {
     package var secondsLeft: Double? = nil
     package var message: String
     package var steps: [String] = []
+    package var failedCluster: String? = nil
 
     package init(kind: String, state: String, message: String, steps: [String] = []) {
         self.kind = kind

@@ -57,17 +57,33 @@ package enum ProgramScreens {
             table.add(cells.map { TerminalText($0) })
         }
         lines += [TerminalText()] + table.lines + [TerminalText()]
+        return Screen(lines + lastLines(answer, columns: columns))
+    }
+
+    /// The output of the latest failure, and the remedy if its cause is a well-known one.
+    package static func lastLines(_ answer: FailureAnswer, columns: Int?) -> [TerminalText] {
         guard let output = answer.output, !output.isEmpty else {
-            return Screen(lines + [TerminalText(answer.outputMissing ?? "It left no output.", .warning)])
+            return [TerminalText(answer.outputMissing ?? "It left no output.", .warning)]
         }
-        lines.append(TerminalText("Last lines of the latest failure:", .strong))
+        var lines = [TerminalText("Last lines of the latest failure:", .strong)]
         for line in output.split(
             omittingEmptySubsequences: false, whereSeparator: { $0 == "\n" || $0 == "\r\n" })
         {
             let text = VisibleText.escape(line.map { $0 == "\t" ? "    " : String($0) }.joined())
             lines += wrapped(text, at: columns ?? .max).map { TerminalText($0) }
         }
-        return Screen(lines)
+        let isPortInUse = ["address already in use", "address in use", "eaddrinuse"].contains {
+            output.lowercased().contains($0)
+        }
+        guard isPortInUse, answer.cluster.failures.first?.standby == true else { return lines }
+        let remedies = [
+            "A standby runs beside the old process, which still has its port. Do one of these:",
+            "- Open the port in a while_active function (whileActive in discord.js).",
+            "- Add ROLLCALL_PROCESS_INDEX to the port, so that each process has its own.",
+            "- Deploy with --no-standby, which takes each cluster offline for its restart.",
+        ]
+        return lines + [TerminalText()]
+            + remedies.flatMap { wrapped($0, at: columns ?? .max) }.map { TerminalText($0, .warning) }
     }
 
     package static func guild(_ answer: GuildAnswer) -> Screen {

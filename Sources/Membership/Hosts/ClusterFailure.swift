@@ -31,6 +31,7 @@ package struct ClusterFailure: Hashable, Sendable {
         case .hang: "hung, \(end)"
         case .offline: "stayed offline, \(end)"
         case .otherBot: "logged in as another bot, \(end)"
+        case .rejected: "rejected as a canary"
         }
     }
 }

@@ -100,8 +100,11 @@ extension HostedCluster {
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
 /// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter, 64 connected,
 /// 128 restarting) | mode 1 (253 stop, 254 needs signs, else 255) | peers | machine, listener 8 |
-/// buckets, identifies varint | bot 8 | peer key, unless it is nil`
+/// buckets, identifies varint | bot 8 | peer key, or 127 | generation varint | deploy has just begun 1`
 extension HostReply {
+    /// No identity of a key is that long, so every release reads it as no key.
+    private static let noKey: UInt8 = 127
+
     package var encoded: [UInt8] {
         var writer = PayloadWriter()
         writer.byte(HostMessage.format)
@@ -124,6 +127,11 @@ extension HostReply {
         for number in [facts.buckets, facts.identifiesLeft] { writer.varint(UInt64(number)) }
         writer.word64(facts.bot)
         peerKey?.write(to: &writer)
+        if let generation = facts.generation {
+            if peerKey == nil { writer.byte(Self.noKey) }
+            writer.varint(UInt64(generation))
+            writer.byte(facts.hasDeployJustBegun ? 1 : 0)
+        }
         return writer.bytes
     }
 
@@ -145,7 +153,10 @@ extension HostReply {
             shards: shards == 0 ? nil : Int(shards))
         (facts.hasProof, facts.hasAdapter) = (flags & 4 != 0, flags & 32 != 0)
         (facts.isConnected, facts.bot) = (flags & 64 != 0, reader.word64() ?? 0)
-        peerKey = PeerKey(from: &reader)
+        var ahead = reader
+        if ahead.byte() == Self.noKey { reader = ahead } else { peerKey = PeerKey(from: &reader) }
+        facts.generation = reader.varint(max: UInt64(Deploy.generationMax)).map { Int($0) }
+        facts.hasDeployJustBegun = reader.flag() == true
         (facts.hasMajority, facts.isOnlyVoter) = (flags & 8 != 0, flags & 16 != 0)
         facts.isRestarting = flags & 128 != 0
         (facts.mustStop, facts.needsSigns, facts.peers) = (mode == 253, mode == 254, peers)

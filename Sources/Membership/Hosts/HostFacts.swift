@@ -22,6 +22,9 @@ package struct HostFacts: Hashable, Sendable {
     package var isConnected = false
     /// Whether a rolling restart is under way.
     package var isRestarting = false
+    /// Of the last deploy, or zero; nil from a node before 0.8.0.
+    package var generation: Int?
+    package var hasDeployJustBegun = false
     /// A tag of `FleetPicture.deployedVersion`. It stays at the node.
     var version: UInt32?
     package var hasMajority = true
@@ -98,6 +101,8 @@ package struct HostFacts: Hashable, Sendable {
         }
         let (own, voting) = (picture.status.own, picture.status.voting)
         (hasMajority, isRestarting) = (picture.status.hasMajority, pool?.restart != nil)
+        generation = pool?.deploy?.generation ?? 0
+        hasDeployJustBegun = pool?.deploy?.hasJustBegun(at: picture.commonTime ?? picture.generatedAt) == true
         isOnlyVoter = voting.voters.allSatisfy { $0 == own.id } && voting.quarrel == nil
         version = pool.flatMap(picture.deployedVersion).map(Shards.tag)
         let terms = picture.settings.shardTerms

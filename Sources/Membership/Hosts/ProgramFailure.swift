@@ -9,6 +9,8 @@ package struct ProgramFailure: Hashable, Sendable {
         case offline
         /// It was stopped because it had logged in as another bot than the pool's.
         case otherBot
+        /// It was a canary, and the old process has taken over again. It still ran then, so it has no exit code.
+        case rejected
     }
 
     package static let linesMax = 40

@@ -28,6 +28,7 @@ package enum Feature: String, CaseIterable, Sendable {
     case eventAges = "event ages in deploys"
     case comebacks
     case signs = "signs of a takeover"
+    case canaries = "deploy generations and canaries"
 
     package var level: FeatureLevel {
         switch self {
@@ -35,6 +36,7 @@ package enum Feature: String, CaseIterable, Sendable {
         case .sharedProblems, .actionsInTurn, .regions, .calls, .standbys: FeatureLevel(3)
         case .clusters: FeatureLevel(4)
         case .eventAges, .comebacks, .signs: FeatureLevel(5)
+        case .canaries: FeatureLevel(6)
         }
     }
 }

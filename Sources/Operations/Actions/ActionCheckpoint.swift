@@ -12,6 +12,9 @@ package struct ActionCheckpoint: Codable, Equatable, Sendable {
         var processes: Set<UInt32>
         /// By the identity of the cluster.
         var formerVersions: [String: String]
+        /// The shards that may have a new process; nil in a checkpoint of 0.7.0.
+        var touched: Set<Int>?
+        var canary: Canary.OldProcess?
     }
 
     /// `ActionTicket.Kind`.
@@ -33,6 +36,9 @@ package struct ActionCheckpoint: Codable, Equatable, Sendable {
     private var movedPools: [String]?
     /// nil until a restart has had its turn.
     var scope: Scope?
+    /// nil unless it is a deploy that has begun under 0.8.0 or later.
+    var generation: Int?
+    private var deployID: String?
 
     /// It differs from the former one at least this often, and so tells when its node has stopped.
     private static let period: UInt64 = 5_000
@@ -47,6 +53,7 @@ package struct ActionCheckpoint: Codable, Equatable, Sendable {
         (timeout, soak) = (milliseconds(options.timeout), milliseconds(options.soak))
         (isForced, allowsStandbys) = (options.isForced, options.allowsStandbys)
         parallel = options.parallel.map(UInt32.init(clamping:))
+        deployID = options.deployID
         started = startedAt.milliseconds
         seen = max(wall.milliseconds / Self.period * Self.period, started)
         (steps, hasChanged, movedPools) = (log.steps, log.hasChanged, log.movedPools.sorted())
@@ -71,6 +78,7 @@ package struct ActionCheckpoint: Codable, Equatable, Sendable {
         (options.timeout, options.soak) = (.milliseconds(Int(timeout)), .milliseconds(Int(soak)))
         (options.isForced, options.allowsStandbys) = (isForced, allowsStandbys)
         options.parallel = parallel.map { Int($0) }
+        options.deployID = deployID
         return options
     }
 

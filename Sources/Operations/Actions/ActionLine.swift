@@ -25,7 +25,8 @@ struct ActionLine: Sendable {
         if let (node, other) = ahead.min(by: {
             ($0.ticket.number, $0.node.id) < ($1.ticket.number, $1.node.id)
         }) {
-            return "the \(other.kind) at \(node.name)"
+            let isDeploy = picture.pools.contains { $0.restart?.leader == node.name && $0.hasOnlyClusters }
+            return isDeploy ? "the deploy that \(node.name) leads" : "the \(other.kind) at \(node.name)"
         }
         // A node of release 0.4.0 takes no ticket.
         return picture.pools.filter { concerns($0.application) }.compactMap(\.restart?.leader).first {

@@ -10,6 +10,16 @@ struct ActionInput {
     let pools: [ShardPool]
     let check: StepCheck
     let now: Instant
+    /// Of a deploy; nil in other actions, and in a mesh without `Feature.canaries`.
+    var generation: Int?
+
+    /// Whether the new version has to prove itself against the old one.
+    var isJudged: Bool { generation != nil && !options.isForced }
+
+    /// Whether this process is known to have started before the deploy.
+    func isOutdated(_ holder: ShardPool.Holder) -> Bool {
+        holder.report.deploy?.generation ?? .max < generation ?? 0
+    }
 
     /// The node that is being evacuated.
     var emptied: NodeID? { goal == .evacuate ? check.own : nil }
@@ -22,6 +32,8 @@ struct ActionLog: Sendable {
     /// In shards.
     var done = 0
     var total = 0
+    /// In a deploy whose processes are all clusters: how many there are, and how many are done.
+    var clusters: (done: Int, total: Int)?
     var timeLeft: Instant.Span?
     var hasChanged = false
     /// The pools in which it has begun a move, by name.

@@ -65,7 +65,7 @@ struct MoveManner: Sendable {
             if plan.shortage(for: process, isReturned: true) == .noMemory {
                 if log.awaitsRoom(in: pool, input) { return nil }
                 log.steps.append(
-                    "No host has the memory for a standby of \(pool.name(of: process)), so its process stops first"
+                    "No host has the memory for a standby of \(pool.label(of: process)), so its process stops first"
                 )
                 return .stop
             }
@@ -73,7 +73,7 @@ struct MoveManner: Sendable {
             log.wait = .room(isRequired: true)
             return nil
         }
-        let name = pool.name(of: process)
+        let name = pool.label(of: process)
         if awaitsConnections, !holder.isRetry,
             isPatient(input, log)
         {

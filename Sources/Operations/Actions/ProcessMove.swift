@@ -32,6 +32,7 @@ struct ProcessMove: Sendable {
     let excused: [Int]
     let hadFatalCode: Bool
     var stage = Stage.asking { willSet { precondition(stage != .done, "a move ends once") } }
+    var isCanary = false
     var askedAt: Instant?
     /// The node of the last bot on the shard that is awaited, or that has failed.
     var lastHome: String?
@@ -43,9 +44,14 @@ struct ProcessMove: Sendable {
 
     func clues(in pool: ShardPool, _ check: StepCheck) -> [Clue] {
         if let standbyNode {
-            return [.standby(node: check.name(of: standbyNode), cluster: holder.cluster?.identity)]
+            return [
+                .standby(
+                    node: check.name(of: standbyNode),
+                    cluster: holder.cluster.map { pool.clusterName(of: [holder]) ?? $0.identity }),
+                .output(of: holder.hostedIdentity),
+            ]
         }
-        return (hasLeft ? [] : [.leaving(pool.name(of: [holder]))])
+        return (hasLeft ? [] : [.leaving(pool.label(of: [holder]))])
             + (lastHome.map { [.lastBot(node: $0)] } ?? [])
     }
 
@@ -67,7 +73,7 @@ struct ProcessMove: Sendable {
         {
             code = fatal
         }
-        if let code, code.isFatal { return .closed(pool.name(of: [shard]), code) }
-        return pool.health.loops.contains { $0.shard == shard } ? .crashLoop(pool.name(of: [shard])) : nil
+        if let code, code.isFatal { return .closed(pool.label(of: [shard]), code) }
+        return pool.health.loops.contains { $0.shard == shard } ? .crashLoop(pool.label(of: [shard])) : nil
     }
 }

@@ -7,10 +7,12 @@ struct RestartScope: Sendable {
     /// nil in a rolling restart.
     let shard: Int?
     let needsSpare: Bool
-    let targets: ActionCheckpoint.Scope
+    private(set) var targets: ActionCheckpoint.Scope
     private let application: ApplicationID
+    private let generation: Int
     /// When the node stopped that has resumed this restart.
     private let interruptedAt: WallTime?
+    private let touchedEarlier: Set<Int>?
     /// When a rolling restart that began with a dark shard has last seen one; nil once all have stayed up.
     private var darkAt: Instant?
     /// How long the shards that were dark then may have to wait for their turns.
@@ -32,24 +34,37 @@ struct RestartScope: Sendable {
                 formerVersions: input.check.versions(in: pool).filter {
                     shard == nil || $0.key == chosen.first?.cluster?.identity
                 })
-        interruptedAt = former?.seenAt
+        (interruptedAt, generation) = (former?.seenAt, input.generation ?? 0)
+        touchedEarlier = former?.scope?.touched
+        if former?.scope == nil { targets.touched = [] }
         // Nobody has watched the last moves, so they have to prove the version as repaired shards do.
         if former == nil { log.total = chosen.count } else { darkAt = input.now }
         announce(.running, &log)
-        guard shard == nil, pool.firstDarkShard != nil else { return }
+        guard shard == nil else { return }
+        // The crashes of the old version must neither delay the new one, nor count against it.
+        if pool.firstDarkShard != nil || pool.hasOnlyClusters {
+            log.orders.append(
+                .ask(.release(application, shard: 0, since: WallTime(milliseconds: 0), .restart)))
+        }
+        guard pool.firstDarkShard != nil else { return }
         darkAt = input.now
         repairTurns = pool.lastTurn(
             of: Set(0..<(pool.size?.shards ?? 0)).subtracting(chosen.filter(\.isRunning).map(\.shard)))
         if !input.options.isForced { log.total = pool.size?.shards ?? log.total }
-        log.orders.append(.ask(.release(application, shard: 0, since: WallTime(milliseconds: 0), .restart)))
     }
 
     func contains(_ holder: ShardPool.Holder, isForced: Bool) -> Bool {
         // Nobody at a dead host would hear the request.
         if isForced, isRepairing, holder.shardState == .silent, !holder.isHung { return false }
+        if holder.report.deploy?.generation ?? .max < generation { return true }
         return targets.sessions[holder.shard] == holder.since.milliseconds
             || targets.processes.contains(holder.report.process)
     }
+
+    mutating func onMoves(of shards: Set<Int>, canary: Canary?) {
+targets.touched?.formUnion(shards)
+targets.canary = canary?.old
+}
 
     /// A resumed restart no longer knows its new processes by their sessions. Their hosts report each failure, though.
     func checkFailures(_ input: ActionInput) throws(Fault) {
@@ -60,7 +75,9 @@ struct RestartScope: Sendable {
             let failures = picture.failures[cluster.identity].filter {
                 !$0.wasStandby && $0.at >= interruptedAt
             }
-            if !failures.isEmpty { throw .failedAgain(cluster: cluster.identity) }
+            // Where the old process still ran, the first failure is its own.
+            let wasOld = touchedEarlier?.isDisjoint(with: cluster.block?.shards ?? []) == true
+            if failures.count > (wasOld ? 1 : 0) { throw .failedAgain(cluster: cluster.name) }
         }
     }
 
@@ -75,7 +92,7 @@ struct RestartScope: Sendable {
         guard let since = darkAt, !input.options.isForced, let pool = input.pools.first else { return false }
         if let dark = pool.firstDarkShard {
             darkAt = input.now
-            (log.grace, log.wait) = (repairTurns, .shards(pool.name(of: [dark]), .connect, mayForce: true))
+            (log.grace, log.wait) = (repairTurns, .shards(pool.label(of: [dark]), .connect, mayForce: true))
         } else if input.now - since < input.options.firstSoak {
             log.grace = repairTurns + input.options.firstSoak
             log.wait =

@@ -44,6 +44,8 @@ extension Rollout {
             }
         }
 
+        package var isDeploy: Bool { if case .restart(_, nil) = self { true } else { false } }
+
         /// Whether it takes shards from their bots.
         package var movesShards: Bool { kind == .restart || kind == .evacuation || kind == .rebalance }
     }
@@ -60,6 +62,8 @@ extension Rollout {
         /// How many clusters may be under way at once, after the first. nil for half of them, up to `usualParallel`, and
         /// for one without standbys.
         package var parallel: Int?
+        /// Names one push. A deploy with a new name supersedes the one that is under way.
+        package var deployID: String?
 
         var firstSoak: Instant.Span { soak * Rollout.firstSoakFactor }
 
@@ -94,7 +98,7 @@ extension Rollout {
         -> [String]
     {
         let (picture, check) = (assessment.picture, StepCheck(assessment))
-        let pools = try pools(for: goal, picture)
+        let pools = try pools(for: goal, options, picture)
         if !options.isForced {
             let line = ActionLine(goal.kind, of: goal.application.map { ApplicationID(name: $0) }, picture)
             if let other = line.predecessor(in: picture) { throw Refusal("\(other) is under way") }
@@ -179,7 +183,9 @@ extension Rollout {
 
     /// The pools that an action concerns.
     /// - Throws: if it makes no sense, even by force.
-    static func pools(for goal: Goal, _ picture: FleetPicture) throws(Refusal) -> [ShardPool] {
+    static func pools(for goal: Goal, _ options: Options, _ picture: FleetPicture) throws(Refusal)
+        -> [ShardPool]
+    {
         if goal == .drain || goal == .leave { return picture.pools }
         let pool = picture.pools.first { $0.name == goal.application }
         if let name = goal.application, pool == nil {
@@ -208,7 +214,9 @@ extension Rollout {
             throw Refusal(isNotFound: true, "the pool has shards 0 to \(size.shards - 1)")
         }
         guard pool.resize == nil else { throw Refusal(resizeIsUnderWay(pool)) }
-        if let other = pool.restart, shard == nil, other.leader != picture.status.own.name {
+        if let other = pool.restart, shard == nil, other.leader != picture.status.own.name,
+            options.deployID == nil || picture.meshLevel < Feature.canaries.level
+        {
             throw Refusal("a rolling restart is under way at \(other.leader)")
         }
         // Hosts whose clusters are all in back-off count as spares.

@@ -8,6 +8,7 @@ package import Sharding
 ///
 /// ```
 /// restart, rebalance   inLine → moving → ended
+/// a superseded deploy  inLine → moving → following → ended
 /// drain, leave         inLine → voting → ended
 /// evacuation           inLine → moving (until a shard can go) → voting → moving → voting → ended
 /// resize               inLine → resizing → ended
@@ -21,6 +22,7 @@ package struct Rollout: Sendable {
     package enum Order: Hashable, Sendable {
         case ticket(ActionTicket?)
         case leadRestart(ApplicationID, RestartState)
+        case leadDeploy(ApplicationID, Deploy.News)
         case drain, undrain
         /// `take(_:)` gets the answer.
         case ask(ShardRequest)
@@ -35,6 +37,8 @@ package struct Rollout: Sendable {
         case voting(VoteHandover, next: ShardRound?)
         case moving(ShardRound)
         case resizing(ResizeStart)
+        /// A newer deploy at another node does its work.
+        case following
         case ended(Ending)
     }
 
@@ -45,6 +49,7 @@ package struct Rollout: Sendable {
     private var drain = NodeDrain()
     /// What the node's former run has left of it.
     private var former: ActionCheckpoint?
+    private var generation = Generation()
     /// Until then, the `exec` of this host may still beat at another node.
     private var hostIsBackAt = Instant.zero
 
@@ -55,7 +60,7 @@ package struct Rollout: Sendable {
         let picture = assessment.picture
         let line = ActionLine(goal.kind, of: goal.application.map { ApplicationID(name: $0) }, picture)
         (self.goal, self.options, phase, log) = (goal, options, .inLine(line), ActionLog(at: now))
-        let pools = try Self.pools(for: goal, picture)
+        let pools = try Self.pools(for: goal, options, picture)
         // During another action, the pools do not show what this one will find.
         if !options.isForced, line.predecessor(in: picture) == nil,
             let reason = Self.obstacle(to: goal, pools, StepCheck(assessment))
@@ -74,6 +79,7 @@ package struct Rollout: Sendable {
         (self.goal, options, former) = (goal, checkpoint.options, checkpoint)
         (phase, log) = (.resuming, checkpoint.log(at: now))
         log.wait = .coordinator
+        generation.number = checkpoint.generation
         if checkpoint.isExpired(at: wall) {
             end(.stopped(.nodeWasAway))
         } else {
@@ -85,7 +91,12 @@ package struct Rollout: Sendable {
     package func checkpoint(startedAt: WallTime, at wall: WallTime) -> ActionCheckpoint? {
         guard state == .running, goal.movesShards else { return nil }
         let scope = if case .moving(let round) = phase { round.restart?.targets } else { former?.scope }
-        return ActionCheckpoint(goal, options, log, scope: scope, startedAt: startedAt, at: wall)
+        // A push that still waits for its turn has to replace all processes.
+        var checkpoint = ActionCheckpoint(
+            goal, generation.nextPush ?? options, log, scope: generation.nextPush == nil ? scope : nil,
+            startedAt: startedAt, at: wall)
+        checkpoint.generation = generation.nextPush == nil ? generation.number : nil
+        return checkpoint
     }
 
     private var ending: Ending? { if case .ended(let ending) = phase { ending } else { nil } }
@@ -101,6 +112,19 @@ package struct Rollout: Sendable {
     /// Whether it has asked for anything that stays after its end.
     package var hasChanged: Bool { log.hasChanged }
     package var isRefused: Bool { if case .refused = ending { true } else { false } }
+
+    /// The identity of the cluster whose last lines show why it has stopped.
+    package var failedCluster: String? {
+        guard case .stopped(let fault) = ending, fault.isOfCode else { return nil }
+        for case .output(let identity) in log.clues { return identity }
+        return nil
+    }
+
+    /// Somebody has asked for the same goal again. Only a new push begins a deploy anew; all callers get the same result.
+    package mutating func onRepetition(with new: Options) {
+        if goal.isDeploy, generation.onPush(new, after: options) { return }
+        if new.isForced { options.isForced = true }
+    }
 
     /// Call it after each other method, and after `init`.
     package mutating func takeOrders() -> [Order] { exchange(&log.orders, with: []) }
@@ -132,7 +156,8 @@ package struct Rollout: Sendable {
         } else {
             step(
                 ActionInput(
-                    goal: goal, options: options, pools: pools, check: StepCheck(assessment), now: now))
+                    goal: goal, options: options, pools: pools, check: StepCheck(assessment), now: now,
+                    generation: generation.number))
         }
         if state == .running, log.waited(at: now) > options.timeout + log.grace { giveUp() }
         assert(done <= total, "more shards have moved than there are")
@@ -157,8 +182,39 @@ package struct Rollout: Sendable {
         return now < hostIsBackAt ? .ownProcesses : pools.first { $0.resize != nil }.map(Wait.endOfResize)
     }
 
+    /// Ends the work for this generation if there is a newer push, here or at another node.
+    private mutating func givesWay(_ input: ActionInput) -> Bool {
+        let isSuperseded = if case .following = phase { false } else { generation.successor(input) != nil }
+        guard isSuperseded || generation.nextPush != nil else { return false }
+        if case .moving(let round) = phase {
+            guard round.mayGiveWay(at: input.now) || generation.nextPush?.isForced == true else {
+                return false
+            }
+            round.onEnd(.cancelled, &log)
+        }
+        giveWay(at: input.now)
+        return true
+    }
+
+    private mutating func giveWay(at now: Instant) {
+        if hasChanged {
+            log.steps.append("A newer deploy supersedes the first, and begins again with all processes")
+        }
+        (log.done, log.timeLeft, log.clues, former) = (0, nil, [], nil)
+        guard let push = generation.nextPush.take() else {
+            log.orders.append(.ticket(nil))
+            return enter(.following, at: now)
+        }
+        options = push
+        generation.retire()
+        enter(.resuming, at: now)
+    }
+
     private mutating func step(_ input: ActionInput) {
+        if givesWay(input) { return }
         switch phase {
+        case .following:
+            if let ending = generation.followSuccessor(input, &log) { end(ending) }
         case .resuming:
             let line = ActionLine(
                 goal.kind, of: goal.application.map { ApplicationID(name: $0) }, input.check.picture)
@@ -170,6 +226,8 @@ package struct Rollout: Sendable {
             if options.isForced || isMoot(picture) || line.isTurn(in: picture, at: input.now) {
                 return begin(input)
             }
+            // The leader of an earlier deploy gives way when it sees the new generation.
+            if options.deployID != nil, input.pools.first?.restart != nil { generation.begin(input, &log) }
             let other = line.predecessor(in: picture)
             (phase, log.wait) = (.inLine(line), .turn(after: other))
             // Each wait of the other action has a timeout of its own.
@@ -182,6 +240,10 @@ package struct Rollout: Sendable {
             let result = round.advance(input, &log)
             phase = .moving(round)
             switch result {
+            case .ended(let ending) where generation.nextPush != nil:
+                if ending.state == .failed { log.steps.append("The earlier version has failed") }
+                round.onEnd(ending.state, &log)
+                giveWay(at: input.now)
             case .ended(let ending): end(ending)
             case .needsVote:
                 enter(.voting(VoteHandover(), next: drain.isOrdered ? nil : round), at: input.now)
@@ -197,18 +259,21 @@ package struct Rollout: Sendable {
 
     /// Its turn has come, and the mesh may have changed since it was asked for.
     private mutating func begin(_ input: ActionInput) {
+        var input = input
         // The checks of each step suffice for the rest of an action that has begun.
         if let former, hasChanged {
             guard goal == .evacuate || !input.pools.isEmpty else { return end(.stopped(.nodeWasAway)) }
+            if former.scope == nil { input.generation = generation.begin(input, &log) }
             return enter(.moving(ShardRound(input, resuming: former, &log)), at: input.now)
         }
         let pools: [ShardPool]
-        do { pools = try Self.pools(for: goal, input.check.picture) } catch {
+        do { pools = try Self.pools(for: goal, options, input.check.picture) } catch {
             return end(.refused(error.reason))
         }
         if !options.isForced, let reason = Self.obstacle(to: goal, pools, input.check) {
             return end(.refused(reason))
         }
+        input.generation = generation.begin(input, &log)
         let next: Phase =
             switch goal {
             case .drain, .leave: .voting(VoteHandover(), next: nil)
@@ -255,6 +320,7 @@ package struct Rollout: Sendable {
         if drain.isUndone(by: ending) { log.orders.append(.undrain) }
         if case .refused = ending { log.hasChanged = false }
         if case .moving(let round) = phase { round.onEnd(ending.state, &log) }
+        generation.end(goal, ending, &log)
         phase = .ended(ending)
         // A node that leaves keeps its turn until it is gone.
         if goal != .leave || state != .done { log.orders.append(.ticket(nil)) }

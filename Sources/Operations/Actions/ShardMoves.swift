@@ -19,8 +19,12 @@ struct ShardMoves: Sendable {
     private var spans: [ApplicationID: Instant.Span] = [:]
     /// Changes whenever the next bots get on with loading their guilds.
     private var loading: [Int] = []
+    /// How often each shard has begun to move.
+    private(set) var attempts: [Int: Int] = [:]
+    /// Their soak does not end.
+    var doubted: Set<Int> = []
     /// Tells its standbys from those of former actions.
-    private let serial: UInt32
+    let serial: UInt32
 
     /// Programs that start in the same instant only delay the first of them.
     private static let stagger = Instant.Span.seconds(1)
@@ -44,7 +48,7 @@ struct ShardMoves: Sendable {
 
     func admitsAnother(in pool: ShardPool, _ input: ActionInput) -> Bool {
         guard let oldest = underWay.first, let newest = underWay.last else { return true }
-        guard spans[pool.application] != nil else { return false }
+        guard spans[pool.application] != nil, !oldest.isCanary else { return false }
         guard underWay.count < bound(in: pool, input.options) else { return false }
         // `StepCheck` counts the spares that a stopping bot needs only when it has left.
         guard input.now - newest.beganAt >= Self.stagger, newest.way != .stop || newest.hasLeft else {
@@ -57,6 +61,7 @@ struct ShardMoves: Sendable {
 
     mutating func begin(
         _ holder: ShardPool.Holder, in pool: ShardPool, _ way: ProcessMove.Way, soak: Instant.Span?,
+        isCanary: Bool = false,
         _ input: ActionInput
     ) {
         precondition(isEmpty || application == pool.application, "moves of two pools overlap")
@@ -74,7 +79,9 @@ struct ShardMoves: Sendable {
         underWay.append(
             ProcessMove(
                 holder: holder, shards: members.map(\.shard), way: way, soak: soak, beganAt: input.now,
-                excused: excused.map(\.shard), hadFatalCode: pool.health.fatalCode != nil))
+                excused: excused.map(\.shard), hadFatalCode: pool.health.fatalCode != nil, isCanary: isCanary)
+        )
+        attempts[holder.shard, default: 0] += 1
     }
 
     /// Standbys that are left over must not take over, now or in the next action. No session began at time zero.
@@ -100,10 +107,13 @@ struct ShardMoves: Sendable {
                 $0.way == .stop && !$0.hasLeft && pool.application == application
             }
             for successor in troubled.sorted(by: { $0.shard < $1.shard }) {
-                let (holder, name) = (sessions[successor.shard], pool.name(of: [successor]))
-                log.clues = leaving.map { .leaving(pool.name(of: [$0.holder])) }
+                let (holder, name) = (sessions[successor.shard], pool.label(of: [successor]))
+                log.clues = leaving.map { .leaving(pool.label(of: [$0.holder])) }
                 if let node = successor.homeName { log.clues.append(.lastBot(node: node)) }
-                guard holder?.since == successor.since else { throw .lostAgain(name) }
+                guard holder?.since == successor.since else {
+                    log.clues.append(.output(of: successor.hostedIdentity))
+                    throw .lostAgain(name)
+                }
                 if let code = holder?.closeCode, code.isFatal { throw .closed(name, code) }
                 (isWaiting, log.wait) = (true, .shards(name, .reconnect, mayForce: mayForce))
             }
@@ -135,7 +145,7 @@ struct ShardMoves: Sendable {
                 &move, watched.sorted(), in: pool, sessions, input, &log)
             {
                 log.wait = .shards(
-                    pool.name(of: shards), step, mayForce: mayForce && move.stage == .connecting)
+                    pool.label(of: shards), step, mayForce: mayForce && move.stage == .connecting)
                 if case .load(let guilds) = step { progress.append(guilds) }
             }
         }
@@ -161,7 +171,7 @@ struct ShardMoves: Sendable {
             let move = waiting.first(where: { $0.shards.contains(failure.shard) }) ?? waiting.first
         {
             log.clues = move.clues(in: pool, input.check)
-            throw .standbyEnded(pool.name(of: move.shards))
+            throw .standbyEnded(pool.label(of: move.shards))
         }
         guard summary.count >= waiting.reduce(0, { $0 + $1.shards.count }) else { return }
         for (place, move) in underWay.enumerated()
@@ -182,13 +192,14 @@ struct ShardMoves: Sendable {
             log.ask(
                 .release(pool.application, shard: shard, since: since, reason), last: &move.askedAt,
                 at: input.now)
-            return .shards(pool.name(of: [shard]), .stop)
+            return .shards(pool.label(of: [shard]), .stop)
         case .standby(let node):
-            let order = StandbyOrder(serial: serial, node: node)
+            var order = StandbyOrder(serial: serial, node: node)
+            (order.purpose, order.generation) = (move.isCanary ? .canary : .move, input.generation ?? 0)
             log.ask(
                 .succeed(pool.application, shard: shard, since: since, order), last: &move.askedAt,
                 at: input.now)
-            return .shards(pool.name(of: move.shards), move.standbyStep(pool.health.standbys))
+            return .shards(pool.label(of: move.shards), move.standbyStep(pool.health.standbys))
         }
     }
 
@@ -208,7 +219,9 @@ struct ShardMoves: Sendable {
         let moved = watched.compactMap { sessions[$0] }.filter {
             isUp($0) && $0.since != former[$0.shard]?.since
         }
-        for holder in moved { successors[pool.application, default: [:]][holder.shard] = holder }
+        for holder in moved where !input.isOutdated(holder) {
+            successors[pool.application, default: [:]][holder.shard] = holder
+        }
         if let dark = ([target.shard] + watched).first(where: { sessions[$0].map(isUp) != true }) {
             let holder = sessions[dark]
             (move.stage, move.lastHome) = (.connecting, holder?.homeName ?? move.lastHome)
@@ -222,19 +235,32 @@ struct ShardMoves: Sendable {
         let since = if case .soaking(let since) = move.stage { since } else { input.now }
         move.stage = .soaking(since: since)
         guard input.now - since >= soak else { return (move.shards, .soak(soak)) }
+        guard doubted.isDisjoint(with: move.shards) else {
+            log.onProgress(at: input.now)
+            return (move.shards, .verdict)
+        }
         if input.goal.kind == .restart, target.report.process != 0,
             sessions.values.contains(where: { $0.report.process == target.report.process })
         {
             move.lastHome = target.homeName
-            throw .notRestarted(pool.name(of: [target]))
+            throw .notRestarted(pool.label(of: [target]))
         }
         for shard in move.excused { successors[pool.application]?[shard] = sessions[shard] }
         for holder in moved { former[holder.shard] = holder }
-        log.steps += ShardPool.processes(of: moved).map {
-            "S\(pool.name(of: $0).dropFirst()) \($0.count == 1 ? "is" : "are") \($0[0].shardState.rawValue) at \($0[0].homeName ?? "another node")"
-        }
+        log.steps += ShardPool.processes(of: moved).map { Self.arrival(of: $0, in: pool, input.check) }
         finish(&move, shards: moved.count, in: pool, at: input.now, &log)
         return nil
+    }
+
+    private static func arrival(of process: [ShardPool.Holder], in pool: ShardPool, _ check: StepCheck)
+        -> String
+    {
+        let place = "\(process[0].shardState.rawValue) at \(process[0].homeName ?? "another node")"
+        guard let name = pool.clusterName(of: process) else {
+            return "S\(pool.name(of: process).dropFirst()) \(process.count == 1 ? "is" : "are") \(place)"
+        }
+        let version = check.versions(in: pool)[process[0].cluster?.identity ?? ""] ?? ""
+        return "\(name) is \(place)" + (version.isEmpty ? "" : ", with version \(version)")
     }
 
     /// If the former bot reported its connection, it is not enough that the next one beats.

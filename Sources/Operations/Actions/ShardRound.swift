@@ -29,7 +29,11 @@ struct ShardRound: Sendable {
     private var stage = Stage.choosing
     private var moves: ShardMoves
     private var manner = MoveManner()
+    private var probation = Probation()
+    private var canary: Canary?
+    private var hasHadCanary = false
     private let formerSize: Int?
+    private let beganAt: Instant
 
     /// Longer than the coordinator remembers a spare.
     private static let settlingSpan = Instant.Span.seconds(7)
@@ -37,6 +41,7 @@ struct ShardRound: Sendable {
     init(_ input: ActionInput, resuming former: ActionCheckpoint? = nil, _ log: inout ActionLog) {
         precondition(input.goal.movesShards)
         moves = ShardMoves(at: input.check.picture.generatedAt)
+        beganAt = input.now
         formerSize = input.pools.first?.size?.shards
         guard case .restart(_, let shard) = input.goal else {
             job = input.goal == .evacuate ? .evacuation(isDrained: false) : .rebalance
@@ -44,13 +49,17 @@ struct ShardRound: Sendable {
         }
         let pool = input.pools[0]
         job = .restart(RestartScope(shard: shard, of: pool, resuming: former, input, &log))
-        // A large deploy has no time to lose, and room under `exec` runs no code that would have to restart first.
+        canary = former?.scope?.canary.map { Canary($0, serial: moves.serial, input) }
+        // Room under `exec` runs no code that would have to restart first.
         let startsAtOnce =
-            pool.usualParallel > 1 && pool.spares == pool.health.standbys.room && pool.firstDarkShard == nil
+            pool.hasOnlyClusters && pool.spares == pool.health.standbys.room && pool.firstDarkShard == nil
         if shard == nil, !startsAtOnce { stage = .settling }
     }
 
     var restart: RestartScope? { if case .restart(let scope) = job { scope } else { nil } }
+
+    /// Whether a newer deploy may end this round now.
+    func mayGiveWay(at now: Instant) -> Bool { canary?.isUndecided(at: now) != true }
 
     mutating func onDrained() {
         guard case .evacuation(isDrained: false) = job else {
@@ -61,7 +70,8 @@ struct ShardRound: Sendable {
 
     func onEnd(_ state: Rollout.State, _ log: inout ActionLog) {
         precondition(state != .done || moves.isEmpty, "an action has succeeded with a move under way")
-        moves.withdrawStandbys(&log)
+        if canary?.isReturning != true { moves.withdrawStandbys(&log) }
+        canary?.dismissReserve(&log)
         restart?.announce(state, &log)
     }
 
@@ -73,13 +83,16 @@ struct ShardRound: Sendable {
         {
             return .ended(.stopped(.resizeBegan))
         }
+        if canary?.isReturning == true, let pool = input.pools.first {
+            return canary?.followReturn(pool, at: input.now, &log).map { .ended(.stopped($0)) }
+        }
         let isRepairing = restart?.isRepairing == true && !input.options.isForced
         do throws(Fault) {
-            try restart?.checkFailures(input)
+            try judge(input, &log)
             if try moves.awaitsSuccessor(input, mayForce: isRepairing, &log) { return nil }
             switch stage {
             case .settling:
-                log.wait = .spares
+                log.wait = input.pools.allSatisfy(\.hasOnlyClusters) ? .hosts : .spares
                 if log.waited(at: input.now) >= Self.settlingSpan { enter(.choosing, input, &log) }
             case .choosing:
                 if case .rebalance = job { return balance(input, &log) }
@@ -90,15 +103,39 @@ struct ShardRound: Sendable {
                 }
                 try moves.follow(in: pool, input, mayForce: isRepairing, &log)
                 if moves.isEmpty {
+                    canary.take()?.dismissReserve(&log)
                     enter(.choosing, input, &log)
                 } else if !isRepairing, moves.admitsAnother(in: pool, input) {
                     addMove(in: pool, input)
                 }
             }
         } catch {
-            return .ended(.stopped(error))
+            if canary?.turnBack(after: error, at: input.now) != true { return .ended(.stopped(error)) }
         }
         return nil
+    }
+
+    /// Looks for signs that the new version of a restart is bad.
+    private mutating func judge(_ input: ActionInput, _ log: inout ActionLog) throws(Fault) {
+        guard var scope = restart, let pool = input.pools.first else { return }
+        let busy = moves.shards
+        scope.onMoves(of: busy, canary: canary)
+        job = .restart(scope)
+        if scope.shard == nil, pool.hasOnlyClusters {
+            let clusters = ShardPool.processes(of: pool.sessions.filter(\.isOfCluster)).map { $0[0] }
+            let done = clusters.count {
+                $0.isRunning && !busy.contains($0.shard) && !scope.contains($0, isForced: false)
+            }
+            log.clusters = (
+                done,
+                pool.firstDarkShard == nil ? clusters.count : max(clusters.count, log.clusters?.total ?? 0)
+            )
+        }
+        log.clues = []
+        try canary?.watch(pool, at: input.now, &log)
+        try scope.checkFailures(input)
+        if input.isJudged { try probation.check(pool, scope, at: input.now) }
+        moves.doubted = input.isJudged ? probation.doubted : []
     }
 
     private mutating func enter(_ next: Stage, _ input: ActionInput, _ log: inout ActionLog) {
@@ -129,8 +166,14 @@ struct ShardRound: Sendable {
         } else {
             log.total = log.done + count
         }
+        // The canary of a resumed deploy has soaked again by now.
+        canary.take()?.dismissReserve(&log)
         guard let (pool, shards) = left.first else { return finish(input, &log) }
         let holder = urgent ?? shards[0]
+        // Its host has not heard of this generation.
+        if input.isOutdated(holder), moves.attempts[holder.shard] ?? 0 >= 3 {
+            return .ended(.stopped(.notRestarted(pool.label(of: [holder]))))
+        }
         let lack = input.check.release(of: holder, in: pool, emptied: input.emptied)
         if !input.options.isForced, lack != nil || restart?.needsSpare == true && pool.spares == 0 {
             log.wait = lack.map(Wait.check) ?? .restartedSpare
@@ -142,9 +185,19 @@ struct ShardRound: Sendable {
             guard manner.decide(for: shards, in: pool, input, &log) else { return nil }
         }
         guard let way = manner.way(for: holder, in: pool, input, &log) else { return nil }
+        // No coordinator makes the next process wait until its host has heard of the deploy.
+        if way == .stop, input.generation != nil, holder.isOfCluster, input.now - beganAt < .seconds(3) {
+            return nil
+        }
+        if way != .stop, !hasHadCanary {
+            canary = Canary(replacing: holder, in: pool, serial: moves.serial, input)
+            hasHadCanary = canary != nil
+        }
         let isFirst = restart != nil && !moves.hasMoved && count > pool.shards(ofProcessOf: holder).count
-        let soak = isFirst ? input.options.firstSoak : input.options.soak
-        moves.begin(holder, in: pool, way, soak: restart == nil && lack != nil ? nil : soak, input)
+        let soak = isFirst ? input.options.firstSoak : input.options.soak * (canary == nil ? 1 : 2)
+        moves.begin(
+            holder, in: pool, way, soak: restart == nil && lack != nil ? nil : soak, isCanary: canary != nil,
+            input)
         log.movedPools.insert(pool.name)
         enter(.moving, input, &log)
         return nil
@@ -178,7 +231,7 @@ struct ShardRound: Sendable {
                 guard let dark = pool.firstDarkShard ?? input.check.firstUnprovenShard(of: pool) else {
                     continue
                 }
-                log.wait = .shards(pool.name(of: [dark]), .connect, mayForce: true)
+                log.wait = .shards(pool.label(of: [dark]), .connect, mayForce: true)
                 return nil
             }
         }
@@ -189,7 +242,11 @@ struct ShardRound: Sendable {
             log.steps += input.pools.compactMap {
                 Rollout.change(from: scope.targets.formerVersions, to: input.check.versions(in: $0))
             }
-            return .ended(.restarted)
+            if input.isJudged, probation.lacksTraffic {
+                log.steps.append("There were too few commands to compare the new version with the old one")
+            }
+            let versions = Set(input.pools.flatMap { input.check.versions(in: $0).values })
+            return .ended(.restarted(version: versions.count == 1 ? versions.first ?? "" : ""))
         }
     }
 
@@ -219,7 +276,9 @@ struct ShardRound: Sendable {
         let left = ShardPool.processes(of: targets(in: pool, input).filter { !busy.contains($0.shard) })
         // The last shard goes last (docs/bots/calls.md). The hosts share the memory and the processor time that the starts take.
         let processes = left.prefix(max(left.count - 1, 1))
-            .filter { $0.allSatisfy(\.isRunning) }
+            .filter {
+                $0.allSatisfy(\.isRunning) && !(input.isOutdated($0[0]) && moves.attempts[$0[0].shard] != nil)
+            }
             .sorted { (load[$0[0].home] ?? 0, $0[0].shard) < (load[$1[0].home] ?? 0, $1[0].shard) }
         guard manner.usesStandbys(in: pool) else { return processes.first.map { ($0, .stop) } }
         for process in processes where process[0].report.hasGate {

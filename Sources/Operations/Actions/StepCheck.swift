@@ -1,5 +1,5 @@
 import GossipCore
-import Membership
+package import Membership
 import Sharding
 
 /// What an action lacks for its next step.
@@ -218,6 +218,8 @@ package struct StepCheck {
 extension ShardPool.Holder {
     /// Whether `exec --processes` runs it, in a process whose shards come and go together.
     var isOfCluster: Bool { report.cluster != 0 }
+
+    var hostedIdentity: String? { isOfCluster ? cluster?.identity : nil }
 }
 
 extension ShardPool {
@@ -226,6 +228,12 @@ extension ShardPool {
 
     /// The shards whose bots have not been told to stop.
     var sessions: [Holder] { holders.filter { $0.state != .grace } }
+
+    /// Whether `exec --processes` runs all of its shards that were heard.
+    package var hasOnlyClusters: Bool {
+        holders.contains(where: \.isOfCluster)
+            && holders.allSatisfy { $0.isOfCluster || $0.report == SessionReport() }
+    }
 
     var firstDarkShard: Int? {
         let running = Set(holders.lazy.filter(\.isRunning).map(\.shard))
@@ -242,6 +250,20 @@ extension ShardPool {
                     ? holder.cluster != nil && other.cluster == holder.cluster
                     : other.report.process == holder.report.process)
         }
+    }
+
+    /// `asia #1` if these shards are of one cluster under `exec`, and otherwise their `name`.
+    func label(of holders: [Holder]) -> String { clusterName(of: holders) ?? name(of: holders) }
+
+    func label(of shards: [Int]) -> String {
+        clusterName(of: holders.filter { shards.contains($0.shard) }) ?? name(of: shards)
+    }
+
+    func clusterName(of holders: [Holder]) -> String? {
+        guard let cluster = holders.first?.cluster, let number = cluster.number,
+            holders.allSatisfy({ $0.isOfCluster && $0.cluster == cluster })
+        else { return nil }
+        return "\(cluster.fleet) #\(number.value)"
     }
 
     /// `shard 3`, `shards 0 and 4 of music`

@@ -11,6 +11,8 @@ enum Wait: Sendable {
     case vote
     case check(Lack)
     case spares
+    case hosts
+    case newerDeploy(leader: String)
     case restartedSpare
     case room(isRequired: Bool)
     case repairedShards
@@ -19,7 +21,7 @@ enum Wait: Sendable {
 
     /// The next thing that has to happen to some shards.
     enum Step: Equatable {
-        case standbyStart, standbyReady, switchOver
+        case standbyStart, standbyReady, switchOver, wayBack, verdict
         case standbyLoad(guilds: Int)
         case stop, grant, connect, reconnect
         case load(guilds: Int)
@@ -50,6 +52,8 @@ enum Wait: Sendable {
         case .vote: ("another node to take over the vote", nil)
         case .check(let lack): (lack.awaited, lack.reason)
         case .spares: ("the spares", nil)
+        case .hosts: ("the hosts to offer their room", nil)
+        case .newerDeploy(let leader): ("the newer deploy that \(leader) leads", nil)
         case .restartedSpare: ("a restarted spare", nil)
         case .room(let isRequired): ("room for a standby", isRequired ? "--no-standby needs none" : nil)
         case .repairedShards: ("the repaired shards to stay up", nil)
@@ -68,6 +72,8 @@ enum Wait: Sendable {
         case .standbyLoad(let guilds): "the standby for \(name) to load \(guilds) guilds"
         case .standbyReady: "the standby for \(name) to get ready"
         case .switchOver: "the switch of \(name)"
+        case .wayBack: "the old process to take \(name) back"
+        case .verdict: "\(name) to show that it answers"
         case .stop: "the bot of \(name) to stop"
         case .grant: "a bot to take \(name)"
         case .connect: "\(name) to connect"

@@ -6,7 +6,9 @@ package import Sharding
 /// A line from a program to `exec` (docs/reference/channel.md).
 package enum ChannelMessage: Hashable, Sendable {
     /// The sender claims the shards of the program. With a gate it follows `lease`, `begin` and `switchOver`.
-    case hello(hasGate: Bool = false, hasSteps: Bool = false, hasAges: Bool = false, hasSigns: Bool = false)
+    case hello(
+        hasGate: Bool = false, hasSteps: Bool = false, hasAges: Bool = false, hasSigns: Bool = false,
+        canReturn: Bool = false)
     /// How many guilds its library has yet to load; zero when that is ready.
     case loading(guilds: UInt32)
     /// It handles no events from this time on, in Discord's milliseconds.
@@ -26,6 +28,7 @@ package enum ChannelMessage: Hashable, Sendable {
     case state(shard: Int?, ProgramHealth.State)
     case alive
     case figures(ProgramFigures)
+    case outcomes(CommandTally)
     /// How many requests a second it wants to send to Discord, and whether its address is banned there.
     case rest(demand: Int, isBanned: Bool)
     /// It wants to be stopped and started again.
@@ -52,6 +55,11 @@ package enum ChannelMessage: Hashable, Sendable {
         var id: String
     }
 
+    private struct Outcomes: Decodable {
+        var commands: UInt32
+        var failed: UInt32
+    }
+
     private struct Clock: Decodable {
         var time: UInt64
     }
@@ -67,6 +75,7 @@ package enum ChannelMessage: Hashable, Sendable {
         var steps: Bool?
         var ages: Bool?
         var signs: Bool?
+        var returns: Bool?
         var guilds: UInt32?
         var from: UInt64?
     }
@@ -92,7 +101,7 @@ package enum ChannelMessage: Hashable, Sendable {
         case ("hello", _, _):
             self = .hello(
                 hasGate: fields.gate == true, hasSteps: fields.steps == true, hasAges: fields.ages == true,
-                hasSigns: fields.signs == true)
+                hasSigns: fields.signs == true, canReturn: fields.returns == true)
         case ("loading", _, _): self = .loading(guilds: fields.guilds ?? 0)
         case ("switched", _, _):
             guard let time = fields.from, (1...PayloadReader.numberMax).contains(time) else { return nil }
@@ -117,6 +126,9 @@ package enum ChannelMessage: Hashable, Sendable {
                 time < HandledEvents.timeMax / 2
             else { return nil }
             self = .clock(time)
+        case ("outcomes", _, _):
+            guard let counts = try? decoder.decode(Outcomes.self, from: data) else { return nil }
+            self = .outcomes(CommandTally(commands: Int(counts.commands), failed: Int(counts.failed)))
         case ("saved", _, _): self = .saved
         case ("restored", let shard?, _): self = .restored(shard: shard)
         case ("finished", _, _): self = .finished
@@ -163,6 +175,8 @@ package enum ChannelNews: Hashable, Sendable {
     case reopen
     /// They are the standbys'.
     case finish
+    /// Its successor has failed, so it is a standby again.
+    case standBy
     /// It has to tell Discord's time.
     case clock
     /// Other processes have had the events of this period. Without an end, `finish` follows.

@@ -160,6 +160,7 @@ package final class ChannelSocket {
             }
         case .clock: tell("clock", to: index)
         case .reopen: tell("reopen", to: index)
+        case .standBy: tell("standby", to: index)
         case .finish: tell("finish", to: index)
         case .switchOver: tell("switch", to: index)
         }
@@ -168,7 +169,7 @@ package final class ChannelSocket {
 
     private func take(_ item: ChannelReader.Item, from index: Int) -> ChannelMessage? {
         switch item {
-        case .message(.hello(let hasGate, let hasSteps, let hasAges, let hasSigns))
+        case .message(.hello(let hasGate, let hasSteps, let hasAges, let hasSigns, let canReturn))
         where !connections[index].isOwner:
             guard !connections.contains(where: \.isOwner) else {
                 refuse(
@@ -179,7 +180,9 @@ package final class ChannelSocket {
             }
             (connections[index].isOwner, owner) = (true, UnixSocket.peer(of: connections[index].descriptor))
             tell("welcome", to: index)
-            return .hello(hasGate: hasGate, hasSteps: hasSteps, hasAges: hasAges, hasSigns: hasSigns)
+            return .hello(
+                hasGate: hasGate, hasSteps: hasSteps, hasAges: hasAges, hasSigns: hasSigns,
+                canReturn: canReturn)
         case .message(let message) where connections[index].isOwner: return message
         case .message(.calls): (connections[index].isClosed, connections[index].isForCalls) = (true, true)
         case .message: refuse(index, "The first message must be hello.")

@@ -16,6 +16,12 @@ struct FailureReports: Sendable {
     mutating func onExit(of process: ClusterProcess, code: Int32, at now: Instant) {
         let runner = process.program.runner
         guard let cause = process.objection == .otherBot ? .otherBot : runner.failure?.cause else { return }
+        add(cause, of: process, code: code, at: now)
+    }
+
+    mutating func add(_ cause: ProgramFailure.Cause, of process: ClusterProcess, code: Int32, at now: Instant)
+    {
+        let runner = process.program.runner
         serial &+= 1
         var failure = ProgramFailure(
             serial: serial, identity: process.identity, cause: cause,

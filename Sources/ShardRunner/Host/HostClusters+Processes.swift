@@ -65,6 +65,7 @@ extension HostClusters {
         }
         if tookRoom, processes[place].program.metrics == nil {
             let record = restarts[processes[place].identity]
+            processes[place].program.common.deploy?.generation = deploys.generation
             // An adapter asks for each turn, so its program needs none to start. A new version may lack the adapter.
             processes[place].program.runner.mayStartEarly =
                 hasAdapter && (record?.wasSilent != true || record?.isMute != true && silentStarts.areAllowed)
@@ -72,8 +73,13 @@ extension HostClusters {
         }
         processes[place].program.common.isRoomComing = !ending.isEmpty
         processes[place].program.common.hostLoad = hostLoad
+        processes[place].program.common.deploy?.hasMissedDeploy = deploys.hasMissedDeploy
+        let wasRejected = processes[place].program.runner.held.isRejected
         fallbacks.prepare(&processes[place].program)
         processes[place].program.handle(input, at: now, &outbox)
+        if !wasRejected, processes[place].program.runner.held.isRejected {
+            outbox.effects.append(.readLines(processes[place].program.id))
+        }
         proof.observe(&processes[place].program, at: now, &outbox)
         if processes[place].program.runner.hasRun {
             restarts.policy.hasRun = true

@@ -34,6 +34,7 @@ struct HostClusters: Sendable {
     var proof: ProgramProof
     var silentStarts = SilentStarts()
     var failures: FailureReports
+    var deploys: DeployMemory
     var facts: HostFacts?
     var fleet: String?
     private var factsDueAt = Instant.zero
@@ -59,6 +60,7 @@ struct HostClusters: Sendable {
         host = ClusterClaim.host(instance: settings.instance, run: run)
         (failures, proof) = (FailureReports(run: run), ProgramProof(isNeeded: settings.isProbed))
         share = HostShare(limit, shardsEach: settings.runner.shardsMax, filesAllow: settings.filesAllow)
+        deploys = DeployMemory(stored: settings.lastDeploy)
         restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
     }
 
@@ -103,7 +105,11 @@ struct HostClusters: Sendable {
             if let place = place(of: id) { processes[place].program.spec = (version, bot) }
             return
         case .lastLines(let id, let text):
-            if let place = place(of: id) { processes[place].lastLines = text }
+            guard let place = place(of: id) else { return }
+            processes[place].lastLines = text
+            if exchange(&processes[place].program.runner.held.isRejected, with: false) {
+                failures.add(.rejected, of: processes[place], code: 0, at: now)
+            }
             return
         case .usage(let id, let usage):
             if let place = place(of: id) { processes[place].program.measure(usage, at: now, &outbox) }
@@ -122,7 +128,10 @@ struct HostClusters: Sendable {
             for place in processes.indices where peer != nil && outbox.peer == nil {
                 processes[place].program.runner.held.beatNow()
             }
-            if let news { take(news, &outbox) }
+            if let news {
+                take(news, &outbox)
+                deploys.onFacts(news.facts, at: now, &outbox)
+            }
             if phase == .running, lastID == Self.own, let text = objection(toBot: settings.bot) {
                 outbox.effects.append(.log(.error, text))
                 end(code: 1, at: now, &outbox)
@@ -151,7 +160,9 @@ struct HostClusters: Sendable {
                 instance: "\(facts.machine)/\(settings.hardware)/\(settings.name)", run: boot)
         }
         if self.facts == nil { intake.hurry() }
-        if facts.isRestarting, self.facts?.isRestarting == false {
+        if facts.isRestarting && self.facts?.isRestarting == false
+            || facts.generation ?? 0 > self.facts?.generation ?? .max
+        {
             restarts.onRepair()
             if running == 0 { hasSigns = nil }
         }
@@ -298,7 +309,7 @@ struct HostClusters: Sendable {
         claim.wantsTrial = needsTrial && processes.isEmpty && proof.wantsTrial(at: now)
         (claim.hasFailedTrial, claim.ownTurns) = (needsTrial && proof.hasFailed, intake.ownTurns)
         (claim.hasAdapter, claim.hasSigns) = (hasAdapter, hasSigns ?? hasAdapter)
-        (claim.hostLoad, claim.otherVersion) = (hostLoad, version)
+        (claim.hostLoad, claim.otherVersion, claim.generation) = (hostLoad, version, deploys.generation)
         claim.abilities = [
             .succeed, .shortLease, isElastic ? .multiply : [],
             share.isFull(running: holding) ? .lastResort : [],

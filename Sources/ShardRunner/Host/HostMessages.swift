@@ -26,6 +26,8 @@ extension Host {
         package var hardware = ""
         /// The last `Effect.store` of a former run, unless that is over a day old.
         package var holdings: [UInt8] = []
+        /// From the last `Effect.storeDeploy` of any former run.
+        package var lastDeploy: [UInt8] = []
         /// Whether a scheduler reads `Host.readiness`, so that the program has to show that it works.
         package var isProbed = false
         /// The id in the bot's token at the start of `exec`; zero without one.
@@ -70,6 +72,10 @@ extension Host {
         case report(body: [UInt8], fleet: String?)
         /// Keep these bytes for the next run.
         case store([UInt8])
+        /// Keep this for `Settings.lastDeploy`, however long it takes.
+        case storeDeploy([UInt8])
+        /// Answer with `Event.lastLines`, although the program still runs.
+        case readLines(ProcessID)
         /// `Runner.Input.started` or `exited` has to follow at once.
         case start(ProcessID, Launch)
         /// Move the end of a running program.

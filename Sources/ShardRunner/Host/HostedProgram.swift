@@ -44,6 +44,7 @@ struct HostedProgram: Sendable {
             Shards.hash(cluster), cluster != nil && runner.held.terms.isTrial
         )
         common.canYield = cluster != nil
+        if cluster != nil { common.deploy = DeployReport() }
         beginRound()
     }
 
@@ -60,12 +61,14 @@ struct HostedProgram: Sendable {
         if case .exited = input { metrics = nil }
         if case .messages(let messages) = input {
             for message in messages {
-                if case .hello(_, _, let hasAges, let hasSigns) = message {
+                if case .hello(_, _, let hasAges, let hasSigns, let canReturn) = message {
+                    common.deploy?.canReturn = hasAges && canReturn
                     (hasSaidHello, common.hasAges, runner.held.hasSigns) = (
                         true, hasAges, hasAges && hasSigns
                     )
                 }
                 if case .bot(let id) = message, loginID == 0 { loginID = id }
+                if case .outcomes(let tally) = message { metrics?.commands.onOutcomes(tally, at: now) }
                 if case .figures(let figures) = message { metrics?.take(figures, at: now) }
             }
         }
@@ -137,6 +140,12 @@ struct HostedProgram: Sendable {
                 report.rest = RestDemand(limit: UInt64(restLimit), demand: UInt64(demand))
             }
             metrics?.fill(&report, of: session)
+            if var deploy = report.deploy {
+                deploy.isReserve = gate.standby != nil && runner.held.terms.isOfReserve
+                deploy.isQuiet = runner.run?.gate.isQuiet(at: now) == true
+                metrics?.commands.fill(&deploy, at: now)
+                report.deploy = deploy
+            }
             if report.hostLoad != nil {
                 report.load = metrics?.gauge.load ?? ClusterLoad()
                 report.load?.memoryLimit = memoryLimit

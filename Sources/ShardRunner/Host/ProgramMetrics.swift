@@ -15,6 +15,7 @@ struct ProgramMetrics: Sendable {
     let startedAt: Instant
     private(set) var figures: ProgramFigures?
     private(set) var gauge = ClusterGauge()
+    var commands = CommandGauge()
     private let grants: [ShardGrant]
     private let restarts: Int
     /// How many commands took at most each of `bounds`.

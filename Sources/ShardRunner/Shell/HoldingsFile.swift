@@ -24,7 +24,12 @@ final class HoldingsFile: @unchecked Sendable {
     /// Only the queue uses it.
     private var hasWarned = false
 
-    init(at path: String?) { self.path = path }
+    private let isLasting: Bool
+
+    /// - Parameter isLasting: for the file of `Effect.storeDeploy`, which never expires. The other one warns for both.
+    init(at path: String?, isLasting: Bool = false) {
+        (self.path, self.isLasting, hasWarned) = (path, isLasting, isLasting)
+    }
 
     /// - Returns: nothing if the file is missing, damaged or too old.
     func read(at now: WallTime) -> [UInt8] {
@@ -33,8 +38,9 @@ final class HoldingsFile: @unchecked Sendable {
         guard let sum = reader.word64(), let time = reader.word64(),
             let bytes = reader.bytes(max: Self.bytesMax),
             sum == Self.checksum(bytes, time),
-            Self.ages.contains(Int64(truncatingIfNeeded: now.milliseconds &- time))
+            isLasting || Self.ages.contains(Int64(truncatingIfNeeded: now.milliseconds &- time))
         else {
+            if isLasting { return [] }
             Logger(label: "member-agent").notice(
                 "Ignoring \(path), which is damaged or over a day old. Clusters start only with a majority.")
             return []

@@ -18,6 +18,7 @@ package final class Supervisor {
     private let log = Logger(label: "member-agent")
     private let children = ChildProcesses()
     private let holdings: HoldingsFile
+    private let lastDeploy: HoldingsFile
     private var host: Host
     private var service: ServiceManager
     private var programs: [Host.ProcessID: RunningProgram] = [:]
@@ -64,6 +65,8 @@ package final class Supervisor {
         var settings = plan.settings(firstName: names[0])
         settings.runner.hasTerminal = (0...2).contains { isatty($0) == 1 }
         holdings = HoldingsFile(at: plan.holdingsPath)
+        lastDeploy = HoldingsFile(at: plan.holdingsPath.map { $0 + ".deploy" }, isLasting: true)
+        settings.lastDeploy = lastDeploy.read(at: Clocks.wall())
         settings.holdings = holdings.read(at: Clocks.wall())
         self.settings = settings
         host = Host(settings, run: .random(in: 0 ... .max))
@@ -82,6 +85,7 @@ package final class Supervisor {
         while exitCode == nil { step(beside: node) }
         while node?.stop() == false { attend(node) }
         holdings.flush()
+        lastDeploy.flush()
         return exitCode ?? 0
     }
 
@@ -163,8 +167,11 @@ package final class Supervisor {
         case .exchange(let exchange): request { await $0.send(exchange) }
         case .report(let body, let fleet):
             request { .replies([], await $0.report(body, fleet: fleet).map { NodeNews($0) }) }
+        case .storeDeploy(let bytes): lastDeploy.store(bytes, at: Clocks.wall())
         case .store(let bytes): holdings.store(bytes, at: Clocks.wall())
         case .start(let id, let launch): return .program(id, start(id, launch))
+        case .readLines(let id):
+            return programs[id].map { .lastLines(id, $0.program.tail.text(masking: $0.spec.secrets)) }
         case .allow(let id, let end): programs[id]?.program.run(until: end)
         case .terminate(let id): programs[id]?.program.terminate()
         case .signal(let id, let number): programs[id]?.program.send(number)

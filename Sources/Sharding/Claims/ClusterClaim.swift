@@ -31,6 +31,8 @@ package struct ClusterClaim: Hashable, Sendable {
     package var hostLoad: HostLoad?
     /// A tag of the version on its disk. Its node clears it unless the pool runs another version.
     package var otherVersion: UInt32?
+    /// `DeployReport.generation` of a process that it would start now. An offer has none.
+    package var generation: Int?
     /// nil unless it wants only the cluster of a process that stands aside.
     package var offer: ClusterOffer?
 
@@ -85,19 +87,22 @@ package struct ClusterGrant: Hashable, Sendable {
 }
 
 /// `host 8 | size, room, load, later room varint | abilities 1 | avoided: count, then each, varint | flags 1 | own turns varint |
-/// host's load | version 4 | offer`
-/// The flags are 1 wants a trial, 2 has failed one, 4 has an adapter, 8 has signs, and 16 has a version.
+/// host's load | version 4 | offer, or generation varint`
+/// The flags are 1 wants a trial, 2 has failed one, 4 has an adapter, 8 has signs, 16 has a version, and 32 has a generation.
 extension ClusterClaim {
     func write(to writer: inout PayloadWriter) {
         writer.word64(host)
         for number in [size, room, load, min(laterRoom, PoolSize.shardsMax)] { writer.varint(UInt64(number)) }
         writer.byte(abilities.rawValue)
         writer.shards(Array(avoided.prefix(Self.avoidedMax)))
-        let flags = [wantsTrial, hasFailedTrial, hasAdapter, hasSigns, otherVersion != nil]
+        let flags = [
+            wantsTrial, hasFailedTrial, hasAdapter, hasSigns, otherVersion != nil, generation != nil,
+        ]
         writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
         writer.varint(UInt64(ownTurns))
         HostLoad.write(hostLoad, to: &writer)
         if let otherVersion { writer.word32(otherVersion) }
+        if let generation { writer.varint(UInt64(generation)) }
         offer?.write(to: &writer)
     }
 
@@ -115,6 +120,7 @@ extension ClusterClaim {
         ownTurns = Int(reader.varint(max: UInt64(UInt32.max)) ?? 0)
         hostLoad = HostLoad(from: &reader)
         if flags & 16 != 0 { otherVersion = reader.word32() }
+        if flags & 32 != 0 { generation = reader.varint(max: UInt64(UInt32.max)).map { Int($0) } }
         (hasAdapter, hasSigns, offer) = (flags & 4 != 0, flags & 8 != 0, ClusterOffer(from: &reader))
         (self.load, self.avoided, self.abilities) = (Int(load), avoided, BotAbilities(rawValue: abilities))
     }

@@ -115,7 +115,7 @@ package struct ShardHolding: Hashable, Sendable {
 /// 2 held   session 16 | flags 1 (1 over, 2 node, 4 retry, 8 former, 16 of a host's cluster, 32 orphan)
 ///          node 16 | cluster 8 | heard, end, free: varint ms | report
 ///          clock, turn: varint ms | if known: gateway state | from a snapshot 1 | dark since, varint ms
-///          if known: process 4 | readiness | if known: load, need
+///          if known: process 4 | readiness | if known: load, need, deploy
 /// 3 free   shard varint
 /// 4 places page, count varint | each: node 16, spares and room varint
 /// 5 loads  page, count varint | each
@@ -162,9 +162,10 @@ extension ShardRow {
             writer.varint(holding.darkSince.milliseconds)
             if hasProcess { writer.word32(holding.report.process) }
             if holding.report.hasReadiness { holding.report.writeReadiness(to: &writer) }
-            guard holding.report.load != nil else { break }
+            guard holding.report.load != nil || holding.report.deploy != nil else { break }
             ClusterLoad.write(holding.report.load, to: &writer)
             ClusterNeed.write(holding.report.need, to: &writer)
+            if holding.report.deploy != nil { DeployReport.write(holding.report.deploy, to: &writer) }
         case .loads(let page, let nodes):
             writer.byte(5)
             writer.varint(UInt64(page))
@@ -219,8 +220,10 @@ extension ShardRow {
             holding.darkSince = WallTime(milliseconds: reader.varint() ?? 0)
             holding.report.process = reader.word32() ?? 0
             holding.report.readReadiness(from: &reader)
-            if holding.report.cluster != 0, let load = ClusterLoad(from: &reader) {
-                (holding.report.load, holding.report.need) = (load, ClusterNeed(from: &reader))
+            if holding.report.cluster != 0 {
+                let (load, need) = (ClusterLoad(from: &reader), ClusterNeed(from: &reader))
+                (holding.report.load, holding.report.need) = (load, load == nil ? nil : need)
+                holding.report.deploy = DeployReport(from: &reader)
             }
             for time in [\ShardHolding.heardAt, \.darkSince, \.endsAt, \.freeAt, \.turnAt] {
                 holding[keyPath: time] = translated(holding[keyPath: time], sentAt: sentAt)

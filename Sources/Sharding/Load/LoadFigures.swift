@@ -145,14 +145,14 @@ extension NodeLoad {
 }
 
 extension Bool {
-    fileprivate var figure: Int {
+    var figure: Int {
         get { self ? 1 : 0 }
         set { self = newValue != 0 }
     }
 }
 
 extension Int? {
-    fileprivate var figure: Int {
+    var figure: Int {
         get { map { $0 + 1 } ?? 0 }
         set { self = newValue > 0 ? newValue - 1 : nil }
     }

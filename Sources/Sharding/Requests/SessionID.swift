@@ -45,6 +45,10 @@ package struct SessionID: Hashable, Comparable, Sendable, CustomStringConvertibl
         return SessionID(high: high, low: request.low | (term & 0xFFFF) << 16 | place)
     }
 
+    /// The session under which its holder stays in reserve after a switch. Both sides derive it, so the coordinator can promote the
+    /// reserve before its first beat.
+    package var inReserve: SessionID { SessionID(high: high &+ 1 << 16, low: low) }
+
     func wasGranted(in term: UInt64) -> Bool { low >> 16 & 0xFFFF == term & 0xFFFF }
 
     /// The id for the view, without the random bits. These are a password: they allow to renew or end the session.

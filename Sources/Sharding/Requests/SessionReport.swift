@@ -46,10 +46,12 @@ package struct SessionReport: Hashable, Sendable {
     package var progress: SwitchProgress?
     /// The turns that its host has given to its cluster since the last renewal. They follow the progress.
     package var ownTurns = 0
-    /// These two end a beat of `exec --processes`. In a row, the coordinator's estimate takes the place of the host.
+    /// These two follow in a beat of `exec --processes`. In a row, the coordinator's estimate takes the place of the host.
     package var load: ClusterLoad?
     package var hostLoad: HostLoad?
     package var need: ClusterNeed?
+    /// nil without `exec --processes`, and before 0.8.0.
+    package var deploy: DeployReport?
 
     package init() {}
 }

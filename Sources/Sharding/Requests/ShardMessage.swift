@@ -242,14 +242,16 @@ extension ShardQuestion {
                 ]
                 writer.byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
                 report.progress?.write(to: &writer)
-                if report.ownTurns > 0 || report.load != nil {
+                let hasFigures = report.load != nil || report.deploy != nil
+                if report.ownTurns > 0 || hasFigures {
                     if report.progress == nil { writer.fixed(SwitchProgress.absent) }
                     writer.varint(UInt64(report.ownTurns))
                 }
-                if report.load != nil {
+                if hasFigures {
                     ClusterLoad.write(report.load, to: &writer)
                     HostLoad.write(report.hostLoad, to: &writer)
                 }
+                if report.deploy != nil { DeployReport.write(report.deploy, to: &writer) }
             }
         case .claim(let request, let claim):
             writer.byte(10)
@@ -284,8 +286,7 @@ extension ShardQuestion {
             writer.byte(8)
             writer.varint(UInt64(shard))
             writer.varint(since.milliseconds)
-            writer.word32(order.serial)
-            writer.node(order.node)
+            order.write(to: &writer)
         case .switchOver(let session, let time):
             writer.byte(9)
             writer.session(session)
@@ -309,11 +310,10 @@ extension ShardQuestion {
             return
         }
         if kind == 8 {
-            guard let shard = reader.varint(), let since = reader.varint(), let serial = reader.word32(),
-                let node = reader.node()
+            guard let shard = reader.varint(), let since = reader.varint(),
+                let order = StandbyOrder(from: &reader)
             else { return nil }
-            self = .succeed(
-                Int(shard), since: WallTime(milliseconds: since), StandbyOrder(serial: serial, node: node))
+            self = .succeed(Int(shard), since: WallTime(milliseconds: since), order)
             return
         }
         guard let session = reader.session() else { return nil }
@@ -342,8 +342,11 @@ extension ShardQuestion {
             if report.cluster != 0 { report.progress = SwitchProgress(from: &reader) }
             report.hasSigns = flags & 128 != 0
             if report.cluster != 0 { report.ownTurns = Int(reader.varint(max: UInt64(UInt16.max)) ?? 0) }
-            if report.cluster != 0, let load = ClusterLoad(from: &reader) {
-                (report.load, report.hostLoad) = (load, HostLoad(from: &reader))
+            if report.cluster != 0 {
+                let (load, host) = (ClusterLoad(from: &reader), HostLoad(from: &reader))
+                (report.load, report.hostLoad, report.deploy) = (
+                    load, load == nil ? nil : host, DeployReport(from: &reader)
+                )
             }
             self = .beat(session, report)
         case 3:

@@ -65,9 +65,13 @@ extension PoolCoordinator {
         {
             promoteStandbys(at: now)
         }
-        let step = report.progress.flatMap {
-            resize.joint?.onBeat(ofStandby: session, $0) ?? succession.step(forStandby: session, $0, resize)
-        }
+        let step =
+            standbys[session]?.isDormant == true
+            ? succession.step(forReserveOn: session.shard, at: now)
+            : report.progress.flatMap {
+                resize.joint?.onBeat(ofStandby: session, $0)
+                    ?? succession.step(forStandby: session, $0, resize)
+            }
         return .renewed(
             promise: promiseMilliseconds(isShort: terms.wantsShortLease),
             step.map { .step($0) })
@@ -93,6 +97,11 @@ extension PoolCoordinator {
     mutating func promoteStandbys(at now: Instant) {
         guard leases.isRead, now >= grantsFrom, resize.joint?.stage ?? .done == .done else { return }
         let counts = resize.counts
+        // The canary has died between the commit and its promotion. A new coordinator may only not have heard it yet.
+        for transfer in resize.isUnderWay || now < standbys.opensAt ? [] : standbys.transfers.all
+        where transfer.cause.purpose == .canary {
+            for lease in leases[transfer.grant.shards] { addReserve(after: lease, at: now) }
+        }
         let candidates = standbys.table.keys.filter { shard in
             leases[shard]?.phase != .held
                 && leases[shard % counts.groups].map { $0.phase == .held && counts.isFormer($0.session) }
@@ -137,8 +146,9 @@ extension PoolCoordinator {
         } else {
             seat.health.onBeat(report.gateway, at: now)
         }
+        let former = leases[shard]
         leases.add(seat, to: grant)
-        if !standby.session.wasGranted(in: term) {
+        if standby.isReserve || !standby.session.wasGranted(in: term) {
             succession.noteReceiver(seat.session, since: nil)
         } else if let first = standby.identifies.first {
             succession.noteReceiver(seat.session, since: begin == 0 ? now : first)
@@ -149,7 +159,14 @@ extension PoolCoordinator {
             supervisor.backoff.onIdentify(of: shard, by: bot, at: now)
         }
         succession.onPromotion(of: shard)
+        if let former, !standby.isReserve { addReserve(after: former, at: now) }
         changed.insert(shard)
+    }
+
+    private mutating func addReserve(after lease: Lease, at now: Instant) {
+        if !leases.hasEnded(lease.session.inReserve) {
+            succession.addReserve(after: lease, of: resize.counts.current, at: now)
+        }
     }
 
     /// The time of the first event that the standby on a shard may handle; zero for new events only, and nil while another
@@ -192,7 +209,7 @@ extension PoolCoordinator {
 
     func standbySummary(at now: Instant) -> StandbySummary {
         var summary = StandbySummary()
-        let successors = standbys.table.values.filter { !$0.isTrial }
+        let successors = standbys.table.values.filter { !$0.isTrial && !$0.isReserve }
         summary.count = successors.count
         summary.ready = successors.count { $0.isReady(at: now) }
         summary.unsignedAt = unsignedNode(at: now)

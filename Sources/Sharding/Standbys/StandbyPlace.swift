@@ -7,16 +7,18 @@ package struct StandbyPlace: Hashable, Sendable {
     package var shards: ClosedRange<Int>
     package var isReady: Bool
     package var isTrial: Bool
+    /// Whether it is the old process of a canary.
+    package var isReserve = false
 
     static let pageSize = 24
 }
 
-/// `node 16 | first, last shard varint | flags 1 (1 ready, 2 trial)`
+/// `node 16 | first, last shard varint | flags 1 (1 ready, 2 trial, 4 reserve)`
 extension StandbyPlace {
     func write(to writer: inout PayloadWriter) {
         writer.node(node)
         for shard in [shards.lowerBound, shards.upperBound] { writer.varint(UInt64(shard)) }
-        writer.byte((isReady ? 1 : 0) | (isTrial ? 2 : 0))
+        writer.byte((isReady ? 1 : 0) | (isTrial ? 2 : 0) | (isReserve ? 4 : 0))
     }
 
     init?(from reader: inout PayloadReader) {
@@ -25,7 +27,8 @@ extension StandbyPlace {
             first <= last, let flags = reader.byte()
         else { return nil }
         self.init(
-            node: node, shards: Int(first)...Int(last), isReady: flags & 1 != 0, isTrial: flags & 2 != 0)
+            node: node, shards: Int(first)...Int(last), isReady: flags & 1 != 0, isTrial: flags & 2 != 0,
+            isReserve: flags & 4 != 0)
     }
 }
 
@@ -38,7 +41,7 @@ extension PoolCoordinator {
             return StandbyPlace(
                 node: standby.node, shards: shard...last,
                 isReady: standbys.cluster(of: standby.session).allSatisfy(\.isLoaded),
-                isTrial: standby.isTrial)
+                isTrial: standby.isTrial, isReserve: standby.isReserve)
         }
         let former = exchange(&standbyPlaces, with: places)
         if former != places { changed.formUnion(ShardRow.standbyKeys(for: max(former.count, places.count))) }

@@ -14,10 +14,22 @@ package struct StandbyReport: Hashable, Sendable {
 
 /// An operator's wish that standbys take over from one process.
 package struct StandbyOrder: Hashable, Sendable {
+    /// All but `move` need `Feature.canaries`.
+    package enum Purpose: UInt8, Sendable {
+        case move
+        /// After the switch, the holder stays in reserve.
+        case canary
+        /// These three are about the reserve of a canary, and start no process.
+        case keepReserve, recallReserve, dismissReserve
+    }
+
     /// Tells it from former orders, whose standbys may have failed.
     package var serial: UInt32
     /// Where the standbys are to run.
     package var node: NodeID
+    package var purpose = Purpose.move
+    /// In a deploy, the standby must start under this generation or a later one.
+    package var generation = 0
 
     package init(serial: UInt32, node: NodeID) { (self.serial, self.node) = (serial, node) }
 }
@@ -52,6 +64,25 @@ package struct StandbySummary: Hashable, Sendable {
     /// Whether a live resize would find places for its standbys. The first process keeps its own until they are ready.
     package func hasRoom(toGrowBy shards: Int, largestProcess: Int) -> Bool {
         hosts?.free ?? (isRoomElastic ? .max : room) >= shards + largestProcess
+    }
+}
+
+/// `serial 4 | node 16 | purpose 1 | generation varint`. The last two are left out if both are zero.
+extension StandbyOrder {
+    func write(to writer: inout PayloadWriter) {
+        writer.word32(serial)
+        writer.node(node)
+        guard purpose != .move || generation > 0 else { return }
+        writer.byte(purpose.rawValue)
+        writer.varint(UInt64(generation))
+    }
+
+    init?(from reader: inout PayloadReader) {
+        guard let serial = reader.word32(), let node = reader.node(),
+            let purpose = Purpose(rawValue: reader.byte() ?? 0)
+        else { return nil }
+        self.init(serial: serial, node: node)
+        (self.purpose, generation) = (purpose, Int(reader.varint(max: UInt64(UInt32.max)) ?? 0))
     }
 }
 

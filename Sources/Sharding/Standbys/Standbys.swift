@@ -28,6 +28,10 @@ struct Standbys: Sendable {
         /// `SessionReport.isTrial`. It never takes over, and its end is no failure of the pool.
         var isTrial = false
 
+        var isReserve: Bool { report?.deploy?.isReserve == true }
+        /// A reserve holds no events until it is called, so it can follow a dead holder, but cannot switch.
+        var isDormant: Bool { isReserve && report?.progress == nil }
+
         var isLoaded: Bool {
             report.map { !isTrial && $0.hasGate && $0.gateway == .connected && $0.loadingGuilds == 0 }
                 ?? false
@@ -47,7 +51,7 @@ struct Standbys: Sendable {
         }
 
         func isHeard(at now: Instant) -> Bool { now - heardAt < .seconds(2) }
-        func isReady(at now: Instant) -> Bool { isHeard(at: now) && isLoaded }
+        func isReady(at now: Instant) -> Bool { isHeard(at: now) && isLoaded && !isDormant }
     }
 
     /// By shard, under the current count.
@@ -98,6 +102,20 @@ struct Standbys: Sendable {
         if let serial = cause.serial, failure?.serial != serial { failure = nil }
         transfers.want(grant, for: cause, at: now)
         for shard in grant.shards { table[shard]?.wantedAt = now }
+    }
+
+    mutating func keepReserve(on shard: Int, at now: Instant) {
+        guard let reserve = table[shard], reserve.isReserve else { return }
+        for member in shards(of: reserve.session) { table[member]?.wantedAt = now }
+    }
+
+    /// Whether a reserve could not take over, or has the place that a standby needs.
+    private func isInTheWay(_ standby: Standby, at now: Instant) -> Bool {
+        guard standby.isDormant else { return false }
+        guard let transfer = transfers[standby.session.shard],
+            transfer.grant.id.inReserve != standby.session.grant
+        else { return standby.isHung }
+        return standby.isHung || transfer.isActive(at: now) && !transfer.cause.callsReserve
     }
 
     mutating func takeDropped() -> [SessionID] { exchange(&dropped, with: []) }
@@ -246,7 +264,7 @@ struct Standbys: Sendable {
         guard let standby = table[shard] else { return }
         for member in shards.removeValue(forKey: standby.session.grant) ?? [] { table[member] = nil }
         dropped.append(standby.session)
-        guard hasFailed, standby.report != nil, !standby.isTrial else { return }
+        guard hasFailed, standby.report != nil, !standby.isTrial, !standby.isDormant else { return }
         open = []
         let cause = transfers[shard]?.cause
         guard cause != .leaving, cause != .repair, cause != .recycling else {
@@ -288,7 +306,9 @@ struct Standbys: Sendable {
                 : resize.isUnderWay ? hasMoved != true : now - standby.wantedAt < Transfers.keepSpan
             // The first failure ends all standbys of an action, except in the middle of a switch.
             let isMoot = transfers[shard]?.decision == .callOff && !standby.mayBeSwitching(at: now)
-            if !isWanted || isMoot || !Self.fits(standby.session, standby.terms, resize) {
+            if !isWanted || isMoot || isInTheWay(standby, at: now)
+                || !Self.fits(standby.session, standby.terms, resize)
+            {
                 drop(shard, hasFailed: false, leases, at: now)
             } else if now - standby.heardAt > (standby.report == nil ? Transfer.life : Self.silence)
                 || now - (standby.answeredAt ?? now) > Self.silence

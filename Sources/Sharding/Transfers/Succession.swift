@@ -23,6 +23,18 @@ struct Succession: Sendable {
     {
         // No session began then. An action that has stopped withdraws its orders in this way.
         if since.milliseconds == 0 { standbys.transfers.withdraw(order.serial) }
+        switch order.purpose {
+        case .move, .canary: return onMove(order, for: shard, since: since, pool)
+        case .keepReserve: standbys.keepReserve(on: shard, at: pool.now)
+        case .recallReserve: recallReserve(order, on: shard, since: since, pool)
+        case .dismissReserve: dismissReserve(on: shard, pool)
+        }
+        return .ended
+    }
+
+    private mutating func onMove(_ order: StandbyOrder, for shard: Int, since: WallTime, _ pool: PoolFacts)
+        -> CoordinatorAnswer
+    {
         guard let lease = pool.leases[shard], lease.phase == .held, lease.session.madeAt == since else {
             return .notFound
         }
@@ -32,6 +44,11 @@ struct Succession: Sendable {
             return .ended
         }
         onAction(on: shard, pool)
+        if let standby = standbys.table[shard], standby.report?.deploy?.generation ?? .max < order.generation,
+            !standby.mayBeSwitching(at: pool.now)
+        {
+            dropStandby(on: shard, hasFailed: false, pool)
+        }
         for holder in pool.leases[pool.leases.shards(ofProcessOn: shard)] {
             standbys.want(holder.grant, for: .order(order), at: pool.now)
         }
@@ -41,6 +58,7 @@ struct Succession: Sendable {
 
     /// An operator's action brings its own processes, with the code that is on the disks now.
     mutating func onAction(on shard: Int, _ pool: PoolFacts) {
+        dismissReserve(on: shard, pool)
         if pool.now >= keepsRepairsUntil { callOffRepair(on: shard, pool) }
     }
 
@@ -151,6 +169,51 @@ struct Succession: Sendable {
     mutating func reviewStandbys(_ pool: PoolFacts) {
         standbys.review(pool.leases, pool.resize, at: pool.now)
         standbys.yieldRoom(pool.leases, pool.resize, hasRoom: pool.supervisor.health.spares > 0, at: pool.now)
+    }
+
+    // MARK: Reserves
+
+    /// Makes a holder that has switched to a canary the standby of its shard. A canary can crash before that holder's next beat.
+    mutating func addReserve(after lease: Lease, of count: Int, at now: Instant) {
+        let shard = lease.session.shard
+        guard standbys.transfers[of: lease.session]?.cause.purpose == .canary, lease.switchedAt != nil,
+            standbys.table[shard] == nil,
+            lease.report.deploy?.canReturn == true, let node = lease.holder.node
+        else { return }
+        var (terms, report) = (StandbyReport(shards: count), lease.report)
+        (terms.instance, terms.cluster, terms.wantsShortLease) = (
+            lease.holder.instance, lease.holder.cluster, lease.grant.isShort
+        )
+        report.progress = nil
+        report.deploy?.isReserve = true
+        standbys.add(lease.session.inReserve, terms, at: node, now)
+        standbys.onBeat(of: shard, report, at: node, now)
+    }
+
+    /// A dormant reserve beats quickly, because only the answer tells it of its promotion.
+    func step(forReserveOn shard: Int, at now: Instant) -> SwitchStep {
+        standbys.transfers[shard].map { $0.isActive(at: now) && $0.cause.callsReserve } == true
+            ? .standBy : .pace(milliseconds: 250)
+    }
+
+    private mutating func recallReserve(
+        _ order: StandbyOrder, on shard: Int, since: WallTime, _ pool: PoolFacts
+    ) {
+        standbys.keepReserve(on: shard, at: pool.now)
+        guard let lease = pool.leases[shard], lease.phase == .held, lease.session.madeAt == since,
+            lease.seat.hasBeaten,
+            let reserve = standbys.table[shard], reserve.isReserve, reserve.isHeard(at: pool.now)
+        else { return }
+        standbys.want(lease.grant, for: .order(order), at: pool.now)
+        // A canary that hangs cannot take part in a switch.
+        let canary = pool.holder(of: lease)
+        if canary.connected.isEmpty, standbys.process(for: lease.grant, pool)?.outdoes(canary) == true {
+            commands.append(.end(shard: shard))
+        }
+    }
+
+    private mutating func dismissReserve(on shard: Int, _ pool: PoolFacts) {
+        if standbys.table[shard]?.isDormant == true { dropStandby(on: shard, hasFailed: false, pool) }
     }
 
     // MARK: Steps of a switch

@@ -38,6 +38,10 @@ enum SwitchForm {
         case (.calling, .steps(_, let pace?)), (.restoring, .steps(_, let pace?)):
             .step(.pace(milliseconds: pace))
         case (.calling, _), (.restoring, _): .step(.wait)
+        case (.committed(let attempt), _) where cause?.purpose == .canary:
+            .step(.commit(attempt: attempt, .reserve))
+        case (.committed(let attempt), _) where cause?.purpose == .recallReserve:
+            .step(.commit(attempt: attempt, .rejected))
         case (.committed(let attempt), _): .step(.commit(attempt: attempt))
         case (.reopened(let attempt), _): .step(.reopen(attempt: attempt))
         case (.yielding(let rival), _): .step(.yield(to: rival, hasFailed: cause != .comeback))

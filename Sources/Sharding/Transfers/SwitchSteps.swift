@@ -72,6 +72,15 @@ package enum SwitchProgress: Hashable, Sendable {
 
 /// What a program has to do next.
 package enum SwitchStep: Hashable, Sendable {
+    /// What becomes of a holder after its switch. The raw values are the kinds on the wire.
+    package enum Parting: UInt8, Sendable {
+        case finish = 3
+        /// Its successor is a canary.
+        case reserve = 10
+        /// It is a canary that has failed.
+        case rejected = 11
+    }
+
     /// Its standbys are on their way.
     case wait
     /// Its standbys are ready, under this number of shards. `withAges` needs `SessionReport.hasAges` of all.
@@ -79,7 +88,9 @@ package enum SwitchStep: Hashable, Sendable {
     /// The next parts from its holders, which have this number of shards.
     case restore(attempt: UInt64, shards: Int, [HandledEvents])
     /// Its standbys have restored.
-    case commit(attempt: UInt64)
+    case commit(attempt: UInt64, Parting = .finish)
+    /// To a reserve: a switch back is coming, so it has to hold its events.
+    case standBy
     /// As `wait`, with the period for its beats.
     case pace(milliseconds: Int)
     /// The coordinator has so many parts of a holder that has pledged.
@@ -166,7 +177,8 @@ extension SwitchStep {
         case .restore(let attempt, let shards, let events):
             writer.head(2, attempt, shards)
             writer.list(events) { $1.write(to: &$0) }
-        case .commit(let attempt): writer.head(3, attempt)
+        case .commit(let attempt, let parting): writer.head(parting.rawValue, attempt)
+        case .standBy: writer.head(12, 0)
         case .pace(let milliseconds): writer.head(4, UInt64(milliseconds))
         case .more(let attempt, let parts): writer.head(5, attempt, parts)
         case .reopen(let attempt): writer.head(6, attempt)
@@ -190,6 +202,9 @@ extension SwitchStep {
             else { return nil }
             self = .restore(attempt: attempt, shards: shards, events)
         case (3, let attempt?): self = .commit(attempt: attempt)
+        case (10, let attempt?): self = .commit(attempt: attempt, .reserve)
+        case (11, let attempt?): self = .commit(attempt: attempt, .rejected)
+        case (12, .some): self = .standBy
         case (4, let period?) where (100...1_000).contains(period): self = .pace(milliseconds: Int(period))
         case (5, let attempt?):
             guard let parts = reader.smallNumber() else { return nil }

@@ -17,6 +17,9 @@ struct Transfer: Sendable {
 
         /// Of an operator's action.
         var serial: UInt32? { if case .order(let order) = self { order.serial } else { nil } }
+        var purpose: StandbyOrder.Purpose? { if case .order(let order) = self { order.purpose } else { nil } }
+        /// Whether the holder has failed, so that a reserve with the old code is the best successor.
+        var callsReserve: Bool { self == .repair || purpose == .recallReserve }
     }
 
     /// What the coordinator has decided. The `Phase` follows from this and the beats.
@@ -48,7 +51,9 @@ struct Transfer: Sendable {
     /// - Parameter claim: nil for a client of single shards.
     func admits(_ node: NodeID, _ claim: ClusterClaim?) -> Bool {
         switch cause {
-        case .order(let order): order.node == node
+        case .order(let order):
+            order.node == node && order.purpose != .recallReserve
+                && claim?.generation ?? .max >= order.generation
         case .leaving: claim.map { $0.host != grant.holder.instance } ?? false
         case .resize: true
         case .repair, .recycling:

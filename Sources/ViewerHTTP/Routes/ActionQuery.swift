@@ -62,6 +62,12 @@ struct ActionQuery {
             }
             options.parallel = count
         }
+        if let id = target.first("deploy_id") {
+            guard goal.isDeploy, (1...64).contains(id.utf8.count) else {
+                throw Mistake(text: "deploy_id needs all=true, and must have 1 to 64 bytes")
+            }
+            options.deployID = id
+        }
         return options
     }
 

@@ -117,6 +117,7 @@ extension Responder {
             json.field("total", rollout.total)
             if let left = rollout.timeLeft { json.field("seconds_left", Int(left.seconds)) }
             json.field("message", rollout.message)
+            if let cluster = rollout.failedCluster { json.field("failed_cluster", cluster) }
             json.sentences("steps", rollout.steps)
         }
         return document

@@ -1,4 +1,5 @@
 import AgentClient
+import AgentSettings
 import ArgumentParser
 import Console
 import GossipRuntime
@@ -12,10 +13,11 @@ struct RestartCommand: AsyncParsableCommand {
         abstract: "Restart the bot of one shard, or of all shards in turn.",
         discussion: """
             Under `exec` with an adapter, a standby loads the shards beside the running bot, and then takes over without a \
-            gap. With --all, the spares restart first. Then one process has to stay connected for a while, and the others \
-            follow, several clusters at once. The first failure of a restarted shard ends the restart.
+            gap. --all deploys the code that is on the disks. Its first cluster is a canary: if the new process crashes, hangs or fails \
+            clearly more commands, the old one takes over again. Otherwise the others follow, several clusters at once. \
+            --force skips that verdict.
 
-            Run it with sudo on any host of the mesh. The node goes on after Ctrl-C; repeat the command to watch it again.
+            Run it with sudo on any host of the mesh. The node goes on after Ctrl-C. A second --all supersedes the first.
             """)
 
     @Option(help: .init("The shard to restart.", valueName: "n"))
@@ -68,8 +70,28 @@ struct RestartCommand: AsyncParsableCommand {
             + ActionOptions.parameter("timeout", timeout) + ActionOptions.parameter("soak", soak)
             + (noStandby ? ["standby=false"] : [])
         let path = "/v1/shards/\(PercentEncoding.segment(application))/restart"
-        try options.report(
-            await options.result(of: "restart", path, query + pace.query, at: client.hostClient()))
+        let push = all ? ["deploy_id=" + String(UInt64.random(in: 0 ... .max), radix: 36)] : []
+        let result = try await options.result(
+            of: "restart", path, query + pace.query + push, at: client.hostClient())
+        if !options.json { await showLastLines(after: result) }
+        try options.report(result)
+    }
+
+    /// The report of the failure may still be on its way from another host.
+    private func showLastLines(after result: ActionAnswer) async {
+        guard let cluster = result.failedCluster, let began = result.startedAt else { return }
+        for _ in 0..<10 {
+            if let response = try? await client.hostClient().get(
+                "/v1/failure?cluster=" + PercentEncoding.segment(cluster)),
+                let answer = try? NodeClient.decode(FailureAnswer.self, from: response),
+                answer.cluster.failures.first?.at ?? "" >= began
+            {
+                let terminal = Terminal.ofOutput(environment: RunSettings.Host.environment)
+                return StandardOutput.write(
+                    Screen(ProgramScreens.lastLines(answer, columns: terminal.columns)).text(on: terminal))
+            }
+            try? await Task.sleep(for: .milliseconds(500))
+        }
     }
 
     private func cancelAction(at client: NodeClient) async throws {

@@ -49,13 +49,18 @@ actor AgentOperations: OperationsService {
         {
             try? await Task.sleep(for: .milliseconds(200))
         }
+        if let action, action.rollout.goal == goal, options.deployID != nil,
+            action.rollout.options.deployID == options.deployID
+        {
+            return action
+        }
         if let action, action.rollout.state == .running {
             guard action.rollout.goal == goal else {
                 throw Rollout.Refusal(
                     "the \(action.rollout.goal.kind) that this node leads is under way: wait for it, or run `member-agent restart --cancel`"
                 )
             }
-            if options.isForced { self.action?.rollout.options.isForced = true }
+            self.action?.rollout.onRepetition(with: options)
             return action
         }
         let started = Action(
@@ -121,6 +126,7 @@ actor AgentOperations: OperationsService {
         switch order {
         case .ticket(let ticket): mailbox.tell(.ticket(ticket))
         case .leadRestart(let application, let state): mailbox.tell(.leadRestart(application, state))
+        case .leadDeploy(let application, let news): mailbox.tell(.leadDeploy(application, news))
         case .drain: mailbox.tell(.drain)
         case .undrain: mailbox.tell(.undrain)
         case .ask(let request):

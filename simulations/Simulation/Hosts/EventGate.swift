@@ -43,6 +43,7 @@ struct EventGate {
     private var own = (from: 0 as UInt64, until: 1 as UInt64)
     /// The messages from this time on are left to the standbys.
     private var leftFrom: UInt64 = 1
+    private var closedAt = Int.min
     /// What its holders have handled.
     private var lists: [HandledList] = []
     private var holderCount = 1
@@ -97,7 +98,7 @@ struct EventGate {
         return skipped.contains { $0.from <= time && time < $0.until }
     }
 
-    mutating func close() { phase = .closed }
+    mutating func close(at now: UInt64) { (phase, closedAt) = (.closed, Int(now)) }
 
     /// - Parameter shards: of its standbys, in a pool of `count`.
     mutating func parts(
@@ -138,6 +139,11 @@ struct EventGate {
     /// - Parameter time: its last moment, in a switch without steps.
     mutating func finish(before time: UInt64? = nil) { (phase, leftFrom) = (.finished, time ?? leftFrom) }
 
+    /// A gate that has finished becomes the standby of its successor. It still knows the events that have passed.
+    mutating func standByAgain() {
+        (phase, isArmed, lists, orphanedAt, leftFrom) = (.standby, false, [], nil, 1)
+    }
+
     mutating func restore(_ parts: [HandledEvents], count: Int, at now: UInt64) {
         lists += parts.map { HandledList($0, at: Int(now)) }
         holderCount = count
@@ -155,7 +161,8 @@ struct EventGate {
             held[index].isHandled = if case .none = held[index].event.mark { true } else { time == 0 }
         }
         for place in lists.indices {
-            let earlier = passed.filter { list(for: $0.guild) == place }
+            // An event from its own time as the holder may be older than its successor, and would use up a repeat's entry.
+            let earlier = passed.filter { list(for: $0.guild) == place && $0.arrival >= closedAt }
             let indexes = held.indices.filter {
                 held[$0].sighting != nil && list(for: held[$0].event.guild) == place
             }

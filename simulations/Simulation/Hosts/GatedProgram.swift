@@ -36,6 +36,9 @@ struct GatedProgram {
         var hasSteps = true
         /// False for an adapter of 0.6.0, which also does not wait for late messages.
         var hasAges = true
+        /// False for an adapter of 0.7.0, which also counts no commands.
+        var canReturn = true
+        var commands = SimulatedCommands.Plan()
         var answers = Answers.messages
         /// The least time that it needs to answer a command.
         var answerSpan: UInt64 = 0
@@ -99,6 +102,7 @@ struct GatedProgram {
     private let lag: UInt64
     private var leaseEnd = Instant.zero
     private(set) var hasSaidHello = false
+    private var commands: SimulatedCommands
     private var loading: UInt32 = 1
     private var said: [ChannelMessage] = []
     /// What it says when its hooks or handlers have ended.
@@ -119,6 +123,7 @@ struct GatedProgram {
         shards = launch.grants.map { Shard(number: $0.shard, gate: EventGate(isStandby: $0.isStandby)) }
         (count, startedAt, identity) = (launch.grants[0].shards, now, launch.cluster ?? "")
         (patience, until, self.lag, self.code) = (launch.patience, launch.until, lag, code)
+        commands = SimulatedCommands(seed: now << 16 + lag)
     }
 
     static let never = Instant(nanoseconds: 1 << 60)
@@ -128,6 +133,7 @@ struct GatedProgram {
         shards = numbers.map { Shard(number: $0, gate: EventGate(isStandby: false)) }
         (self.count, startedAt, identity) = (count, now, "")
         (patience, until, lag, self.code) = (.zero, Self.never, 0, code)
+        commands = SimulatedCommands(seed: now)
     }
 
     /// The same program without `exec`, and without the events that are on their way.
@@ -203,7 +209,7 @@ struct GatedProgram {
                 shards[index].gate.onIdentify(at: now)
             }
             said.append(.state(shard: number, .connected))
-        case .begin, .switchOver, .close, .restore, .forget, .reopen, .finish, .skip, .clock:
+        case .begin, .switchOver, .close, .restore, .forget, .reopen, .finish, .standBy, .skip, .clock:
             inbox.append(news)
         case .lease where now < blockedUntil || inbox.contains { if case .skip = $0 { true } else { false } }:
             inbox.append(news)
@@ -236,7 +242,7 @@ struct GatedProgram {
                 if code.restoreBlock > 0 { blockedUntil = now + code.restoreBlock }
                 promised.append((.restored(shard: number), now + code.hookSpan + code.restoreBlock))
             case .close(let new, let limit, let withAges):
-                shards[index].gate.close()
+                shards[index].gate.close(at: now)
                 let successors = ShardCounts(current: new, former: count).successors(of: number)
                 said.append(
                     .closed(
@@ -249,12 +255,17 @@ struct GatedProgram {
             case .forget(number): shards[index].gate.forgetParts()
             case .reopen: shards[index].gate.reopen()
             case .finish: shards[index].gate.finish()
+            case .standBy: shards[index].gate.standByAgain()
             case .switchOver: shards[index].gate.finish(before: now + 1)
             default: break
             }
         }
         if case .close = news {
             promised.append((.saved, now + code.hookSpan + exchange(&saveDelay, with: 0)))
+        }
+        if news == .standBy {
+            (switchedAt, readyAt, loading) = (nil, now, 1)
+            promised.removeAll { $0.message == .finished }
         }
         if news == .clock { said.append(.clock(now)) }
         if news == .switchOver { said.append(.switched(from: now + 1)) }
@@ -330,7 +341,8 @@ struct GatedProgram {
             said +=
                 [
                     .hello(
-                        hasGate: true, hasSteps: code.hasSteps, hasAges: code.hasAges, hasSigns: code.hasAges),
+                        hasGate: true, hasSteps: code.hasSteps, hasAges: code.hasAges, hasSigns: code.hasAges,
+                        canReturn: code.canReturn),
                     .bot(code.bot),
                 ]
                 + shards.map { .identify(shard: $0.number) }
@@ -351,6 +363,12 @@ struct GatedProgram {
         for news in exchange(&inbox, with: []) {
             follow(news, at: now)
             handled += deliver(isProbing: false, at: now, clock: clock)
+        }
+        if code.canReturn, code.hasAges,
+            let tally = commands.step(
+                code.commands, isActive: shards[0].gate.isOpen && readyAt != nil, at: now)
+        {
+            said.append(.outcomes(tally))
         }
         if !handled.isEmpty { busyUntil = now + code.workSpan }
         said += promised.filter { $0.at <= now }.map(\.message)

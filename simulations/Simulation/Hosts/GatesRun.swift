@@ -97,6 +97,7 @@ struct GatesRun {
             standByAgain(id)
             arm(id)
         }
+        repeatEvent(before: began)
         pass(HandledList.lateSpan)
         return end(new, or: old, hasSwitched: switchOver(new, to: old, began: began, withAges: true))
     }
@@ -205,7 +206,7 @@ struct GatesRun {
 
     private mutating func close(_ id: Int) {
         probe(id)
-        processes[id].gate.close()
+        processes[id].gate.close(at: now)
         record(id, "close")
         pass(random.below(2) * random.below(5_000))
     }

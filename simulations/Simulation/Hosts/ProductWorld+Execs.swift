@@ -142,6 +142,7 @@ extension ProductWorld {
             case .ask(let call): post(.call(call), from: host)
             case .exchange(let exchange): post(.exchange(exchange), from: host)
             case .store(let bytes): hosted.execs[host].settings.holdings = bytes
+            case .storeDeploy(let bytes): hosted.execs[host].settings.lastDeploy = bytes
             case .start(let id, let launch): start(launch, at: (host, id))
             case .terminate(let id):
                 if let program = hosted[(host, id)], program.switchedAt != nil, program.busyUntil > time {
@@ -162,13 +163,15 @@ extension ProductWorld {
             case .exit:
                 killExec(host)
                 if exchange(&hosted.execs[host].isRestarting, with: false) { startExec(host) }
-            case .report, .signal, .status: break
+            case .report, .signal, .status, .readLines: break
             }
         }
         for effect in effects {
             switch effect {
             case .start(let id, _): hand(.program(id, .started(canNotify: true)), to: host)
             case .tell(let id, .switchOver), .tell(let id, .close): reach(.asked, (host, id))
+            case .readLines(let id): hand(.lastLines(id, ""), to: host)
+            case .tell(let id, .standBy): reach(.recalled, (host, id))
             case .tell(let id, .restore): reach(.restoring, (host, id))
             case .tell(let id, .finish):
                 note("switches in steps", hosted[(host, id)]?.identity ?? "")

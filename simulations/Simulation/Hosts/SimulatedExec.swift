@@ -65,7 +65,7 @@ struct HostedBot {
     typealias Address = (host: Int, id: Int)
 
     /// The moments of a switch at which a story can make something die.
-    enum Step { case loaded, asked, restoring, switched, begun }
+    enum Step { case loaded, asked, restoring, switched, begun, recalled }
 
     /// By host; empty in the stories of other bots.
     var execs: [SimulatedExec] = []

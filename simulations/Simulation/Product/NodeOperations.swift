@@ -64,6 +64,8 @@ struct NodeOperations {
     /// Leads an action.
     mutating func begin(_ rollout: Rollout) { (self.rollout, questions) = (rollout, []) }
 
+    mutating func repeatRequest(with options: Rollout.Options) { rollout?.onRepetition(with: options) }
+
     private mutating func advanceRollout(_ assessment: Assessment, at host: Int, in mesh: inout World) {
         guard var rollout else { return }
         mesh.request(at: host) { .look($0, nil) }
@@ -83,6 +85,7 @@ struct NodeOperations {
             case .ticket(let ticket): mesh.input(.ticket(ticket), to: host)
             case .leadRestart(let application, let state):
                 mesh.input(.leadRestart(application, state), to: host)
+            case .leadDeploy(let application, let news): mesh.input(.leadDeploy(application, news), to: host)
             case .drain: mesh.input(.drain, to: host)
             case .undrain: mesh.input(.undrain, to: host)
             case .ask(let request): questions.append(mesh.send(request, to: host))

@@ -21,6 +21,12 @@ enum ProductStory: String, CaseIterable {
     case standbys
     /// Actions that move several clusters at once.
     case deploys
+    /// Bad versions, the way back from them, and a second fault on that way.
+    case canaries
+    /// Good versions that fail some commands, as the old ones did.
+    case goodDeploys
+    /// Deploys that meet another push, a crash of the old version, or a host that is away.
+    case generations
     /// Actions whose node restarts.
     case resumes
     /// Faults and actions under the real logic of `exec`, judged by what Discord sees.
@@ -78,6 +84,9 @@ enum ProductStory: String, CaseIterable {
             case .bans: BansRun.run(seed: seed, sink: sink)
             case .standbys: StandbysRun.run(seed: seed, sink: sink)
             case .deploys: DeployScene.run(seed: seed, sink: sink)
+            case .canaries: CanaryScene.run(seed: seed, sink: sink)
+            case .goodDeploys: CanaryScene.runGoodDeploys(seed: seed, sink: sink)
+            case .generations: GenerationScene.run(seed: seed, sink: sink)
             case .resumes: ResumeScene.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .alone: AloneScene.run(seed: seed, sink: sink)
