@@ -260,7 +260,11 @@ def _watch_events(bot: Any, shards: dict[int, Shard], figures: Figures, waiters:
             if has_failed:  # The tree's check refuses without an error. An error that has been noted still counts.
                 outcomes.on_mistake(interaction.id)
         except Exception as error:
-            commands.on_error(interaction, error)
+            # A listener may answer the commands that the tree does not know.
+            has_listener = hasattr(bot, "on_interaction") or getattr(bot, "extra_events", {}).get("on_interaction")
+            has_failed = not (has_listener and type(error).__name__ == "CommandNotFound")
+            if has_failed:
+                commands.on_error(interaction, error)
             raise
         finally:
             # discord.py reports hybrid commands like those with a prefix.
