@@ -1,4 +1,7 @@
-"""The recipe of docs/bots/voice.md with Wavelink. A message starts a player, and STORE is the folder for the saved ones."""
+"""The recipe of docs/bots/voice.md with Wavelink. A message starts a player, and STORE is the folder for the saved ones.
+
+The file STORE/fault makes a new process `fail` its commands, or `crash` at the first.
+"""
 
 import asyncio
 import json
@@ -12,6 +15,7 @@ import wavelink
 import yarl
 
 FAKE, STORE = os.environ["FAKE_DISCORD"], Path(os.environ["STORE"])
+FAULT = (STORE / "fault").read_text() if (STORE / "fault").exists() else ""
 INFO = {"identifier": "song", "title": "song", "author": "band", "sourceName": "local", "length": 3_600_000, "position": 0,
         "isSeekable": True, "isStream": False}
 
@@ -23,7 +27,7 @@ others = rollcall_adapters.peers(bot)
 
 
 async def play(channel: Any, track: dict[str, Any], position: int) -> None:
-    player = await channel.connect(cls=wavelink.Player)
+    player = channel.guild.voice_client or await channel.connect(cls=wavelink.Player)
     await player.play(wavelink.Playable(track), start=position)
 
 
@@ -36,6 +40,14 @@ async def setup_hook() -> None:
 async def on_message(message: Any) -> None:
     track = {"encoded": f"song-{message.guild.id}", "info": INFO, "pluginInfo": {}}
     await play(message.guild.voice_channels[0], track, 60_000)
+
+
+@bot.event
+async def on_interaction(interaction: Any) -> None:
+    if FAULT == "crash":
+        os._exit(1)
+    if not FAULT:
+        await interaction.response.defer()
 
 
 @others.before_switch
