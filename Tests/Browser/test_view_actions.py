@@ -64,7 +64,7 @@ def test_an_action_whose_node_has_stopped_is_shown_as_interrupted(running, open_
 
 @pytest.mark.long
 @pytest.mark.parametrize("fault, value, reason", [
-    ("is_stopped", True, "has lost it again"), ("close_code", 4004, "with close code 4004")])
+    ("is_stopped", True, "The new process of shard 0 has ended"), ("close_code", 4004, "with close code 4004")])
 def test_the_leading_node_says_why_the_restart_of_one_shard_failed(running, open_view, fault, value, reason):
     leader, other, holder = running
     begin(leader, f"{RESTART}?shard=0&soak=1h")

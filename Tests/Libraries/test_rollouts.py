@@ -1,6 +1,7 @@
 """Deploys and rollouts of a real bot, as an operator or a scheduler sees them (docs/reference/actions.md,
 docs/operating/containers.md)."""
 
+import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -76,7 +77,7 @@ def test_a_deploy_and_its_command_outlast_a_restart_of_the_node(new_bots, librar
         node.kill()
         node.start()
         said = deploy.result()
-    assert "Resuming after a restart of the node" in said and f"Restarted {clusters} shards" in said
+    assert "Resuming after a restart of the node" in said and re.search(f"Deployed .*to {clusters} clusters", said)
     assert switches() == clusters
     eventually("nothing is left to resume", lambda: not (node.state_dir / "action.json").exists())
     check_exact(bots)

@@ -40,7 +40,7 @@ def test_broken_versions_touch_no_shard_and_a_good_one_takes_over(new_bots, libr
         bots.deploy(**version)
         said = bots.command("restart", "--shard", "0", code=1)
         assert "will stop" not in said, said.partition("because")[2]
-        assert "The standby for shards 0 and 1 has ended before it was ready, and the former bot runs on" in said
+        assert re.search(r"The standby for \S+ #\d+ has ended before it was ready, and the former bot runs on", said)
     assert not bots.noted("leaving") and bots.mesh.nodes[0].native("/v1/overview")["bots"] == "up"
     bots.deploy()
     assert "Standbys will take over without a gap" in bots.command("restart", "--shard", "0", "--soak", "1s")

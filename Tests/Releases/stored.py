@@ -142,7 +142,7 @@ def write_clusters(directory: Path, release: str) -> Path:
                    probe=lambda: "Without a majority, the bot runs on" in shards.operate(stage.node, "doctor").stdout)
         time.sleep(10)  # Nothing shows when `exec` has noted the renewals.
         bot.kill()
-    [file] = state.glob("clusters-*")
+    [file] = (path for path in state.glob("clusters-*") if path.suffix != ".deploy")
     return Path(shutil.copyfile(file, STATES.parent / "clusters" / release))
 
 
