@@ -1015,6 +1015,12 @@ paths:
         - {name: application, in: path, required: true, schema: {type: string}, example: default}
         - {name: shard, in: query, description: Give either this or `all`., schema: {type: integer}}
         - {name: all, in: query, schema: {const: true}}
+        - name: deploy_id
+          in: query
+          description: >-
+            Names one push of code, in 1 to 64 bytes. It needs `all`. A new id supersedes a deploy that is under way. A request
+            with the same id, or with none, joins the deploy that this node leads.
+          schema: {type: string, minLength: 1, maxLength: 64}
         - {name: soak, in: query, description: "How long each shard must stay up, from `1s` to `1h`.", schema: {type: string, default: 5s}}
         - &parallel {name: parallel, in: query, description: "How many clusters may be under way at once, after the first. By default half of them, at most 8 or as many as can identify in four turns, and one without standbys.", schema: {type: integer, minimum: 1}}
         - &standby {name: standby, in: query, description: Stop each bot before the next one starts., schema: {const: false}}
@@ -2277,6 +2283,7 @@ components:
         moving_from: {type: string, description: The node that it has lost.}
         moving_to: {type: string, description: Absent until a node is chosen.}
         guilds: {type: integer}
+        generation: {type: integer, description: The last deploy that its host knew of when its process started.}
         version_since: {type: string, format: date-time, description: Crashes and moves do not change it.}
         memory_bytes: {type: integer, description: "Resident memory. Like the next three, only in `/v1/shards` and `/v1/cluster`, once it is measured."}
         processors: {type: number, description: The processor seconds that it takes each second.}
@@ -2293,9 +2300,10 @@ components:
               at: {type: string, format: date-time}
               node: {type: string, description: The node that `exec` reported it to.}
               reason: {type: string, description: For people.}
-              exit_code: {type: integer, description: "As in a shell: 128 plus the number of a signal."}
+              exit_code: {type: integer, description: "As in a shell: 128 plus the number of a signal. Zero if it was rejected."}
               signal: {type: [string, "null"]}
               standby: {type: boolean}
+              rejected: {const: true, description: "It was a canary, and still ran when the old process took over again."}
               version: {type: string}
     HostLoad:
       type: object
@@ -2434,6 +2442,7 @@ components:
         total: {type: integer}
         seconds_left: {type: integer, description: "An estimate, while shards move."}
         message: {type: string, description: "What it waits for, or how it ended."}
+        failed_cluster: {type: string, description: "The identity of the cluster whose new process has stopped it, for `/v1/failure`."}
         steps: {type: array, items: {type: string}, description: A sentence for each finished step.}
       additionalProperties: false
 
@@ -2563,6 +2572,17 @@ components:
               term: {type: [integer, "null"], description: Counts the coordinators.}
               clusters: {type: array, description: Also complete with `since`., items: {$ref: "#/components/schemas/Program"}}
               deployed_version: {type: string, description: The version of most clusters. Absent during a deploy.}
+              deploy:
+                type: object
+                description: The latest `restart --all`. It needs feature level 6.
+                required: [generation, state, led_by, started_at]
+                properties:
+                  generation: {type: integer, description: "Counts the deploys of the pool, from 1."}
+                  state: {enum: [running, done, failed, cancelled], description: It stays `running` if its leader dies.}
+                  led_by: {type: string}
+                  started_at: {type: string, format: date-time, description: To the minute.}
+                  version: {type: string, description: The label that all clusters had when it was done.}
+                additionalProperties: false
               standby_processes:
                 type: array
                 items:
@@ -2574,6 +2594,7 @@ components:
                     last_shard: {type: integer}
                     ready: {type: boolean}
                     trial: {type: boolean, description: "It only tests its host, and never takes over."}
+                    reserve: {const: true, description: "It is the old process of a canary, and takes over if that fails."}
               hosts: {type: array, description: Absent if no host reports its load., items: {$ref: "#/components/schemas/HostLoad"}}
               shard_states:
                 type: array
@@ -2650,6 +2671,15 @@ components:
               application: {type: string}
               started_at: {type: string, format: date-time, description: For a failure or a rolling restart.}
               failure: {$ref: "#/components/schemas/Phrase", description: The program that failed after its start.}
+              deploy:
+                type: object
+                description: For a rolling restart of clusters that has begun.
+                required: [clusters, replaced_clusters]
+                properties:
+                  clusters: {type: integer}
+                  replaced_clusters: {type: integer}
+                  version: {type: string, description: "The new label, once a process has shown it."}
+                additionalProperties: false
               granted_shards: {type: integer, description: The shards that got a new holder since then.}
             additionalProperties: false
         elsewhere:
@@ -2765,7 +2795,8 @@ components:
               name, settings, drained, upgrade, outdated node, slow disk, unreachable, path mtu, out of sync, hidden node,
               unreported, witness,
               shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares,
-              link, calls, load, memory, memory limit, balance, versions, cannot start, rest limit, no signs]
+              link, calls, load, memory, memory limit, balance, versions, cannot start, rest limit, no signs, deploy,
+              failing commands, crashes]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.
@@ -2881,6 +2912,7 @@ components:
         kind: {const: shard}
         at: {type: string, format: date-time}
         change: {enum: [held, ended, lost, free]}
+        process: {enum: [started, deployed, returned], description: "For a cluster's new session. `returned`: the old process of a canary."}
         application: {type: string}
         shard_id: {type: integer}
         home: {type: [string, "null"], description: The node at which the bot beats, or did.}

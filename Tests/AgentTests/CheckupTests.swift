@@ -50,6 +50,14 @@ struct CheckupTests {
             ])
     }
 
+    @Test("A failed restart of clusters is called a deploy")
+    func failedDeploy() throws {
+        let checkup = try checkup(
+            actions: #"{"kind": "restart", "state": "failed", "node": "a", "deploy": {"version": "v2"}}"#)
+        #expect(
+            checkup.notes == ["The last deploy of version v2 at a failed. The log of that node says why."])
+    }
+
     @Test("A failed action is a note")
     func failedAction() throws {
         let checkup = try checkup(

@@ -39,7 +39,7 @@ struct LargeScreensTests {
         #expect(
             lines.prefix(5) == [
                 "16 of 1024 shards are disconnected.",
-                "Restart [#####---------------] 256/1024, about 5 min left", "",
+                "\(hasClusters ? "Deploy" : "Restart") [#####---------------] 256/1024, about 5 min left", "",
                 "FAULT         NODE  SHARDS", "disconnected  h7    1008 to 1023",
             ])
         #expect(lines[7].hasPrefix("h7    112 of 128") && lines.count <= 40)

@@ -108,7 +108,7 @@ def test_a_failed_deploy_and_its_crash_loop_lead_to_the_traceback(mesh: Mesh, tm
     command = [str(agent_binary()), "restart", "--shard=0", "--force", "--timeout=15", f"--state-dir={node.state_dir}"]
     done = subprocess.run(command, env=clean_environment(), capture_output=True, text=True, timeout=120)
     assert "Stopped after" in done.stderr, done.stderr
-    advice = r"asia #\d failed at node-0 \(exit code 1\). Its last lines: member-agent shards --why shard-0"
+    advice = r"asia #\d failed at node-0 \(exit code 1\). Its last lines: member-agent shards --why 'asia #\d'"
     said(node, f"The last restart failed. {advice}", "doctor")
     said(node, rf"(?m)^   .*{advice}", "doctor")
     said(node, "RuntimeError: no database", "shards", "--why", "shard-0")

@@ -62,6 +62,11 @@ STORIES = {
         [event(0, "restart began"), outage(10, 0, "restart"), grant(12, 0), outage(100, 2, "bot ended"), grant(103, 2),
          grant(300, 1), event(400, "restart failed")],
         ["Shard 2 was offline: bot ended", "a restart began, and failed after 400 s. Shard 0 was offline"]),
+    "a deploy that was turned back": (
+        [event(0, "restart began", application="default"), event(9, "version changed", kind="cluster", identity="c"),
+         event(20, "returned", kind="cluster", identity="c"), event(21, "restart failed", application="default"),
+         event(22, "rejected", kind="cluster", identity="c")],
+        ["a restart failed after 21 s. a returned5 events"]),
     "a deploy whose node died": (
         [event(0, "restart began"), event(10, "dead"), outage(900, 1, "restart")],
         ["Shard 1 was offline", "a dead", "a restart began"]),

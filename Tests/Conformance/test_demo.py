@@ -151,6 +151,29 @@ def test_deploys_and_resizes_can_be_repeated(tmp_path):
 
 
 @pytest.mark.long
+def test_a_broken_version_is_turned_back_and_told_as_a_deploy(tmp_path: Path) -> None:
+    with running(tmp_path) as demo:
+        assert "The old process runs" in demo.send("b")
+        demo.expect()
+
+        def is_told() -> bool:
+            overview = demo.get("/v1/overview", 1)
+            assert [it["kind"] for it in overview["problems"] if it["severity"] != "notice"] == ["deploy"]
+            deploys = [it["deploy"] for it in overview["actions"]]
+            assert deploys == [{"clusters": 6, "replaced_clusters": 0, "version": "1.1.0"}]
+            changes = {it.get("change") for it in demo.get("/v1/history")["events"]}
+            return {"rejected", "returned", "version changed"} <= changes
+
+        eventually("another node tells it", is_told, within=30, every=1)
+        demo.send("d")
+        demo.expect(version="1.2.0")
+        [pool] = demo.get("/v1/shards")["applications"]
+        assert {it["generation"] for it in pool["clusters"]} == {pool["deploy"]["generation"]} == {2}
+        demo.expect_no_problem()
+        demo.end(signal.SIGTERM)
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGKILL], ids=lambda how: how.name)
 def test_one_key_starts_a_deploy_and_an_end_during_it_restores_the_terminal(tmp_path, how):
     keyboard, terminal = pty.openpty()

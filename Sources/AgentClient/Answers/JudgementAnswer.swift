@@ -17,7 +17,10 @@ package struct JudgementAnswer: Decodable {
         var state: String
         var node: String
         var failure: PhraseAnswer?
+        var deploy: Deploy?
     }
+
+    struct Deploy: Decodable { var version: String? }
 
     package var marginLines: [String] { margin?.summary.map { $0.text + "." } ?? [] }
 }

@@ -5,6 +5,7 @@ package struct ProgramAnswer: Decodable {
         package var node: String
         package var reason: String
         package var standby: Bool
+        var rejected: Bool?
         package var version: String?
     }
 

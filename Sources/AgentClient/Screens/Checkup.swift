@@ -31,9 +31,15 @@ package struct Checkup {
             [note.what.text + ".", note.why.text, note.remedy.text].filter { !$0.isEmpty }.joined(
                 separator: " ")
         }
-        notes += (judgement.actions ?? []).filter { $0.state == "failed" }.map { action in
-            action.failure.map { "The last \(action.kind) failed. \($0.text)" }
-                ?? "The last \(action.kind) at \(action.node) failed. The log of that node says why."
+        let isDeployTold = problems.contains { $0.kind == "deploy" }
+        let failed = (judgement.actions ?? []).filter {
+            $0.state == "failed" && ($0.deploy == nil || !isDeployTold)
+        }
+        notes += failed.map { action in
+            let name =
+                action.deploy.map { "deploy" + ($0.version.map { " of version \($0)" } ?? "") } ?? action.kind
+            return action.failure.map { "The last \(name) failed. \($0.text)" }
+                ?? "The last \(name) at \(action.node) failed. The log of that node says why."
         }
         notes += judgement.marginLines
         compareClocks(judgement.generatedAt, own)

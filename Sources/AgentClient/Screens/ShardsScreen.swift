@@ -43,7 +43,7 @@ package struct ShardsScreen {
         for (index, shard) in pool.shards.enumerated()
         where ["held", "starting"].contains(shard.connection?.state) {
             guard let cluster = clusters[shard.identity ?? ""] else { continue }
-            if let failure = cluster.failures.first, !failure.standby,
+            if let failure = cluster.failures.first, !failure.standby, failure.rejected != true,
                 moment.seconds(since: failure.at) ?? 0 < 60
             {
                 pool.shards[index].connection?.state = "restarting"
@@ -109,7 +109,8 @@ package struct ShardsScreen {
         var lines = [headline(pool)]
         if let it = pool.progress {
             let bar = ProgressBar(done: it.done, total: it.total, secondsLeft: it.secondsLeft)
-            lines.append(TerminalText(it.kind.prefix(1).uppercased() + it.kind.dropFirst() + " ") + bar.text)
+            let kind = it.kind == "restart" && !pool.clusters.isEmpty ? "deploy" : it.kind
+            lines.append(TerminalText(kind.prefix(1).uppercased() + kind.dropFirst() + " ") + bar.text)
         }
         if let identify = pool.identify {
             let tone: TerminalText.Tone =

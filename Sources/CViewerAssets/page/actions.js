@@ -1,7 +1,7 @@
 // The running and failed actions on the first page. Every node knows the announced ones. Only the node that leads an action
 // knows what it waits for, or why it failed.
 
-import { sign, since } from "./parts.js";
+import { named, sign, since } from "./parts.js";
 import * as places from "./places.js";
 import { phrase } from "./problems.js";
 import { h } from "./tree.js";
@@ -40,12 +40,17 @@ function row(action, overview) {
     action.failure && h("p", { class: "why" }, phrase(action.failure))));
 }
 
-function subject({ kind, shard_id: shard, application = "default", node }) {
+function subject({ kind, shard_id: shard, application = "default", node, deploy }) {
+  if (deploy) return ["The deploy", application !== "default" && ` of ${application}`, deploy.version && [" of version ", named(deploy.version)]];
   return [`The ${kind}`, shard !== undefined && ` of shard ${shard}`, application !== "default" && ` of ${application}`,
     node !== undefined && [" at ", h("a", { href: places.nodeAt(node) }, node)]];
 }
 
 function progress(action, { pools }) {
+  if (action.deploy) {
+    const { clusters, replaced_clusters: replaced } = action.deploy;
+    return h("label", {}, h("progress", { max: clusters, value: replaced }), `${count(replaced)} of ${plural(clusters, "cluster", "clusters")} with a new process`);
+  }
   const [done, total, words] = action.granted_shards === undefined ? [action.done, action.total, "done"]
     : [action.granted_shards, pools.find((it) => it.name === action.application)?.total_shards, "with a new process"];
   return total > 0 && h("label", {}, h("progress", { max: total, value: done }), `${count(done)} of ${plural(total, "shard", "shards")} ${words}`);
@@ -53,7 +58,7 @@ function progress(action, { pools }) {
 
 function explanation({ message, state, node }, overview) {
   if (message) return `${message}.`.split("`").map((part, index) => (index % 2 === 0 ? part : h("code", {}, part)));
-  if (state === "interrupted") return "Its node has stopped, or does not answer. Repeat the command if the node does not continue.";
+  if (state === "interrupted") return `Its node, ${node}, has stopped or does not answer. Repeat the command if the node does not continue.`;
   if (node === overview.node) return state === "failed" && "The log of this node says why.";
   const address = overview.elsewhere.find((it) => it.name === node)?.http;
   const view = `The view of ${node}`;

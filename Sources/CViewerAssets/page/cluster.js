@@ -58,8 +58,15 @@ function managedPage({ cluster: known, overview, failure }) {
     doShardsDiffer && h("section", { key: "shards", "aria-labelledby": "shards" }, h("h2", { id: "shards" }, shardsTitle(cluster, isOld)), shards(cluster, isOld)),
     failureSection(known, failure),
     shown.length > 0 && !["starting", "moving"].includes(program.phase) && figures(known, shown, program.phase !== "up"),
-    eventsAndDetails({ ...known, events: known.events.filter((it) => it.kind !== "shard") }),
+    eventsAndDetails({ ...known, events: processEvents(known) }),
   ];
+}
+
+/** @type {(known: object) => object[]} The first shard stands for its process. Only the latest one's version is known. */
+function processEvents({ events, program }) {
+  const own = events.filter((it) => it.kind !== "shard" || it.process && it.shard_id === program.shards[0]);
+  const latest = own.find((it) => it.process);
+  return own.map((it) => (it.process ? { ...it, kind: "process", version: it === latest && program.version } : it));
 }
 
 /** @type {(known: object, shown: object[], isDown: boolean) => object} */

@@ -144,6 +144,7 @@ function tile(process, layout) {
 
 /** @type {(process: Process) => string} */
 function note({ role, cluster, standby }) {
+  if (standby?.reserve) return "old process, in reserve";
   if (standby) return `${standby.trial ? "trial" : "standby"}, ${standby.ready ? "ready" : "loading"}`;
   if (role === "leaving") return `moving to ${cluster.moving_to ?? "another host"}`;
   if (cluster.moving_from) return `arriving from ${cluster.moving_from}`;

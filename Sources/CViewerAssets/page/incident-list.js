@@ -43,7 +43,7 @@ const recordRow = (record) => h("li", { key: record.id, class: "line" }, time(re
 
 const signs = {
   dead: "down", down: "down", "no majority": "down", "restart failed": "down", failed: "down", "standby failed": "down",
-  stopped: "pending", drained: "pending", retired: "pending", "restart cancelled": "pending",
+  stopped: "pending", drained: "pending", retired: "pending", "restart cancelled": "pending", rejected: "down", returned: "pending",
 };
 
 function signOf({ kind, change, cause, state, seconds, story }) {
@@ -56,7 +56,7 @@ const distinct = (records, value) => [...new Set(records.map(value))];
 
 const severalWords = {
   started: "nodes started", up: "clusters came up", down: "clusters went down", retired: "clusters retired", granted: "shards got a process",
-  failed: "clusters failed", "standby failed": "standbys failed",
+  failed: "clusters failed", "standby failed": "standbys failed", "version changed": "clusters changed their version",
 };
 const endWords = {
   back: "answered again", started: "started again", undrained: "gave out shards again", majority: "got it back",
@@ -69,6 +69,8 @@ const causeWords = {
 
 function title({ records, outages, last }) {
   const events = records.filter((it) => ["node", "pool"].includes(it.kind) || it.change?.endsWith("majority"));
+  const wayBack = records.find((it) => it.change === "returned");
+  if (wayBack && events.length > 0) return [course(events), wayBack.text, ...outages.length > 0 ? [offline(outages)] : []].join(". ");
   if (outages.length === 0) return course(events.length > 0 ? events : records);
   if (events.length > 0) return `${course(events)}. ${offline(outages)}`;
   if (outages.every((it) => it.story)) return offline(outages);
@@ -87,9 +89,11 @@ function course(events) {
   const subjects = distinct(alike, (it) => it.shard_id ?? it.identity ?? it.node).length;
   if (subjects > 1 && first.story) return `${count(subjects)} clusters got a new process`;
   if (subjects > 1 && severalWords[first.change]) return `${count(subjects)} ${severalWords[first.change]}`;
-  if (["changed", "granted"].includes(first.change)) return last.text;
+  if (["changed", "granted", "version changed"].includes(first.change)) return last.text;
   const beginning = `${first.text}${alike.length > 1 ? ` (${count(alike.length)} times)` : ""}`;
   if (last.change === first.change) return beginning;
+  // The end of a deploy names its version.
+  if (first.change === "restart began" && last.application) return `${last.text} after ${outageLength((last.from - first.from) / 1000)}`;
   return endWords[last.change] ? `${beginning}, and ${endWords[last.change]} after ${outageLength((last.from - first.from) / 1000)}`
     : `${beginning}. ${last.text}`;
 }

@@ -8,6 +8,7 @@ const slackMilliseconds = 2000;
 // Between an opening and a closing event, an incident takes the records of its topic however late they come.
 const opening = ["dead", "stopped", "drained", "restart began", "resize began", "no majority"];
 const closing = ["back", "started", "undrained", "restart ended", "restart failed", "restart cancelled", "resize ended", "majority"];
+const ofDeploy = ["rejected", "returned", "version changed"];
 export const plannedCauses = ["restart", "evacuation", "resize"];
 
 const shardOf = (record) => `${record.shard_id} ${record.application}`;
@@ -105,7 +106,7 @@ function attach(records, incidents) {
         // With standbys, an evacuation has grants and no outages.
         ?? ofNodes.find((it) => it.topic.startsWith("drain ") && isWithin(it.start, it.start + gapMilliseconds)),
       cluster: () => ofOutage(`cluster ${record.identity}`, gapMilliseconds)
-        ?? (record.change === "down" ? null : ofAction(record.change === "retired" ? gapMilliseconds : 0)
+        ?? (record.change === "down" ? null : ofAction(record.change === "retired" ? gapMilliseconds : ofDeploy.includes(record.change) ? slackMilliseconds : 0)
           ?? ofNodes.find((it) => it.topic === `node ${record.node}` && follows(it))),
       voters: () => ofNodes.find(follows),
     }[record.kind]();

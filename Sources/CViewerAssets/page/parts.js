@@ -138,6 +138,7 @@ export function event(it, { withCluster = true } = {}) {
 
 function happened(it, withCluster) {
   if (it.kind === "shard") return ofShard(it, withCluster);
+  if (it.kind === "process") return ofProcess(it);
   const who = withCluster && it.identity !== undefined ? [clusterLink(it), " "] : [];
   const from = it.from ?? "an unknown node";
   if (it.kind === "number") return [sign("up"), who, withCluster ? `is the name of ${it.identity} now` : `Got number ${it.number} in ${it.fleet}`];
@@ -163,6 +164,12 @@ function happened(it, withCluster) {
   }[it.change] ?? ["pending", it.change];
   const words = withCluster ? what[1] : what[1].charAt(0).toUpperCase() + what[1].slice(1);
   return [sign(what[0]), who, words];
+}
+
+/** @type {(event: object) => any[]} */
+function ofProcess({ process, home, version }) {
+  const words = { started: "Got a new process", deployed: "A deploy gave it a new process", returned: "Went back to its old process" };
+  return [sign(process === "returned" ? "pending" : "up"), words[process], home && ` at ${home}`, version && [", with version ", named(version)]];
 }
 
 function ofShard(it, withCluster) {

@@ -24,6 +24,8 @@ package struct SnapshotDigest: Hashable, Sendable {
     package var ratelimitsTotal: Double = 0
     package var commandErrorsTotal: Double = 0
     package var commandsTotal: Double = 0
+    /// Whether it is of a cluster of `exec`, whose processes take over from each other without a gap.
+    var isHosted = false
     var durations = BucketSums()
     /// The metrics with a sample of zero, as opposed to none.
     var zeros: MetricSet = []

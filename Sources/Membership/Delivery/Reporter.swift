@@ -27,6 +27,9 @@ struct Reporter: Sendable {
     mutating func take(_ digest: SnapshotDigest?, published: ClusterReport?, at moment: Moment) {
         if let digest {
             pushed = meter.report(of: digest, at: moment.now, lastSeen: moment.wall)
+            if digest.isHosted, meter.isWarmingUp, let published {
+                pushed = pushed?.continuing(published.pushedOnly)
+            }
             snapshotAt = moment.now
         } else {
             let former = pushed.flatMap { $0.isMeasured ? $0 : nil } ?? published?.pushedOnly

@@ -73,8 +73,9 @@ extension Clusters {
             entry.lastSeen = moment.wall
             put(entry, of: identity, into: &effects)
         }
-        let digest = (try? HeartbeatBody.parse(cluster.figures.span.bytes, names: HostedCluster.samples))?
+        var digest = (try? HeartbeatBody.parse(cluster.figures.span.bytes, names: HostedCluster.samples))?
             .digest
+        digest?.isHosted = true
         if let known {
             if !cluster.state.isUnleased { noteHeartbeat(known, at: moment) }
             if table[known].keeping?.prefersArgus(to: digest, for: settings.timeToLive, at: moment.now)
@@ -115,8 +116,9 @@ extension Clusters {
     mutating func take(
         metrics digest: SnapshotDigest?, of index: Int, at now: Instant, into effects: inout Effects
     ) {
-        guard let digest, table[index].keeping?.admitsArgus(uptime: digest.uptimeSeconds, at: now) == true
+        guard var digest, table[index].keeping?.admitsArgus(uptime: digest.uptimeSeconds, at: now) == true
         else { return }
+        digest.isHosted = true
         effects.append(.report(self[index].identity, digest, isUrgent: false))
     }
 

@@ -31,6 +31,26 @@ package struct ClusterReport: Hashable, Sendable {
         return report
     }
 
+    /// The first figures of a process that has taken over without a gap. Those that it cannot know yet stay as they were.
+    func continuing(_ former: ClusterReport) -> ClusterReport {
+        guard metrics.shardsUp > 0, former.metrics.shardsUp > 0, lastSeen.age(of: former.lastSeen) < 60_000
+        else { return self }
+        var values = metrics
+        for rate in [\Metrics.interactionsRate, \.ratelimitsRate] where former.metrics[keyPath: rate] > 0 {
+            values[keyPath: rate] = former.metrics[keyPath: rate]
+        }
+        for level in [\Metrics.latencySeconds, \.durationP95Seconds] where values[keyPath: level] == 0 {
+            values[keyPath: level] = former.metrics[keyPath: level]
+        }
+        let counts = commands == 0 ? former : self
+        var report = ClusterReport(
+            metrics: values, commandErrors: counts.commandErrors, commands: counts.commands, shards: shards,
+            lastSeen: lastSeen)
+        report.sources = sources
+        if values.durationP95Seconds > 0 { report.sources.unreported.remove(.durationP95) }
+        return report
+    }
+
     package init(
         metrics: Metrics, commandErrors: Double, commands: Double, shards: [DiscordShard],
         lastSeen: WallTime,

@@ -24,6 +24,13 @@ package struct RateMeter: Hashable, Sendable {
                 || digest.commandErrorsTotal < former.digest.commandErrorsTotal
                 || digest.commandsTotal < former.digest.commandsTotal
                 || digest.uptimeSeconds < former.digest.uptimeSeconds
+                || isOlderProcess(than: former)
+        }
+
+        /// The process that takes a cluster back from a canary brings the counts of its whole life.
+        private func isOlderProcess(than former: Counts) -> Bool {
+            digest.isHosted
+                && digest.uptimeSeconds - former.digest.uptimeSeconds > (at - former.at).seconds + 10
         }
     }
 
@@ -31,6 +38,9 @@ package struct RateMeter: Hashable, Sendable {
     private var counts: [Counts] = []
 
     package init() {}
+
+    /// Whether it has heard this process for too short a time to know its rates. An adapter counts every 5 s.
+    var isWarmingUp: Bool { counts.last.map { $0.at - counts[0].at < .seconds(10) } ?? true }
 
     /// - Parameters:
     ///   - digest: the newest of the cluster.

@@ -91,11 +91,20 @@ package struct FleetEvent: Sendable {
         /// When the session began.
         var since: WallTime
         var isNewSession: Bool
+        /// nil unless a cluster has just got this session.
+        package var arrival: Arrival?
 
         init(_ holder: ShardPool.Holder, of pool: ShardPool, isNewSession: Bool = false) {
             (application, shard, home, homeName) = (pool.name, holder.shard, holder.home, holder.homeName)
             (cluster, since, self.isNewSession) = (holder.cluster, holder.since, isNewSession)
         }
+    }
+
+    /// Which process has taken a cluster over. The raw values are those of `/v1/events`.
+    package enum Arrival: String, Sendable {
+        case started, deployed
+        /// The old process of a canary.
+        case returned
     }
 
     /// A change of a cluster.

@@ -39,6 +39,14 @@ struct PoolDifference {
         news.append(.shard(FleetEvent.ShardNews(holder, of: pool), .free))
     }
 
+    private func arrival(of new: ShardPool.Holder, after old: ShardPool.Holder?) -> FleetEvent.Arrival {
+        guard let generation = new.report.deploy?.generation, generation < pool.deploy?.generation ?? 0 else {
+            return pool.restart == nil ? .started : .deployed
+        }
+        // The session of a reserve is a millisecond younger than its first. A canary can come and go between two pictures.
+        return old.map { new.since.age(of: $0.since) <= 1 } == true ? .returned : .started
+    }
+
     private mutating func compare(_ old: ShardPool.Holder?, _ new: ShardPool.Holder) {
         let isNewSession = old?.since != new.since
         // A new coordinator learns a bot's node from its next beat. That is no move.
@@ -50,7 +58,11 @@ struct PoolDifference {
                 case .grace: .ended
                 case .lost: .lost
                 }
-            news.append(.shard(FleetEvent.ShardNews(new, of: pool, isNewSession: isNewSession), change))
+            var shard = FleetEvent.ShardNews(new, of: pool, isNewSession: isNewSession)
+            if isNewSession, new.state == .held, new.isOfCluster {
+                shard.arrival = arrival(of: new, after: old)
+            }
+            news.append(.shard(shard, change))
         } else if new.isHeard, old?.isHeard != true || old?.cluster != new.cluster {
             news.append(.shardDetails(FleetEvent.ShardNews(new, of: pool)))
         }

@@ -62,6 +62,9 @@ package struct ClusterStories {
         }
         let byCluster = Dictionary(grouping: changes, by: \.cluster)
         for episode in episodes(in: records) { tell(episode, byCluster) }
+        for record in records where record.kind == .cluster {
+            foldGrants(byCluster[record.cluster] ?? [], into: record)
+        }
         for own in byCluster.values { foldRepeats(in: own.filter { !$0.isFailure }) }
         for record in changes where roles[record.id] == nil && isRenamed(since: record) {
             roles[record.id] = .tells(record.sentence)
@@ -119,6 +122,16 @@ package struct ClusterStories {
             }, byIdentity: (episode.members + covered).contains(where: isRenamed))
         let lastGrants = Dictionary(covered.filter { $0.kind == .shard }.map { ($0.cluster, $0.node) }) { $1 }
         roles[lead.id] = .tells(lead.story(of: who, startedAt: Set(lastGrants.values).sorted()))
+    }
+
+    /// A new version and the way back say more than the grants that have led to them.
+    private mutating func foldGrants(_ changes: [HistoryRecord], into record: HistoryRecord) {
+        guard [.versionChanged, .returned].contains(HistoryChange(rawValue: record.what)) else { return }
+        for grant in changes.between(
+            record.start.shifted(by: -Self.slack), record.start.shifted(by: Self.slack))
+        where grant.kind == .shard && roles[grant.id] == nil {
+            roles[grant.id] = .toldBy(record.id)
+        }
     }
 
     /// The grants of one process, and a change that two nodes have recorded.

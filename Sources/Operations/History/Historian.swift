@@ -11,6 +11,7 @@ package struct Historian: Sendable {
     package private(set) var sync: HistorySync
     private var pools: [ApplicationID: PoolRecorder] = [:]
     private var deaths = OpenDeaths()
+    private var deploys = DeployRecorder()
     private var failuresRevision = 0
     private var isKeeper = false
     private var readUntil = Instant.zero
@@ -96,8 +97,11 @@ package struct Historian: Sendable {
         }
         for event in batch.events {
             let at = picture.wall(at: event.at.now).shifted(by: correction)
-            records += MeshRecorder.records(of: event.news, at: at, own: picture.status.own)
+            records += MeshRecorder.records(of: event.news, at: at, own: picture.status.own).map {
+                DeployRecorder.describe($0, of: event.news, in: picture)
+            }
         }
+        records += deploys.versionChanges(in: picture)
         for record in records { book.merge(record, at: time) }
     }
 

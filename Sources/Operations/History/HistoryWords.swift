@@ -9,6 +9,8 @@ enum HistoryChange: String, Sendable {
     case restartCancelled = "restart cancelled"
     case up, down, retired, failed
     case standbyFailed = "standby failed"
+    case rejected, returned
+    case versionChanged = "version changed"
     case voters = "changed"
     case majority
     case noMajority = "no majority"
@@ -58,6 +60,7 @@ extension HistoryRecord {
         if kind == .outage {
             return "\(shard) was offline: \(cause(bot))\(detail.isEmpty ? "" : " (\(detail))")"
         }
+        let deploy = "The deploy\(pool)\(detail.isEmpty ? "" : " of version \(detail)")"
         return switch HistoryChange(rawValue: what) {
         case .started: "Node \(node) started"
         case .stopped: "Node \(node) was stopped"
@@ -65,6 +68,10 @@ extension HistoryRecord {
         case .back: "Node \(node) answers again"
         case .drained: "Node \(node) was drained"
         case .undrained: "Node \(node) gives out shards again"
+        case .restartBegan where isOfDeploy: "A deploy\(pool) began, led by \(node)"
+        case .restartEnded where isOfDeploy: "\(deploy) finished"
+        case .restartFailed where isOfDeploy: "\(deploy) failed"
+        case .restartCancelled where isOfDeploy: "\(deploy) was cancelled"
         case .restartBegan: "A rolling restart began at \(node)"
         case .restartEnded: "The rolling restart at \(node) ended"
         case .restartFailed: "The rolling restart at \(node) failed"
@@ -74,6 +81,10 @@ extension HistoryRecord {
         case .retired: "Cluster \(bot) retired"
         case .failed: "Cluster \(bot) failed: \(detail)"
         case .standbyFailed: "The standby of \(bot) failed: \(detail)"
+        case .rejected:
+            "The new process of \(bot) was rejected\(detail.isEmpty ? "" : ", with version \(detail)")"
+        case .returned: "The old process at \(node) took \(cluster) back"
+        case .versionChanged: "\(bot) now runs version \(detail)"
         case .voters: "The voters are now \(detail)"
         case .majority: "Node \(node) has a majority again"
         case .noMajority: "Node \(node) has no majority"
@@ -84,6 +95,8 @@ extension HistoryRecord {
         }
     }
 
+    /// Only the rolling restart of clusters names its application.
+    private var isOfDeploy: Bool { !application.isEmpty }
     var isOfStart: Bool { [.noBot, .starting].contains(OutageCause(rawValue: what)) }
     var isFailure: Bool { what == HistoryChange.failed.rawValue }
 

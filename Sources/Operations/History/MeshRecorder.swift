@@ -32,10 +32,11 @@ enum MeshRecorder {
         picture.failures.identities.flatMap { identity in
             picture.failures[identity].map { failure in
                 var record = event(
-                    failure.wasStandby ? .standbyFailed : .failed, of: identity,
+                    failure.cause == .rejected ? .rejected : failure.wasStandby ? .standbyFailed : .failed,
+                    of: identity,
                     on: picture.name(of: failure.node),
                     at: failure.at, "\(failure.id)")
-                record.detail = failure.reason
+                record.detail = failure.cause == .rejected ? failure.version : failure.reason
                 return record
             }
         }
@@ -127,7 +128,7 @@ enum MeshRecorder {
         state.isRetired ? .retired : state.isUp ? .up : state.down?.isOfNode == false ? .down : nil
     }
 
-    private static func event(
+    static func event(
         _ change: HistoryChange, of identity: String, on node: String?, at time: WallTime, _ occasion: String
     ) -> HistoryRecord {
         var record = HistoryRecord(

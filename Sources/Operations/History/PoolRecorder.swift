@@ -117,7 +117,7 @@ struct PoolRecorder: Sendable {
             switch event.news {
             case .poolSeen(let seen) where seen.application == pool.application: records += all
             case .shard(let shard, .held) where shard.application == pool.name && shard.isNewSession:
-                records.append(Self.grant(shard, at: time))
+                records += [Self.grant(shard, at: time), DeployRecorder.wayBack(shard, at: time)]
             case .shardDetails(let shard) where shard.application == pool.name:
                 records.append(inherited(shard))
             case .resize(pool.name, let former, let size):

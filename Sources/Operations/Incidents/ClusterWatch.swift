@@ -61,7 +61,7 @@ extension FleetPicture.Cluster {
 }
 
 extension ShardPool {
-    func holder(of shard: Int?) -> Holder? {
+    package func holder(of shard: Int?) -> Holder? {
         let place = holders.partitioningIndex { $0.shard >= shard ?? .max }
         return place < holders.count && holders[place].shard == shard ? holders[place] : nil
     }

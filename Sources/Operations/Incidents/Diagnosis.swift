@@ -82,7 +82,7 @@ struct Diagnosis {
 
     /// Those of its present outage, newest first.
     private func failures(of cluster: FleetPicture.Cluster) -> [ClusterFailure] {
-        let all = evidence.picture.failures[cluster.identity].filter { !$0.wasStandby }
+        let all = evidence.picture.failures[cluster.identity].filter(\.isOutage)
         guard let last = all.first, (cluster.isUp ? evidence.now : cluster.since).age(of: last.at) < 10_000,
             !evidence.isDead(last.node)
         else { return [] }
@@ -195,7 +195,12 @@ struct Diagnosis {
 
     // MARK: Programs
 
-    var faultsOfPrograms: [Incident] { [noLogin, mixedCode, cannotStart].compactMap(\.self) }
+    var faultsOfPrograms: [Incident] {
+        let code = CodeFaults(pool, evidence)
+        // An unfinished deploy explains why versions differ, and why starts fail.
+        let causes = code.unfinishedDeploy.map { [$0] } ?? [mixedCode(code), cannotStart]
+        return ([noLogin, code.failingCommands, code.crashes] + causes).compactMap(\.self)
+    }
 
     private var noLogin: Incident? {
         let stuck = clusters.filter { cluster in
@@ -207,11 +212,12 @@ struct Diagnosis {
         return stuck.isEmpty ? nil : incident(.noLogin(at: stuck.map(\.home)), stuck.flatMap(\.shardIDs))
     }
 
-    private var mixedCode: Incident? {
+    private func mixedCode(_ code: CodeFaults) -> Incident? {
         guard pool.restart == nil, pool.resize == nil, pool.health.standbys.count == 0 else { return nil }
         if let deployed = evidence.picture.deployedVersion(of: pool) {
             let others = clusters.filter { $0.isUp && ![deployed, ""].contains($0.block?.version) }
             guard !others.isEmpty else {
+                if let missed = code.missedDeploy { return missed }
                 let hosts = pool.nodeLoads.filter { $0.load.outdatedHosts > 0 }.map(\.node)
                 return hosts.isEmpty ? nil : incident(.otherVersionOnDisk(at: hosts, deployed: deployed), [])
             }
@@ -220,7 +226,8 @@ struct Diagnosis {
                 .otherVersions(versions, at: others.map(\.home), deployed: deployed),
                 others.flatMap(\.shardIDs))
         }
-        // Without labels, only the age of the processes tells.
+        if pool.deploy != nil { return code.missedDeploy }
+        // Without labels and generations, only the age of the processes tells.
         guard let order = evidence.picture.lastRestart(of: pool.application), order.state != .done else {
             return nil
         }

@@ -77,6 +77,25 @@ private struct Words {
                 .versions, "The last deploy stopped halfway",
                 "\(who.name) still \(who.verb("runs", "run")) the former code.",
                 "Put the version that you want on every host, and run \(deploy)")
+        case .unfinishedDeploy(let facts): return unfinished(facts)
+        case .missedDeploy(let homes):
+            return warning(
+                .versions, "\(who.name) at \(hosts(homes)) may run old code",
+                "The last deploy did not reach \(hosts(homes)).", "Update the code there, and run \(deploy)")
+        case .failingCommands(let homes):
+            return warning(
+                .failingCommands, "Most commands of \(who.name) fail",
+                "For a minute, their handlers have raised errors or given no answer in time. Rollcall restarts nothing for that.",
+                "Read the bot's log at \(hosts(homes)), and check what the commands depend on, such as a database."
+            )
+        case .crashes(let failure, let cluster):
+            var problem = warning(
+                .crashes, "\(who.name) \(who.verb("keeps", "keep")) crashing",
+                "The program has failed at least three times within an hour. Rollcall starts it again each time.",
+                "Fix the bot, and deploy it with \(deploy). \(.failure(failure, of: cluster, in: evidence.picture))"
+            )
+            problem.crashedShards = impact.shards
+            return problem
         case .cannotStart(let homes, let last):
             let failure: Phrase =
                 last.map { " \(.failure($0.failure, of: $0.cluster, in: evidence.picture))" } ?? ""
@@ -86,6 +105,36 @@ private struct Words {
                 "Repair the bot's code or image there, and restart \(command: "member-agent exec").\(failure)"
             )
         }
+    }
+
+    private func unfinished(_ facts: UnfinishedDeploy) -> Problem {
+        let ending: Phrase =
+            switch facts.ending {
+            case .failed: "has failed"
+            case .cancelled: "was cancelled"
+            case .interrupted: "was interrupted at \(evidence.name(of: facts.leader))"
+            }
+        let extent: Phrase =
+            if impact.shards.isEmpty { "No old process is left." } else if facts.hasSpread {
+                "It stopped halfway: \(who.name) still \(who.verb("runs", "run")) the former code."
+            } else { "All clusters run their old processes." }
+        let version = facts.culprit?.failure.version ?? ""
+        let code: Phrase = version.isEmpty ? "The new code" : "Version \(command: version)"
+        let failure: Phrase =
+            facts.culprit.map { ". \(.failure($0.failure, of: $0.cluster, in: evidence.picture))" } ?? ""
+        var problem = warning(
+            .deploy, "The last deploy\(PoolProblems.suffix(impact.pool)) \(ending)",
+            "\(extent) \(code) may still be on the disks, and then any process that starts will run it.",
+            "Put the version that you want on every host, and run \(deploy)\(failure)")
+        if !facts.failingShards.isEmpty {
+            problem.consequences = [
+                "Most commands of \(evidence.affected(facts.failingShards, of: impact.pool).name) fail"
+            ]
+        }
+        problem.crashedShards =
+            facts.culprit.flatMap { $0.failure.isOutage ? $0.cluster.shardIDs : nil } ?? []
+        problem.isCertain = facts.ending != .interrupted
+        return problem
     }
 
     private var deploy: Phrase {

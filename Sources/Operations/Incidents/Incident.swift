@@ -17,6 +17,11 @@ struct Incident {
         case otherVersionOnDisk(at: [NodeID], deployed: String)
         /// The affected clusters still run their former processes.
         case halfDeployed
+        /// The affected clusters still run their former processes. There may be none.
+        case unfinishedDeploy(UnfinishedDeploy)
+        case missedDeploy(at: [NodeID])
+        case failingCommands(at: [NodeID])
+        case crashes(latest: ClusterFailure, of: FleetPicture.Cluster)
         case cannotStart(at: [NodeID], (cluster: FleetPicture.Cluster, failure: ClusterFailure)?)
     }
 
@@ -43,7 +48,8 @@ struct Incident {
 
     var action: Problem.Action {
         switch cause {
-        case .otherVersions, .halfDeployed, .cannotStart: return .soon
+        case .otherVersions, .halfDeployed, .unfinishedDeploy, .missedDeploy, .crashes, .cannotStart:
+            return .soon
         case .otherVersionOnDisk: return .none
         case .failed(let count) where count > 1: return .now
         default: break
@@ -79,6 +85,13 @@ extension Judgement {
         switch problem.kind {
         case .nodeAlone: problems.contains { $0.kind == .noMajority }
         case .spares: problems.contains { $0.action == .now && $0.explains[problem.subject] != nil }
+        case .deploy, .crashes:
+            !problem.crashedShards.isEmpty
+                && problem.crashedShards.allSatisfy { shard in
+                    problems.contains {
+                        $0.subject == problem.subject && $0.action == .now && $0.shards.contains(shard)
+                    }
+                }
         case .botDown:
             !problem.shards.isEmpty
                 && problem.shards.allSatisfy { shard in

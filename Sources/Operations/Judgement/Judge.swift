@@ -107,7 +107,7 @@ package struct Judge: Sendable {
         let (now, onset) = (evidence.picture.now, onset(of: problem, evidence))
         // Nobody knows how old it is, and the reader may not ask again.
         let mayBeOld = problem.kind == .botDown && !onset.isWitnessed
-        guard onset.age(at: now) >= problem.kind.patience || mayBeOld else { return nil }
+        guard onset.age(at: now) >= problem.kind.patience || mayBeOld || problem.isCertain else { return nil }
         var problem = problem
         let start = WallTime(
             milliseconds: UInt64(clamping: (clock.origin ?? 0) + onset.start.nanoseconds / 1_000_000))
@@ -183,6 +183,8 @@ extension Problem.Kind {
         case .outOfSync: .seconds(13)
         // The coordinator misses a spare after 5 s.
         case .spares: .seconds(8)
+        // A node that restarts resumes its deploy.
+        case .deploy: PoolWatch.patience
         case .notKnown: .seconds(15)
         case .balance, .memoryLimit, .versions: .seconds(15)
         // Clusters that begin to lag together report that some seconds apart.

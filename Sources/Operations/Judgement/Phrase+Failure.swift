@@ -7,7 +7,7 @@ extension Phrase {
     ) -> Phrase {
         """
         \(failure.wasStandby ? "The standby of " : "")\(cluster: cluster) failed at \(node: picture.name(of: failure.node)) \
-        (\(failure.reason)). Its last lines: \(command: shell(["member-agent", "shards", "--why", cluster.identity]))
+        (\(failure.reason)). Its last lines: \(command: shell(["member-agent", "shards", "--why", cluster.name]))
         """
     }
 }

@@ -19,7 +19,13 @@ enum PoolProblems {
         }
         let programs = (Diagnosis(pool, evidence)?.faultsOfPrograms ?? []).map { $0.problem(evidence) }.filter
         { new in !outages.contains { $0.kind == new.kind } }
-        return outages + programs + limits(pool, size) + droppedExtras(pool)
+        // A new coordinator learns of commands and generations from the next beats.
+        let former =
+            pool.sessions.allSatisfy(\.wasHeard) ? [] : evidence.watches[pool.application]?.problems ?? []
+        let unconfirmed = former.filter { old in
+            [.failingCommands, .versions].contains(old.kind) && !programs.contains { $0.kind == old.kind }
+        }
+        return outages + programs + unconfirmed + limits(pool, size) + droppedExtras(pool)
             + LoadProblems.find(pool, evidence) + restLimit(pool)
     }
 
@@ -295,7 +301,7 @@ extension Evidence {
             cluster -> (cluster: FleetPicture.Cluster, failure: ClusterFailure)? in
             guard let block = cluster.block, block.application == pool.application,
                 !shards.isDisjoint(with: block.shards),
-                let failure = picture.failures[cluster.identity].first, !failure.wasStandby,
+                let failure = picture.failures[cluster.identity].first, failure.isOutage,
                 (cluster.isUp ? now : cluster.since).age(of: failure.at) < 60_000
             else { return nil }
             return (cluster, failure)

@@ -86,6 +86,9 @@ package struct Problem: Hashable, Sendable {
         case cannotStart = "cannot start"
         case restLimit = "rest limit"
         case noSigns = "no signs"
+        case deploy
+        case failingCommands = "failing commands"
+        case crashes
     }
 
     /// Whether the operator has to act. The raw values are those of `/v1/overview`.
@@ -122,13 +125,18 @@ package struct Problem: Hashable, Sendable {
     /// What else is wrong because of it.
     package var consequences: [Phrase] = []
     var isBeingRepaired = false
+    /// Whether it cannot pass by itself, so that it is reported without delay.
+    var isCertain = false
+    /// While these shards stay offline, their outage tells this problem.
+    var crashedShards: [Int] = []
     /// By application: the shards whose outage is part of this story.
     var explains: [String: Set<Int>] = [:]
     /// The hosts of `exec` whose loss it tells.
     var lostHosts: [NodeID] = []
 
     package var action: Action {
-        isBeingRepaired ? .wait : severity == .down ? .now : severity == .warning ? .soon : .none
+        if isBeingRepaired { return .wait }
+        return severity == .down || kind == .failingCommands ? .now : severity == .warning ? .soon : .none
     }
 
     package init(
@@ -208,7 +216,7 @@ extension Problem.Kind {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
             .crashLoop, .botToken, .extra, .spares, .unreported, .witness, .load, .memory, .memoryLimit,
-            .balance, .versions, .cannotStart, .restLimit, .noSigns:
+            .balance, .versions, .cannotStart, .restLimit, .noSigns, .deploy, .failingCommands, .crashes:
             true
         default: false
         }

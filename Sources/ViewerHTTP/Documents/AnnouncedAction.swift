@@ -15,6 +15,7 @@ struct AnnouncedAction {
     var startedAt: WallTime?
     /// The program that failed during it, which may have run on another host.
     var failure: Phrase?
+    var deploy: DeploySummary?
 
     /// Failures of the last day, then the running actions in the order of their turns.
     static func all(in picture: FleetPicture) -> [AnnouncedAction] {
@@ -43,6 +44,12 @@ struct AnnouncedAction {
                 var action = AnnouncedAction(
                     kind: kind, state: state, node: member.record.name, pool: pool, startedAt: start)
                 if state == .failed { action.failure = action.firstFailure(in: picture) }
+                // The restart of one shard announces no order.
+                if kind == .restart, let pool, let start, let order = orders[index], order.application == id,
+                    order.serial >= start.milliseconds
+                {
+                    action.deploy = DeploySummary(of: pool, since: start, in: picture)
+                }
                 let turn: UInt32 = tickets[index]?.number ?? 0
                 found.append((turn: state == .running ? turn : 0, action: action))
             }
@@ -70,20 +77,12 @@ struct AnnouncedAction {
         }
     }
 
-    /// The end of an action is not announced. Only a standby's failure is surely its own, so others count for ten minutes,
-    /// or while their cluster is down.
     private func firstFailure(in picture: FleetPicture) -> Phrase? {
         guard let startedAt else { return nil }
         let clusters = (pool.map { [$0] } ?? picture.pools).flatMap(picture.clusters(of:))
-        let found = clusters.flatMap { cluster in
-            picture.failures[cluster.identity].filter { $0.at >= startedAt }.map {
-                (cluster: cluster, failure: $0)
-            }
-        }.sorted { $0.failure.at < $1.failure.at }
-        let first =
-            found.first { $0.failure.wasStandby }
-            ?? found.first { !$0.cluster.isUp || $0.failure.at.age(of: startedAt) < 600_000 }
-        return first.map { .failure($0.failure, of: $0.cluster, in: picture) }
+        return picture.firstFailure(of: clusters, since: startedAt).map {
+            .failure($0.failure, of: $0.cluster, in: picture)
+        }
     }
 
     private func repeats(_ other: AnnouncedAction) -> Bool {
@@ -99,6 +98,14 @@ struct AnnouncedAction {
         if let failure {
             json.key("failure")
             json.phrase(failure)
+        }
+        if let deploy {
+            json.key("deploy")
+            json.object { json in
+                json.field("clusters", deploy.clusters)
+                json.field("replaced_clusters", deploy.replaced)
+                if let version = deploy.version { json.field("version", version) }
+            }
         }
         guard let startedAt else { return }
         json.field("started_at", startedAt)

@@ -12,6 +12,7 @@ extension JSONWriter {
         let clusters = picture.clusters(of: pool).filter {
             !$0.isRetired || pool.resize != nil && picture.failures[$0.identity].first?.wasStandby == true
         }
+        if let deploy = pool.deploy { self.deploy(deploy, in: picture) }
         guard !clusters.isEmpty else { return }
         if let version = picture.deployedVersion(of: pool) { field("deployed_version", version) }
         standbys(of: pool, in: picture)
@@ -27,6 +28,24 @@ extension JSONWriter {
         }
     }
 
+    private mutating func deploy(_ deploy: Deploy, in picture: FleetPicture) {
+        let state =
+            switch deploy.state {
+            case .running: "running"
+            case .done: "done"
+            case .failed, .lostSpares: "failed"
+            case .cancelled: "cancelled"
+            }
+        key("deploy")
+        object { json in
+            json.field("generation", deploy.generation)
+            json.field("state", state)
+            json.field("led_by", picture.name(of: deploy.leader))
+            json.field("started_at", deploy.beganAt)
+            if !deploy.version.isEmpty { json.field("version", deploy.version) }
+        }
+    }
+
     private mutating func standbys(of pool: ShardPool, in picture: FleetPicture) {
         guard !pool.standbyPlaces.isEmpty else { return }
         key("standby_processes")
@@ -38,6 +57,7 @@ extension JSONWriter {
                     json.field("last_shard", place.shards.upperBound)
                     json.field("ready", place.isReady)
                     json.field("trial", place.isTrial)
+                    if place.isReserve { json.field("reserve", true) }
                 }
             }
         }
@@ -64,6 +84,12 @@ extension JSONWriter {
             field("version", block.version)
             field("version_since", block.versionSince)
         }
+        let pool = picture.pools.first { $0.application == cluster.block?.application }
+        if !cluster.isRetired,
+            let generation = pool?.holder(of: cluster.block?.shards.first)?.report.deploy?.generation
+        {
+            field("generation", generation)
+        }
         key("failures")
         array { json in
             for failure in picture.failures[cluster.identity].prefix(limit) {
@@ -74,6 +100,7 @@ extension JSONWriter {
                     json.field("exit_code", Int(failure.exitCode))
                     json.field("signal", failure.signal)
                     json.field("standby", failure.wasStandby)
+                    if failure.cause == .rejected { json.field("rejected", true) }
                     if !failure.version.isEmpty { json.field("version", failure.version) }
                 }
             }

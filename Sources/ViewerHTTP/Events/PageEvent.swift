@@ -103,6 +103,7 @@ extension JSONWriter {
         field("shard_id", shard.shard)
         field("home", shard.homeName)
         field("home_id", shard.home.description)
+        if let arrival = shard.arrival { field("process", arrival.rawValue) }
         guard let cluster = shard.cluster else { return }
         field("identity", cluster.identity)
         field("fleet", cluster.fleet)

@@ -19,8 +19,8 @@ struct DemoCommand: AsyncParsableCommand {
             Each host is a real node and a real `exec`, with loopback ports and a temporary directory. The demo \
             does not connect to Discord, and reads none of your settings.
 
-            Press k to kill a host or bring it back, d to deploy a new version, and r to resize. Each action \
-            waits for the previous one. Without a terminal, send the letter as a line to standard input.
+            Press k to kill a host or bring it back, d to deploy a new version, b for a broken one, and r to resize. \
+            Each action waits for the previous one. Without a terminal, send the letter as a line to standard input.
             """)
 
     @Option(

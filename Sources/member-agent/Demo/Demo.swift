@@ -6,12 +6,13 @@ import GossipRuntime
 import Logging
 import UnixSignals
 
-/// The demo: a sample bot on three hosts, and three things to try. The first host serves the view and takes the
+/// The demo: a sample bot on three hosts, and four things to try. The first host serves the view and takes the
 /// commands; the last one gets killed.
 actor Demo {
     private enum Key: String {
         case kill = "k"
         case deploy = "d"
+        case deployBroken = "b"
         case resize = "r"
     }
 
@@ -58,6 +59,7 @@ actor Demo {
             switch key {
             case .kill: if hosts[2].processes.isEmpty { try await reviveHost() } else { try await killHost() }
             case .deploy: try await deploy()
+            case .deployBroken: try await deployBroken()
             case .resize: try await resize()
             }
             await showMenu()
@@ -72,6 +74,7 @@ actor Demo {
             Watch http://\(hosts[0].http)/ and \(how):
               k  \(hosts[2].processes.isEmpty ? "bring back" : "kill") the host \(hosts[2].name)
               d  deploy a new version
+              b  deploy a broken version
               r  resize to \(await nextSize()) shards
             Ctrl-C ends the demo.
 
@@ -133,6 +136,14 @@ actor Demo {
         try await perform(["restart", "--all", "--soak", "1s"])
     }
 
+    private func deployBroken() async throws {
+        deploys += 1
+        try writeVersion(isBroken: true)
+        say("Version \(version) is on all hosts. It connects, but fails every command.")
+        try await perform(["restart", "--all"])
+        say("The key d deploys a fix.")
+    }
+
     private func resize() async throws {
         let size = await nextSize()
         // Only growth can be live.
@@ -144,8 +155,9 @@ actor Demo {
         return Self.sizes.first { $0 > size } ?? Self.sizes[0]
     }
 
-    private func writeVersion() throws {
-        try "ROLLCALL_VERSION=\(version)\n".write(toFile: envFile, atomically: true, encoding: .utf8)
+    private func writeVersion(isBroken: Bool = false) throws {
+        try "ROLLCALL_VERSION=\(version)\nSAMPLE_BROKEN=\(isBroken)\n".write(
+            toFile: envFile, atomically: true, encoding: .utf8)
     }
 
     /// Runs a command as an operator would. It prints its own progress and outcome.

@@ -29,6 +29,7 @@ struct SampleBot {
     private var active: Set<Int>
     private var figures: SampleFigures
     private var figuresDue = Instant.zero
+    private var commandsDue = Instant.zero
 
     init(_ environment: [String: String]) throws(Failure) {
         guard let sessions = ProgramSessions.current(environment)?.sessions,
@@ -37,7 +38,7 @@ struct SampleBot {
         else { throw .usage("The sample bot runs only under `member-agent exec`.") }
         (channel, shards, shardCount) = (socket, sessions.keys.sorted(), count)
         active = environment["ROLLCALL_STANDBY"] == "1" ? [] : Set(shards)
-        figures = SampleFigures(shardCount: count)
+        figures = SampleFigures(shardCount: count, isBroken: environment["SAMPLE_BROKEN"] == "true")
         // A blocking socket writes whole lines.
         _ = fcntl(channel, F_SETFL, 0)
     }
@@ -45,15 +46,19 @@ struct SampleBot {
     /// Runs until SIGTERM or the end of the channel.
     mutating func run() throws {
         signal(SIGTERM) { _ in _exit(0) }
-        send(#"{"type":"hello","gate":true,"steps":true,"ages":true,"signs":true}"#)
+        send(#"{"type":"hello","gate":true,"steps":true,"ages":true,"signs":true,"returns":true}"#)
         for shard in shards { send(#"{"type":"identify","shard":\#(shard)}"#) }
         var input = LineInput(channel)
         while let lines = input.lines(waitingMilliseconds: active.count < shards.count ? 250 : 1_000) {
             for line in lines { answer(try JSONDecoder().decode(Line.self, from: Data(line.utf8))) }
             send(#"{"type":"alive"}"#)
+            if Clocks.monotonic() >= commandsDue {
+                commandsDue = Clocks.monotonic() + .milliseconds(950)
+                send(figures.handleCommands(onShards: active.intersection(connected).count))
+            }
             guard Clocks.monotonic() >= figuresDue else { continue }
             figuresDue = Clocks.monotonic() + .seconds(5)
-            send(figures.next(connected: connected.sorted(), active: active.intersection(connected).count))
+            send(figures.next(connected: connected.sorted()))
         }
     }
 
@@ -71,6 +76,7 @@ struct SampleBot {
         case ("finish", _):
             active = []
             send(#"{"type":"finished"}"#)
+        case ("standby", _): send(#"{"type":"loading","guilds":0}"#)
         default: break
         }
     }
