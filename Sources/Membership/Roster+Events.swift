@@ -52,7 +52,7 @@ extension Roster {
             if entry.stamp.ticks <= retention.horizon { retention.isStale = true }
         case .entry(let entry) where entry.key.space == DeployLog.space:
             painter.touch()
-            deploys.onEntry(entry, into: &effects)
+            deploys.onEntry(entry, at: moment.wall, into: &effects)
         case .entryRemoved(let key) where key.space == FailureLog.space:
             painter.touch()
             failures.remove(key)

@@ -9,10 +9,12 @@ package struct Deploy: Hashable, Sendable {
     package var leader: NodeID
     /// It stays `running` if its leader dies.
     package var state: RestartState
-    /// By most clocks of the mesh.
+    /// By most clocks of the mesh, to about a minute.
     package var beganAt: WallTime
     /// The label that all clusters had at its end; empty unless it is done, and they had one.
     package var version: String
+    /// When this node has heard of it, by its own clock; nil if it was over by then. It is not sent.
+    var heardAt: WallTime?
 
     /// What its leader has to say.
     package struct News: Hashable, Sendable {
@@ -29,8 +31,10 @@ package struct Deploy: Hashable, Sendable {
     package static let generationMax = 1 << 27
 
     /// Whether a host that hears of it now was there when the code was copied.
-    func hasJustBegun(at time: WallTime) -> Bool {
-        time.age(of: beganAt) < (state == .running ? 60_000 : 20_000)
+    func hasJustBegun(in picture: FleetPicture) -> Bool {
+        guard let heardAt else { return false }
+        return picture.generatedAt.age(of: heardAt) < 60_000
+            && (picture.commonTime ?? picture.generatedAt).age(of: beganAt) < 180_000
     }
 
     fileprivate func precedes(_ other: Deploy) -> Bool {
@@ -54,7 +58,7 @@ struct DeployLog: Sendable {
 
     subscript(application: ApplicationID) -> Deploy? { deploys[application] }
 
-    mutating func lead(
+    func lead(
         _ application: ApplicationID, _ news: Deploy.News, as own: NodeID, at time: WallTime,
         into effects: inout Effects
     ) {
@@ -64,17 +68,19 @@ struct DeployLog: Sendable {
             guard known.precedes(deploy) else { return }
             if known.generation == deploy.generation { deploy.beganAt = known.beganAt }
         }
-        deploys[application] = deploy
         Self.write(deploy, of: application, into: &effects)
     }
 
     /// In the map, the last write wins. That can be the end of an earlier deploy, whose leader was cut off.
-    mutating func onEntry(_ entry: Entry, into effects: inout Effects) {
+    mutating func onEntry(_ entry: Entry, at wall: WallTime, into effects: inout Effects) {
         guard let (application, deploy) = Self.read(entry) else { return }
         if let known = deploys[application], deploy.precedes(known) {
             Self.write(known, of: application, into: &effects)
         } else {
-            deploys[application] = deploy
+            let known = deploys.updateValue(deploy, forKey: application)
+            deploys[application]?.heardAt =
+                known?.generation == deploy.generation
+                ? known?.heardAt : deploy.state == .running ? wall : nil
         }
     }
 

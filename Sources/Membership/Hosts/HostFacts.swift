@@ -102,7 +102,7 @@ package struct HostFacts: Hashable, Sendable {
         let (own, voting) = (picture.status.own, picture.status.voting)
         (hasMajority, isRestarting) = (picture.status.hasMajority, pool?.restart != nil)
         generation = pool?.deploy?.generation ?? 0
-        hasDeployJustBegun = pool?.deploy?.hasJustBegun(at: picture.commonTime ?? picture.generatedAt) == true
+        hasDeployJustBegun = pool?.deploy?.hasJustBegun(in: picture) == true
         isOnlyVoter = voting.voters.allSatisfy { $0 == own.id } && voting.quarrel == nil
         version = pool.flatMap(picture.deployedVersion).map(Shards.tag)
         let terms = picture.settings.shardTerms

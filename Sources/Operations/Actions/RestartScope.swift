@@ -62,9 +62,9 @@ struct RestartScope: Sendable {
     }
 
     mutating func onMoves(of shards: Set<Int>, canary: Canary?) {
-targets.touched?.formUnion(shards)
-targets.canary = canary?.old
-}
+        targets.touched?.formUnion(shards)
+        targets.canary = canary?.old
+    }
 
     /// A resumed restart no longer knows its new processes by their sessions. Their hosts report each failure, though.
     func checkFailures(_ input: ActionInput) throws(Fault) {

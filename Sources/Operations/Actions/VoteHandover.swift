@@ -58,7 +58,8 @@ struct NodeDrain: Sendable {
         switch ending {
         case .refused, .stopped: isOwn
         case .cancelled: isOwn && !isOrdered
-        case .restarted, .superseded, .moved, .balanced, .drained, .leaving, .evacuated, .resizeBegun, .drainedWithVote,
+        case .restarted, .superseded, .moved, .balanced, .drained, .leaving, .evacuated, .resizeBegun,
+            .drainedWithVote,
             .resizeUnanswered:
             false
         }

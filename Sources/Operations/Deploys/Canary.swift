@@ -38,11 +38,16 @@ struct Canary: Sendable {
     /// - Returns: nil if this process cannot come back.
     init?(replacing old: ShardPool.Holder, in pool: ShardPool, serial: UInt32, _ input: ActionInput) {
         guard input.isJudged, old.isRunning, old.report.deploy?.canReturn == true else { return nil }
-        self.init(OldProcess(shard: old.shard, since: old.since.milliseconds, process: old.report.process, identity: old.hostedIdentity, name: pool.label(of: [old])), serial: serial, input)
+        self.init(
+            OldProcess(
+                shard: old.shard, since: old.since.milliseconds, process: old.report.process,
+                identity: old.hostedIdentity, name: pool.label(of: [old])), serial: serial, input)
     }
 
     init(_ old: OldProcess, serial: UInt32, _ input: ActionInput) {
-        (self.old, application, order) = (old, input.pools[0].application, StandbyOrder(serial: serial, node: input.check.own))
+        (self.old, application, order) = (
+            old, input.pools[0].application, StandbyOrder(serial: serial, node: input.check.own)
+        )
     }
 
     var isReturning: Bool { if case .returning = stage { true } else { false } }
@@ -90,13 +95,17 @@ struct Canary: Sendable {
             log.clues = [isBack ? .returned(name) : .noWayBack(name), .output(of: old.identity)]
             return fault
         }
-        if let holder, !isBack { log.ask(request(.recallReserve, since: holder.since), last: &askedAt, at: now) }
+        if let holder, !isBack {
+            log.ask(request(.recallReserve, since: holder.since), last: &askedAt, at: now)
+        }
         return nil
     }
 
     /// If this request is lost, the reserve ends 30 s later. A reserve that was recalled stays for its switch.
     func dismissReserve(_ log: inout ActionLog) {
-        if !isReturning { log.orders.append(.ask(request(.dismissReserve, since: WallTime(milliseconds: old.since)))) }
+        if !isReturning {
+            log.orders.append(.ask(request(.dismissReserve, since: WallTime(milliseconds: old.since))))
+        }
     }
 
     private func holder(in pool: ShardPool) -> ShardPool.Holder? {

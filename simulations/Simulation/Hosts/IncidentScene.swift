@@ -72,6 +72,8 @@ enum IncidentScene: CaseIterable {
             world.run(seconds: 40)
             guard world.tells("keeps failing", .now) else { return "the crashes are not one story" }
             world.hosted.code = good
+            // Repeated crashes stay a problem until their fix is deployed.
+            _ = world.deploy()
         case .cutOff:
             world.partition(sides: [0, 1, 2])
             world.run(seconds: 60)
