@@ -10,6 +10,7 @@ extension Roster {
         clusters.sweepIfDue(at: moment.now, node.commonTime, into: &effects)
         registrations.wake(at: now, into: &effects)
         reviewStop(at: now)
+        if let due = stops.nextDeadline, due <= now { stops.wake(at: now, into: &effects) }
         if retention.nextDeadline <= now {
             retention.review(
                 node, clusters, numbers.ledgers, failures: mayPruneFailures ? failures.stamps : [],

@@ -53,6 +53,9 @@ extension Roster {
         case .entry(let entry) where entry.key.space == DeployLog.space:
             painter.touch()
             deploys.onEntry(entry, at: moment.wall, into: &effects)
+        case .entry(let entry) where entry.key.space == StopBoard.space:
+            painter.touch()
+            stops.onEntry(entry, wall: moment.wall, at: moment.now)
         case .entryRemoved(let key) where key.space == FailureLog.space:
             painter.touch()
             failures.remove(key)
@@ -69,7 +72,9 @@ extension Roster {
         case .message: break
         case .otherKey(let key, let sender, let address, let message):
             heard(key, from: sender, at: address, message, now: moment.now)
-        case .persisted(let token): registrations.persisted(token, into: &effects)
+        case .persisted(let token):
+            stops.onPersisted(token)
+            registrations.persisted(token, into: &effects)
         case .decided(let register, let outcome) where ShardRegisters.owns(register):
             withShards(.decided(register, outcome), at: moment.now)
         case .decided(let register, let outcome) where KeyRotation.owns(register):

@@ -18,6 +18,7 @@ extension Roster {
             clusters.heartbeat(id, heartbeat, at: moment, into: &effects)
         case .host(let application, let message):
             clusters.take(message, of: application, in: node.own.incarnation, at: moment, into: &effects)
+            stops.onMessage(message, of: application, at: now)
             failures.record(message.failures, as: node.own.id, at: moment.wall, into: &effects)
             for failure in message.failures { outputs.keep(failure, at: moment) }
             // Only until the host has the size. If all hosts kept following, the cost would be hosts times shards.
@@ -51,6 +52,8 @@ extension Roster {
             noticeBoard.lead(application, state, at: moment.wall, into: &effects)
         case .leadDeploy(let application, let news):
             deploys.lead(application, news, as: node.own.id, at: node.commonTime, into: &effects)
+        case .stop(let application, let isStopped):
+            stops.onOrder(for: application, isStopped: isStopped, into: &effects)
         case .ticket(let ticket): noticeBoard.change(\.ticket, to: ticket, into: &effects)
         case .actionEnded(let result): noticeBoard.change(\.lastAction, to: result, into: &effects)
         case .clusterIdle(let identity, let isIdle):

@@ -51,6 +51,7 @@ extension Roster {
         conditions.time = node.commonTime
         conditions.isLevelSettling = meshLevel.isSettling(at: now)
         conditions.moveAfter = settings.moveAfter
+        conditions.stopped = stops.stopped
         conditions.isBusy = node.isBusy
         conditions.absentKeepers = shards.keepers.filter {
             $0 != node.configuration.id && ![nil, .alive, .forgotten].contains(node.member($0)?.record.state)

@@ -18,6 +18,7 @@ package struct Roster: Sendable {
     var noticeBoard: NoticeBoard
     var failures: FailureLog
     var deploys: DeployLog
+    var stops: StopBoard
     var outputs: FailureOutputs
     var witnesses = Witnesses()
     var groupKeys: GroupKeys
@@ -68,6 +69,7 @@ package struct Roster: Sendable {
         noticeBoard = NoticeBoard(own, NodeNotice(of: node.own, settings, keys: keys))
         (failures, outputs) = (FailureLog(restored), FailureOutputs(own: own))
         deploys = DeployLog(restored)
+        stops = StopBoard(own: own, applications: settings.applications.map(\.id), restored, at: now)
         groupKeys = GroupKeys(configuration, restored, at: now)
         meshLevel = MeshLevel(rollbackWindow: settings.rollbackWindow, restored)
         retention = Retention(restored, at: now)
@@ -98,6 +100,7 @@ package struct Roster: Sendable {
         earliest = Instant.earlier(earliest, plannedStop?.dueAt)
         earliest = Instant.earlier(earliest, retention.nextDeadline)
         earliest = Instant.earlier(earliest, outputs.nextDeadline)
+        earliest = Instant.earlier(earliest, stops.nextDeadline)
         return earliest
     }
 
@@ -136,6 +139,7 @@ package struct Roster: Sendable {
             let application = picture.pools[place].application
             picture.pools[place].source = poolBoard.source(of: application, shards, at: now)
             picture.pools[place].deploy = deploys[application]
+            picture.pools[place].stop = stops[application]
             picture.pools[place].restart = noticeBoard.restart(of: application, at: node)
         }
         (picture.now, picture.settings, picture.findings) = (now, settings, findings(at: now))

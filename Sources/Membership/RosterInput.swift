@@ -53,6 +53,8 @@ package enum RosterInput {
     case leadRestart(ApplicationID, RestartState)
     /// This node has begun or ended a generation of the pool.
     case leadDeploy(ApplicationID, Deploy.News)
+    /// `member-agent stop` or `resume`.
+    case stop(ApplicationID, isStopped: Bool)
     /// This node waits for its turn to act, or has it; nil when its action is over.
     case ticket(ActionTicket?)
     case actionEnded(ActionResult)

@@ -333,6 +333,7 @@ extension Shards {
         var wants = Pool.Outbox()
         pools[application]?.isYielding = isYielding
         conditions.onlyVoter = voters.count == 1 && voters[0] == own ? own : nil
+        conditions.isStopped = conditions.stopped.contains(application)
         pools[application]?.conditions = conditions
         let result = act(&pools[application], &wants)
         outbox.proposals += wants.proposals

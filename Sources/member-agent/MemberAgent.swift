@@ -38,13 +38,15 @@ struct MemberAgent: ParsableCommand {
                 name: "Daily",
                 subcommands: [
                     StatusCommand.self, DoctorCommand.self, ViewCommand.self, ShardsCommand.self,
-                    MembersCommand.self, EventsCommand.self, RestartCommand.self, ResizeCommand.self,
+                    MembersCommand.self, EventsCommand.self, LogsCommand.self, RestartCommand.self,
+                    StopCommand.self, ResumeCommand.self, ResizeCommand.self,
                     DrainCommand.self, RebalanceCommand.self,
                 ]),
             CommandGroup(
                 name: "Bot",
                 subcommands: [
-                    StartCommand.self, ExecCommand.self, CallCommand.self, IdentifyCommand.self,
+                    StartCommand.self, ServiceCommand.self, ExecCommand.self, CallCommand.self,
+                    IdentifyCommand.self,
                     NotifyCommand.self,
                 ]),
             CommandGroup(

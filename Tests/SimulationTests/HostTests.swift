@@ -254,6 +254,9 @@ struct HostTests {
         #expect(ProductStory.generations.perform(seed: UInt64(seed)).violation == nil)
     }
 
+    @Test("No program runs from a confirmed stop until the resume", arguments: StopScene.allCases.indices)
+    func stops(seed: Int) { #expect(ProductStory.stops.perform(seed: UInt64(seed)).violation == nil) }
+
     @Test("A switch loses and doubles nothing that Discord delivers late", arguments: DisorderScene.seeds)
     func disorder(seed: Int) { #expect(ProductStory.disorder.perform(seed: UInt64(seed)).violation == nil) }
 

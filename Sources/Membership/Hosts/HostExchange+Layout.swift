@@ -14,7 +14,7 @@ private enum Bounds {
 
 /// `format 1 | requests | clusters: identity, fleet, shards, state 1, figures, kind of adapter 1, version, bot 8, adapter 1 | looks 1 |
 /// started as | greeting 1 | failures: serial 8, identity, cause, exit code, standby 1, version, age varint, output |
-/// turns begun: 16 each | run 8 | serial varint`
+/// turns begun: 16 each | run 8 | serial varint | presence, unless it is nil`
 extension HostMessage {
     /// No JSON and no form begins with it.
     fileprivate static let format: UInt8 = 1
@@ -47,6 +47,7 @@ extension HostMessage {
         writer.list(turnsBegun) { $0.session($1) }
         writer.word64(run)
         writer.varint(serial)
+        presence?.write(to: &writer)
         return writer.bytes
     }
 
@@ -64,6 +65,7 @@ extension HostMessage {
         failures = reader.list(max: Bounds.clusters) { ProgramFailure(from: &$0) } ?? []
         turnsBegun = reader.list(max: Bounds.requests) { $0.session() } ?? []
         (run, serial) = (reader.word64() ?? 0, reader.varint() ?? 0)
+        presence = HostPresence(from: &reader)
     }
 }
 
@@ -100,7 +102,7 @@ extension HostedCluster {
 /// `format 1 | items: answer, lifelines | fleet | application | nodes, heartbeat, shards or 0: varint | flags 1 (1 grants
 /// clusters, 2 drained, 4 proof, 8 majority, 16 only voter, 32 adapter, 64 connected,
 /// 128 restarting) | mode 1 (253 stop, 254 needs signs, else 255) | peers | machine, listener 8 |
-/// buckets, identifies varint | bot 8 | peer key, or 127 | generation varint | deploy has just begun 1`
+/// buckets, identifies varint | bot 8 | peer key, or 127 | generation varint | deploy has just begun 1 | stops varint`
 extension HostReply {
     /// No identity of a key is that long, so every release reads it as no key.
     private static let noKey: UInt8 = 127
@@ -131,6 +133,7 @@ extension HostReply {
             if peerKey == nil { writer.byte(Self.noKey) }
             writer.varint(UInt64(generation))
             writer.byte(facts.hasDeployJustBegun ? 1 : 0)
+            writer.varint(facts.stops.number)
         }
         return writer.bytes
     }
@@ -157,6 +160,7 @@ extension HostReply {
         if ahead.byte() == Self.noKey { reader = ahead } else { peerKey = PeerKey(from: &reader) }
         facts.generation = reader.varint(max: UInt64(Deploy.generationMax)).map { Int($0) }
         facts.hasDeployJustBegun = reader.flag() == true
+        facts.stops = StopCount(from: &reader)
         (facts.hasMajority, facts.isOnlyVoter) = (flags & 8 != 0, flags & 16 != 0)
         facts.isRestarting = flags & 128 != 0
         (facts.mustStop, facts.needsSigns, facts.peers) = (mode == 253, mode == 254, peers)

@@ -20,10 +20,12 @@ package struct HostMessage: Hashable, Sendable {
     /// Names the run of `exec`, and counts its messages. They use several connections, and can overtake each other.
     package var run: UInt64 = 0
     package var serial: UInt64 = 0
+    package var presence: HostPresence?
 
     /// Whether it says more than its requests.
     package var hasNews: Bool {
         looks || !clusters.isEmpty || !startedAs.isEmpty || !failures.isEmpty || !turnsBegun.isEmpty
+            || presence != nil
     }
 
     package init() {}

@@ -25,6 +25,7 @@ package struct HostFacts: Hashable, Sendable {
     /// Of the last deploy, or zero; nil from a node before 0.8.0.
     package var generation: Int?
     package var hasDeployJustBegun = false
+    package var stops = StopCount()
     /// A tag of `FleetPicture.deployedVersion`. It stays at the node.
     var version: UInt32?
     package var hasMajority = true
@@ -103,6 +104,7 @@ package struct HostFacts: Hashable, Sendable {
         (hasMajority, isRestarting) = (picture.status.hasMajority, pool?.restart != nil)
         generation = pool?.deploy?.generation ?? 0
         hasDeployJustBegun = pool?.deploy?.hasJustBegun(in: picture) == true
+        stops = pool?.stop.count ?? stops
         isOnlyVoter = voting.voters.allSatisfy { $0 == own.id } && voting.quarrel == nil
         version = pool.flatMap(picture.deployedVersion).map(Shards.tag)
         let terms = picture.settings.shardTerms

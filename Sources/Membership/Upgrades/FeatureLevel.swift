@@ -29,6 +29,8 @@ package enum Feature: String, CaseIterable, Sendable {
     case comebacks
     case signs = "signs of a takeover"
     case canaries = "deploy generations and canaries"
+    case stops = "stop and resume"
+    case logs
 
     package var level: FeatureLevel {
         switch self {
@@ -36,7 +38,7 @@ package enum Feature: String, CaseIterable, Sendable {
         case .sharedProblems, .actionsInTurn, .regions, .calls, .standbys: FeatureLevel(3)
         case .clusters: FeatureLevel(4)
         case .eventAges, .comebacks, .signs: FeatureLevel(5)
-        case .canaries: FeatureLevel(6)
+        case .canaries, .stops, .logs: FeatureLevel(6)
         }
     }
 }

@@ -25,6 +25,7 @@ package struct ShardPool: Sendable {
     package var source = Source.followed
     package var restart: Restart?
     package var deploy: Deploy?
+    package var stop = PoolStop()
     /// Only the coordinator knows it.
     package var lastRelease: ShardRelease?
     /// Since when no bot has held a shard; nil while one does, and if none ever did.

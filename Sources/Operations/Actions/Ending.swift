@@ -89,6 +89,7 @@ enum Ending: Sendable {
 enum Fault: Error {
     case timeout(Instant.Span)
     case resizeBegan
+    case botStopped
     case nodeWasAway
     case failedAgain(cluster: String)
     case standbyEnded(String)
@@ -103,7 +104,7 @@ enum Fault: Error {
     var isOfCode: Bool {
         switch self {
         case .failedAgain, .standbyEnded, .lostAgain, .crashLoop, .hangs, .failsCommands: true
-        case .timeout, .resizeBegan, .nodeWasAway, .notRestarted, .closed: false
+        case .timeout, .resizeBegan, .botStopped, .nodeWasAway, .notRestarted, .closed: false
         }
     }
 
@@ -112,6 +113,7 @@ enum Fault: Error {
         case .timeout(let span): "Gave up waiting for " + wait.words(after: span)
         case .resizeBegan:
             "A resize has begun, and moves shards without a \(goal.kind). Repeat the command when it is over"
+        case .botStopped: "The bot was stopped. `member-agent resume` starts the code that is on the disks"
         case .nodeWasAway:
             "The node has restarted, and could not resume the \(goal.kind) in time. Repeat the command"
         case .failedAgain(let cluster):

@@ -191,6 +191,9 @@ extension Rollout {
         if let name = goal.application, pool == nil {
             throw Refusal(isNotFound: true, "this node has no application \(name)")
         }
+        if pool?.stop.isStopped == true {
+            throw Refusal("the bot is stopped. `member-agent resume` starts the code that is on the disks")
+        }
         guard picture.status.hasMajority else { throw Refusal("the voters have no majority") }
         guard !goal.movesShards || picture.meshLevel >= Feature.actions.level else {
             throw Refusal(

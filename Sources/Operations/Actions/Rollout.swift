@@ -150,6 +150,14 @@ package struct Rollout: Sendable {
         guard state == .running else { return }
         let picture = assessment.picture
         let pools = picture.pools.filter { goal.application == nil || $0.name == goal.application }
+        if goal.movesShards,
+            pools.contains(where: {
+                $0.stop.isStopped && (goal != .evacuate || log.movedPools.contains($0.name))
+            })
+        {
+            log.clues = []
+            return end(.stopped(.botStopped))
+        }
         if !picture.status.hasMajority { hostIsBackAt = now + .seconds(6) }
         if let wait = pause(picture, pools, at: now) {
             log.wait = wait

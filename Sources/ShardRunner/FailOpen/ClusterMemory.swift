@@ -27,10 +27,11 @@ struct ClusterMemory: Sendable {
     private var reviewAt = Instant.zero
     private var hasToldOfWait = false
     private let boot: UInt64
+    private var stops: StopCount
 
     init(_ settings: Host.Settings) {
         (former, boot) = (Holdings(encoded: settings.holdings) ?? Holdings(), settings.boot ?? 0)
-        stored = (former, .zero)
+        (stored, stops) = ((former, .zero), former.stops)
     }
 
     /// Call it before anything else.
@@ -54,12 +55,19 @@ struct ClusterMemory: Sendable {
         }
         // A coordinator gives no answer to a claim in a resize, or without identifies.
         if isServed || news?.facts.mayHaveCoordinator == true { servedAt = now }
-        if isServed, !isEnding {
+        if isServed, !isEnding, !stops.isStopped {
             orphans.removeAll {
                 now - (news?.facts.isConnected == true ? $0.since : $0.dueAt) > Self.patience
             }
         }
         if let news, news.facts.mustStop || news.origin == .own && news.facts.isDrained { orphans = [] }
+    }
+
+    var hasOrphans: Bool { !orphans.isEmpty }
+
+    /// After a resume, a coordinator gets its usual time to answer.
+    mutating func onStopOrResume(_ count: StopCount, at now: Instant) {
+        (stops, servedAt, reviewAt) = (count, now, now)
     }
 
     /// Its program has ended, and it gives its sessions back.
@@ -77,7 +85,8 @@ struct ClusterMemory: Sendable {
     }
 
     mutating func takeDue(beside processes: [ClusterProcess], at now: Instant) -> Holdings.Cluster? {
-        guard now - (startedAt ?? now) >= Self.bootPatience, now - servedAt >= Self.patience else {
+        guard !stops.isStopped, now - (startedAt ?? now) >= Self.bootPatience, now - servedAt >= Self.patience
+        else {
             return nil
         }
         forgetOrphans(runIn: processes)
@@ -92,7 +101,7 @@ struct ClusterMemory: Sendable {
         guard isLast || now >= reviewAt else { return }
         reviewAt = now + .seconds(1)
         forgetOrphans(runIn: processes)
-        if !orphans.isEmpty, servedAt == startedAt, now - servedAt >= Self.patience,
+        if !orphans.isEmpty, !stops.isStopped, servedAt == startedAt, now - servedAt >= Self.patience,
             !exchange(&hasToldOfWait, with: true)
         {
             let text =
@@ -107,8 +116,8 @@ struct ClusterMemory: Sendable {
             ? clusters.map(\.sessions) != stored.holdings.clusters.map(\.sessions)
                 || isLast && stored.at > .zero
             : clusters != stored.holdings.clusters || now - stored.at > Self.refreshPeriod
-        guard isDue else { return }
-        stored = (Holdings(host: host, boot: boot, fleet: fleet ?? "", clusters: clusters), now)
+        guard isDue || stops != stored.holdings.stops else { return }
+        stored = (Holdings(host: host, boot: boot, fleet: fleet ?? "", clusters: clusters, stops: stops), now)
         outbox.effects.append(.store(clusters.isEmpty ? [] : stored.holdings.encoded))
     }
 

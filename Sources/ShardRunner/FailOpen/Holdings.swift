@@ -1,4 +1,5 @@
 import GossipCore
+import Membership
 import Sharding
 
 /// The clusters that a host may start without a coordinator, as it stores them for its next run (docs/internals/formats.md).
@@ -32,9 +33,12 @@ struct Holdings: Equatable, Sendable {
     /// Empty if it is unknown.
     var fleet = ""
     var clusters: [Cluster] = []
+    /// The clusters of a stopped bot wait for its resume.
+    var stops = StopCount()
 }
 
-/// `format 1 | host, boot 8 | fleet | clusters: identity, sessions, then shards, span, hold, own turns varint, mandate, returned 1`
+/// `format 1 | host, boot 8 | fleet | clusters: identity, sessions, then shards, span, hold, own turns varint, mandate, returned 1 |
+/// stops varint, unless it is zero`
 extension Holdings {
     private static let format: UInt8 = 1
     private static let textBytesMax = 256
@@ -52,6 +56,7 @@ extension Holdings {
             cluster.mandate.write(to: &writer)
             writer.byte(cluster.wasReturned ? 1 : 0)
         }
+        if stops != StopCount() { writer.varint(stops.number) }
         return writer.bytes
     }
 
@@ -61,7 +66,7 @@ extension Holdings {
             let fleet = reader.text(max: Self.textBytesMax),
             let clusters = reader.list(max: PoolSize.shardsMax, Self.cluster)
         else { return nil }
-        self.init(host: host, boot: boot, fleet: fleet, clusters: clusters)
+        self.init(host: host, boot: boot, fleet: fleet, clusters: clusters, stops: StopCount(from: &reader))
     }
 
     private static func cluster(from reader: inout PayloadReader) -> Cluster? {

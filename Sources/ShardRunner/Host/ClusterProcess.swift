@@ -21,6 +21,8 @@ struct ClusterProcess: Sendable {
     var program: HostedProgram
     /// Whether it has been up for a minute, which ends a row of failures.
     var hasRunWell = false
+    /// Whether `member-agent stop` ends it. The bot may be resumed before it has exited.
+    var wasStopped = false
     var objection: Objection?
     /// What its program has printed before its end.
     var lastLines = ""

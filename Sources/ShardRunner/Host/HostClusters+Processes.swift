@@ -21,7 +21,7 @@ extension HostClusters {
             ?? ShardBlock.identity(
                 of: first.isTrial ? Array(block) : shards, size: size, count: first.shards,
                 application: facts?.application ?? ShardApplication.defaultName)
-        let (record, isWanted) = (restarts[identity], phase == .running && room > 0)
+        let (record, isWanted) = (restarts[identity], phase == .running && room > 0 && !stop.isStopped)
         let expectsReports = (hasReports || hasAdapter || facts?.hasProof == true) && record?.isMute != true
         var runner = Runner(
             settings.runner, cluster: grants, of: host, expectsReports: expectsReports
@@ -183,7 +183,9 @@ extension HostClusters {
             now - ($0.program.metrics?.startedAt ?? now) > Runner.minute
                 || $0.program.metrics != nil && $0.program.crashes == 0
         }
-        let code = restarts.onEnd(of: processes[place], mayGiveUp: mayGiveUp, at: now, &log)
+        let code =
+            stop.isStopped || processes[place].wasStopped
+            ? nil : restarts.onEnd(of: processes[place], mayGiveUp: mayGiveUp, at: now, &log)
         if code == 0 {
             finished.insert(processes[place].program.index)
             log.log(

@@ -35,6 +35,7 @@ struct HostClusters: Sendable {
     var silentStarts = SilentStarts()
     var failures: FailureReports
     var deploys: DeployMemory
+    private(set) var stop: HostStop
     var facts: HostFacts?
     var fleet: String?
     private var factsDueAt = Instant.zero
@@ -60,6 +61,7 @@ struct HostClusters: Sendable {
         host = ClusterClaim.host(instance: settings.instance, run: run)
         (failures, proof) = (FailureReports(run: run), ProgramProof(isNeeded: settings.isProbed))
         share = HostShare(limit, shardsEach: settings.runner.shardsMax, filesAllow: settings.filesAllow)
+        stop = HostStop(stored: fallbacks.memory.former.stops)
         deploys = DeployMemory(stored: settings.lastDeploy)
         restarts = ClusterRestarts(restartsAlways: settings.runner.restartsAlways)
     }
@@ -77,6 +79,8 @@ struct HostClusters: Sendable {
 
     var readiness: HostReadiness {
         guard phase == .running else { return .stopping }
+        // The new code has to be rolled out during a stop.
+        if stop.isStopped { return .ready }
         guard share.isHeard else { return .unheard }
         if restarts.hasOnlyFailed { return .failing }
         if processes.contains(where: \.isDown) { return .connecting }
@@ -130,6 +134,7 @@ struct HostClusters: Sendable {
             }
             if let news {
                 take(news, &outbox)
+                followStop(news, at: now)
                 deploys.onFacts(news.facts, at: now, &outbox)
             }
             if phase == .running, lastID == Self.own, let text = objection(toBot: settings.bot) {
@@ -187,6 +192,17 @@ struct HostClusters: Sendable {
         (outbox.pending.message.startedAs, outbox.wantsFacts) = (settings.name, true)
     }
 
+    private mutating func followStop(_ news: NodeNews, at now: Instant) {
+        let former = stop.count
+        stop.onNews(news, at: now)
+        guard stop.count != former else { return }
+        fallbacks.memory.onStopOrResume(stop.count, at: now)
+        guard former.isStopped else { return }
+        restarts.onRepair()
+        share.onResume(at: now)
+        intake.hurry()
+    }
+
     private mutating func take(_ reply: NodeReply, at now: Instant, _ outbox: inout HostOutbox) {
         guard reply.call.ticket == 0 || line.take(reply, at: now, &outbox) else { return }
         let id = reply.call.id
@@ -220,6 +236,11 @@ struct HostClusters: Sendable {
             for call in outbox.turns.take() ?? [] { outbox.ask(call) }
         }
         if phase != .running { dismissLeftovers(at: now, &outbox) }
+        if stop.mustEndPrograms(at: now) {
+            for place in processes.indices where !exchange(&processes[place].wasStopped, with: true) {
+                hand(.end, to: place, at: now, &outbox)
+            }
+        }
         advanceAlone(at: now, &outbox)
         if fallbacks.turns.allowsQuestions(at: now) {
             hand(line.advance(processes, at: now, &outbox), at: now, &outbox)
@@ -247,13 +268,18 @@ struct HostClusters: Sendable {
                 NodeCall(
                     id: .init(process: Self.own, request: id), request: request, sender: sender, madeAt: now))
         }
+        let mayStartAlone = phase == .running && !stop.isStopped && fallbacks.memory.hasOrphans
+        stop.report(
+            hasPrograms: running > 0 || mayStartAlone, isEnding: phase != .running, settings, at: now, &outbox
+        )
         failures.send(at: now, &outbox)
         outbox.pending.message.looks = share.doubtsSize
         if now >= factsDueAt, share.doubtsSize || !intake.grantsClusters {
             (outbox.wantsFacts, factsDueAt) = (true, now.nextMultiple(of: .seconds(1)))
         }
-        if exchange(&status, with: [running, max(room, 0)]) != status {
-            outbox.effects.append(.status("Processes: \(status[0]). Room for \(status[1]) more."))
+        if exchange(&status, with: [running, stop.isStopped ? -1 : max(room, 0)]) != status {
+            let rest = stop.isStopped ? "Stopped until `member-agent resume`." : "Room for \(status[1]) more."
+            outbox.effects.append(.status("Processes: \(status[0]). \(rest)"))
         }
         if case .ending(let code) = phase, processes.isEmpty, intake.isIdle {
             fallbacks.memory.review([], host: host, fleet: fleet, isLast: true, at: now, &outbox)
@@ -296,7 +322,7 @@ struct HostClusters: Sendable {
                 (holding, load) = (holding + 1, load + processes[place].shards.count)
             }
         }
-        guard phase == .running, room > 0,
+        guard phase == .running, room > 0, !stop.isStopped,
             fallbacks.mayClaim(running: running)
         else { return nil }
         // A claim that is under way when such a program ends would bring its cluster straight back.

@@ -54,6 +54,9 @@ package struct HostShare: Sendable {
         if facts.shards != nil { (shards, buckets, doubtsSize) = (facts.shards, facts.buckets, false) }
     }
 
+    /// All hosts start together again.
+    mutating func onResume(at now: Instant) { answeredAt = now }
+
     /// The size of the pool as a former run knew it.
     mutating func assume(shards count: Int) { shards = shards ?? count }
 

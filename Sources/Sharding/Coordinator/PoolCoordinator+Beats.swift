@@ -13,7 +13,9 @@ extension PoolCoordinator {
             return missing(session) == nil ? nil : dismissal(of: session, pledgedTo: attempt)
         }
         guard let lease = lease(of: session) else {
-            guard let terms = report.standby else { return missing(session) }
+            guard let terms = report.standby, !conditions.isStopped || report.deploy != nil else {
+                return missing(session)
+            }
             return standBy(session, terms, report, at: node, now)
         }
         switch lease.phase {
@@ -21,6 +23,10 @@ extension PoolCoordinator {
         // After a resize there may be no such shard any more.
         case .over, .freeing: return session.shard < size?.shards ?? 0 ? .notFound : .noShards
         case .held: break
+        }
+        // Only `exec --processes` hears of a stop from its node.
+        if conditions.isStopped, report.deploy == nil {
+            _ = release(session.shard, since: session.madeAt, .restart, at: now)
         }
         // With a mandate, its host can start the program again without a lease.
         let needsNewGrant =

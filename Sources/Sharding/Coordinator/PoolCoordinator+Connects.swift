@@ -55,6 +55,7 @@ extension PoolCoordinator {
     ) -> CoordinatorAnswer? {
         guard let size else { return .later(5_000) }
         guard leases.isRead else { return nil }
+        if conditions.isStopped, leases.grant(of: request) == nil { return .later(1_000) }
         if let claim = connect.claim { return serve(claim, request, connect, size, at: now) }
         if let shard = leases.grant(of: request)?.shards.first, let lease = leases[shard] {
             return answer(lease, to: connect, size, at: now)

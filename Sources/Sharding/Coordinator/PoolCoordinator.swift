@@ -204,6 +204,8 @@ struct PoolCoordinator: Sendable {
             onTurn(of: waiting, at: now)
         }
         if supervisor.isDue(at: now) {
+            // A resume is a first start, and no retry after a failure.
+            if conditions.isStopped { (supervisor.backoff, clocks) = (IdentifyBackoff(), ShardClocks()) }
             withSuccession(at: now) { $0.reviewStandbys($1) }
             let former = supervisor.health
             let failing = supervisor.review(

@@ -20,6 +20,9 @@ package struct PoolConditions: Sendable {
     package var allowsJointSwitch = true
     /// Whether it has `Feature.eventAges`, and so `Feature.comebacks` and `Feature.signs`.
     package var allowsAges = true
+    /// The bots that an operator has stopped, and whether this pool's is one of them.
+    package var stopped: Set<ApplicationID> = []
+    var isStopped = false
     /// This node, if no other one votes.
     var onlyVoter: NodeID?
     /// Those of `PoolRecord.keepers` that are members, and not known to run.

@@ -10,6 +10,7 @@ enum Route: Int, CaseIterable, Sendable {
     case status, members, fleets, overview, fleet, oneCluster, shards, guild, failure, scale, events
     case leave, drain, forget, forgetCluster, resize, rotateKey, admit, testWebhooks
     case history, availability, restart, rebalance, evacuate, undrain, action, cancelAction, checkAction
+    case stop, resume, stopState
     case metrics, health, ready, joined
     case page, asset
 
@@ -55,6 +56,9 @@ enum Route: Int, CaseIterable, Sendable {
         case .availability: (.GET, "/v1/availability", .read)
         case .restart: (.POST, "/v1/shards/{application}/restart", .host)
         case .rebalance: (.POST, "/v1/shards/{application}/rebalance", .host)
+        case .stop: (.POST, "/v1/shards/{application}/stop", .host)
+        case .resume: (.POST, "/v1/shards/{application}/resume", .host)
+        case .stopState: (.GET, "/v1/shards/{application}/stopped", .read)
         case .evacuate: (.POST, "/v1/evacuate", .host)
         case .undrain: (.POST, "/v1/undrain", .host)
         case .action: (.GET, "/v1/action", .read)
@@ -156,6 +160,7 @@ extension Responder {
         case .rebalance: start(.rebalance, of: call.name, call, loop)
         case .evacuate: start(.evacuation, call, loop)
         case .checkAction: checkAction(call, loop)
+        case .stop, .resume, .stopState: stop(call, loop)
         case .undrain: undrain(call, loop)
         case .action, .cancelAction: action(call, loop)
         case .joined: .now(readiness())

@@ -6,7 +6,7 @@ import GossipRuntime
 enum UnknownCommand {
     /// Words from other programs, and what they are here.
     private static let synonyms = [
-        "join": "`run --join`", "stop": "`systemctl stop rollcall`",
+        "join": "`run --join`", "startup": "`service install`", "deploy": "`restart --all`",
         "version": "`--version`",
         "reload": "`systemctl reload rollcall`, which sends SIGHUP",
         "restart": "`systemctl restart rollcall`",

@@ -27,6 +27,8 @@ enum ProductStory: String, CaseIterable {
     case goodDeploys
     /// Deploys that meet another push, a crash of the old version, or a host that is away.
     case generations
+    /// `member-agent stop` and `resume`, with faults and reboots.
+    case stops
     /// Actions whose node restarts.
     case resumes
     /// Faults and actions under the real logic of `exec`, judged by what Discord sees.
@@ -87,6 +89,7 @@ enum ProductStory: String, CaseIterable {
             case .canaries: CanaryScene.run(seed: seed, sink: sink)
             case .goodDeploys: CanaryScene.runGoodDeploys(seed: seed, sink: sink)
             case .generations: GenerationScene.run(seed: seed, sink: sink)
+            case .stops: StopScene.run(seed: seed, sink: sink)
             case .resumes: ResumeScene.run(seed: seed, sink: sink)
             case .clusters: ClustersRun.run(seed: seed, sink: sink)
             case .alone: AloneScene.run(seed: seed, sink: sink)
