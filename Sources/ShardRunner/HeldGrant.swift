@@ -27,6 +27,7 @@ struct HeldGrant: Sendable {
         var isPulseOverdue = false
         /// Whether it waits for something that only a beat can bring, such as a larger share of Discord's global limit.
         var isWaiting = false
+        var failedCommands = 0
     }
 
     /// The part of a beat whose change cannot wait for the next one.
@@ -35,6 +36,8 @@ struct HeldGrant: Sendable {
         var standbys: Int
         var isReady: Bool
         var isWaiting: Bool
+        /// A soak can be as short as the period of beats.
+        var failedCommands: Int
     }
 
     private enum Phase {
@@ -230,7 +233,7 @@ struct HeldGrant: Sendable {
         return News(
             health: health, standbys: shards.count(where: \.isStandby),
             isReady: hasGate && program?.loadingGuilds == 0,
-            isWaiting: program?.isWaiting == true)
+            isWaiting: program?.isWaiting == true, failedCommands: program?.failedCommands ?? 0)
     }
 
     private mutating func beatIfDue(at now: Instant, _ outbox: inout RunnerOutbox) {

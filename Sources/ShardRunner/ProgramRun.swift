@@ -55,6 +55,8 @@ struct ProgramRun: Sendable {
         case .hello: (isLeader, restShare) = (false, nil)
         case .identify(let shard) where all[grants].shards.contains { $0.number == shard }: turns.want(shard)
         case .doubled(let shard): all.held[0].giveWay(on: shard, at: now, &outbox)
+        // The first hundred are enough for any verdict.
+        case .outcomes(let tally): all.held[grants[0]].program?.failedCommands = min(tally.failed, 100)
         case .rest(let demand, _): restDemand = demand
         case .restart where !isEnding && !all[grants].isLost && !all[grants].isDismissed:
             outbox.log(.notice, "The program has asked to be started again.")

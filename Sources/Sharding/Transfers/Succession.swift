@@ -249,7 +249,9 @@ struct Succession: Sendable {
         guard let phase = parties.phase(standbys, pool) else { return nil }
         let order = SwitchForm.of(holder, report, standbys, pool).order(
             in: phase, for: standbys.transfers[of: holder]?.cause, shards: counts.current)
-        return order ?? (isRelieved ? .step(.wait) : nil)
+        // Beats bring a canary's figures, and their answers the order to switch back.
+        let isCanary = standbys.table[holder.shard]?.isReserve == true && report.progress == .idle
+        return order ?? (isRelieved ? .step(.wait) : isCanary ? .step(.pace(milliseconds: 250)) : nil)
     }
 
     /// Outside a joint switch.

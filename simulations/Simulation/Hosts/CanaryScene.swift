@@ -141,7 +141,7 @@ extension ProductWorld {
     ) -> ProductWorld {
         var world = ProductWorld(seed: seed, hosts: hosts, shards: 3 * shardsEach, buckets: 16)
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: shardsEach) }
-        (world.sink, world.hosted.discord.hasReactions, world.hosted.hasShortLeases) = (sink, true, true)
+        (world.sink, world.hosted.discord.hasReactions, world.hosted.hasShortLeases) = (sink, true, hosts > 1)
         (world.hosted.code.commands, world.hosted.code.version) = (commands, "old")
         world.run(seconds: 20)
         for host in 0..<hosts { world.startExec(host) }
