@@ -1835,4 +1835,37 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         "--shards --story generations --seed 10",
         "INV-23",
     ),
+    # docs/internals/stops.md
+    Mutant(
+        "trustsDeadNodes",
+        "Sources/Operations/Stops/StopProgress.swift",
+        "$0.state != .forgotten",
+        "!$0.state.isGone",
+        "--shards --story stops --seed 2",
+        "INV-24",
+    ),
+    Mutant(
+        "confirmsWhileStopping",
+        MEMBERSHIP + "Stops/HostCensus.swift",
+        "lingerSeconds == 0,",
+        "lingerSeconds >= 0,",
+        "--shards --story stops --seed 0",
+        "INV-24",
+    ),
+    Mutant(
+        "forgetsSilentHosts",
+        MEMBERSHIP + "Stops/HostCensus.swift",
+        "$1.at < max(",
+        "$1.at < min(",
+        "--shards --story stops --seed 4",
+        "INV-24",
+    ),
+    Mutant(
+        "forgetsTheStop",
+        RUNNER + "FailOpen/Holdings.swift",
+        "writer.varint(stops.number)",
+        "writer.varint(0)",
+        "--shards --story stops --seed 6",
+        "INV-24",
+    ),
 ]
