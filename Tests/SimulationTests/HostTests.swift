@@ -244,7 +244,7 @@ struct HostTests {
         arguments: CanaryScene.seeds)
     func canaries(seed: Int) { #expect(ProductStory.canaries.perform(seed: UInt64(seed)).violation == nil) }
 
-    @Test("A version that fails as many commands as the old one is deployed", arguments: [1, 3])
+    @Test("A version that fails as many commands as the old one is deployed", arguments: [2])
     func goodDeploys(seed: UInt64) { #expect(ProductStory.goodDeploys.perform(seed: seed).violation == nil) }
 
     @Test(

@@ -132,7 +132,7 @@ struct ShardRound: Sendable {
             )
         }
         log.clues = []
-        try canary?.watch(pool, at: input.now, &log)
+        try canary?.watch(pool, input, &log)
         try scope.checkFailures(input)
         if input.isJudged { try probation.check(pool, scope, at: input.now) }
         moves.doubted = input.isJudged ? probation.doubted : []

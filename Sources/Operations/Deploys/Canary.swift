@@ -30,6 +30,7 @@ struct Canary: Sendable {
     private let application: ApplicationID
     private var name: String { old.name }
     private let order: StandbyOrder
+    private let earlierFailures: Set<UInt64>
     private var stage = Stage.loading
     private var askedAt: Instant?
     /// Since when the pool has not shown the reserve.
@@ -45,6 +46,7 @@ struct Canary: Sendable {
     }
 
     init(_ old: OldProcess, serial: UInt32, _ input: ActionInput) {
+        earlierFailures = Set(input.check.picture.failures[old.identity ?? ""].map(\.id))
         (self.old, application, order) = (
             old, input.pools[0].application, StandbyOrder(serial: serial, node: input.check.own)
         )
@@ -62,10 +64,16 @@ struct Canary: Sendable {
     }
 
     /// Keeps the reserve for as long as the new process runs well.
-    mutating func watch(_ pool: ShardPool, at now: Instant, _ log: inout ActionLog) throws(Fault) {
+    mutating func watch(_ pool: ShardPool, _ input: ActionInput, _ log: inout ActionLog) throws(Fault) {
+        let now = input.now
         guard let holder = holder(in: pool), holder.since.milliseconds != old.since else { return }
         if case .loading = stage { stage = .soaking(since: now, session: holder.since) }
         guard case .soaking(_, holder.since) = stage, !isOld(holder) else { throw .lostAgain(name) }
+        // While the coordinator changes, a canary can crash and be replaced unseen. The old process lives, so it has not failed.
+        let failures = input.check.picture.failures[old.identity ?? ""]
+        if hasReserve(pool), failures.contains(where: { $0.isOutage && !earlierFailures.contains($0.id) }) {
+            throw .lostAgain(name)
+        }
         if holder.isHung { throw .hangs(name) }
         log.ask(request(.keepReserve, since: holder.since), last: &askedAt, at: now)
     }
@@ -84,7 +92,7 @@ struct Canary: Sendable {
         }
         let holder = holder(in: pool)
         let isBack = holder.map(isOld) == true
-        let isThere = isBack || pool.standbyPlaces.contains { $0.isReserve && $0.shards.contains(old.shard) }
+        let isThere = isBack || hasReserve(pool)
         missedSince = isThere ? nil : missedSince ?? now
         log.onProgress(at: now)
         (log.wait, log.timeLeft) = (.shards(name, .wayBack), nil)
@@ -110,6 +118,10 @@ struct Canary: Sendable {
 
     private func holder(in pool: ShardPool) -> ShardPool.Holder? {
         pool.sessions.first { $0.shard == old.shard }
+    }
+
+    private func hasReserve(_ pool: ShardPool) -> Bool {
+        pool.standbyPlaces.contains { $0.isReserve && $0.shards.contains(old.shard) }
     }
 
     private func isOld(_ holder: ShardPool.Holder) -> Bool { holder.report.process == old.process }
