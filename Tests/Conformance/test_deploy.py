@@ -14,9 +14,10 @@ import yaml
 
 from containers import ContainerNode
 from deploy_files import KEDA, KUBERNETES, NOMAD, Compose, Kubernetes, Nomad, manifests
-from fakes import TOKEN
+from fakes import PROGRAMS, TOKEN
 from planes import ROOT, agent_binary
 from sites import Site, check_wrong_group_key, needs_root, patiently
+from waiting import eventually
 
 ARGUS_BOT = ROOT / "examples/argus_bot.py"
 SHARDED_BOT = ROOT / "examples/sharded_bot.py"
@@ -67,6 +68,13 @@ def test_nomad_keeps_its_secrets_private_and_does_not_restart_all_nodes_for_a_ne
         assert (template["perms"], template["change_mode"]) == ("0400", "noop")
 
 
+@pytest.mark.parametrize("language", ["python", "node"])
+def test_the_images_prepare_the_volume_that_compose_mounts(language):
+    text = (ROOT / f"deploy/images/{language}.Dockerfile").read_text()
+    assert re.findall(r"ENV STATE_DIRECTORY=(\S+)", text) == Compose().bot_volumes
+    assert re.findall(r"RUN install -d -o (\d+) .*STATE_DIRECTORY", text) == re.findall(r"USER (\d+)", text)
+
+
 def keda_replicas(kubernetes: Kubernetes, node: ContainerNode) -> int:
     objects = manifests(KEDA.read_text())
     scaled, access = objects["ScaledObject"]["spec"], objects["TriggerAuthentication"]
@@ -100,6 +108,8 @@ def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, new_fake, plat
 
     patiently("two bots have a shard", lambda: len(site.holders()) == 2)
     patiently("one of them is connected", discord.live)
+    patiently("both note their clusters on a volume",
+              lambda: sum(any(site.bot_state(node).glob("clusters-*")) for node in site.nodes) >= 2)
     patiently("the spare is ready", lambda: any(site.deployment.is_bot_ready(node.machine) for node in site.nodes))
     assert first.native("/v1/scale")["wished_replicas"] == 2
     assert {node.status()["without_majority"] for node in site.nodes} == {"witness"}
@@ -117,6 +127,23 @@ def test_the_example_bots_run_with_two_shards_and_a_spare(deploy, new_fake, plat
     victim = site.holders()[min(discord.live().values(), key=lambda life: life.begin).shard]
     bots[victim].kill()
     patiently("the spare has the shard", lambda: set(site.holders().values()) == bots.keys() - {victim})
+
+
+@needs_root
+@pytest.mark.long
+@pytest.mark.parametrize("platform", [Kubernetes, Nomad, Compose])
+def test_new_containers_start_their_clusters_without_a_majority(deploy, platform):
+    site = deploy(platform(TOKEN))
+    node, program = site.nodes[0], PROGRAMS / "echo_bot.py"
+    bot = site.bot(node, program, site.fake)
+    eventually("both shards are connected", lambda: len(site.fake.live()) == 2, within=60)
+    for process in [*site.nodes, bot]:
+        process.kill()
+    eventually("the bot is gone", lambda: not site.fake.live())
+
+    node.start()
+    site.bot(node, program, site.fake)
+    eventually("both shards are connected again", lambda: len(site.fake.live()) == 2, within=60)
 
 
 @needs_root

@@ -66,6 +66,8 @@ class Deployment:
     entrypoint: list[str]
     """The command of the bot's container, up to its program."""
     grace_seconds: int
+    bot_volumes: list[str]
+    """The writable directories that outlast the bot's container."""
 
     def nodes(self, hosts: list[Host], directory: Path) -> list[ContainerNode]:
         """Prepares a node for each host."""
@@ -101,6 +103,9 @@ class Kubernetes(Deployment):
         self.addresses = {f"{name}-{i}": f"{net}{i + 1}" for i in range(self.spec["replicas"])}
         self.gateway = f"{net}254"
         self.entrypoint, self.grace_seconds = self.bot["command"], self.pod["terminationGracePeriodSeconds"]
+        claims = [it["metadata"]["name"] for it in self.spec["volumeClaimTemplates"]]
+        self.bot_volumes = [it["mountPath"] for it in self.bot["volumeMounts"]
+                            if it["name"] in claims and not it.get("readOnly")]
 
     def is_bot_ready(self, host: Host) -> bool:
         probe = self.bot["readinessProbe"]["httpGet"]
@@ -185,6 +190,7 @@ class Nomad(Deployment):
         self.addresses = {f"client-{i}": clients[i] for i in range(self.group["count"])}
         self.entrypoint = self.tasks["bot"]["config"][0]["entrypoint"]
         self.grace_seconds = int(self.tasks["bot"]["kill_timeout"].removesuffix("s"))
+        self.bot_volumes = ["/alloc/data"] if self.group["ephemeral_disk"][0]["sticky"] else []
 
     def is_bot_ready(self, host: Host) -> bool:
         return answers(host, *self.check("bot"))
@@ -239,6 +245,7 @@ class Compose(Deployment):
         self.printed = ""
         self.entrypoint = self.services["bot"]["entrypoint"]
         self.grace_seconds = int(self.services["bot"]["stop_grace_period"].removesuffix("s"))
+        self.bot_volumes = [it.split(":", 1)[1] for it in self.services["bot"]["volumes"]]
 
     def is_bot_ready(self, host: Host) -> bool:
         form, *command = self.services["bot"]["healthcheck"]["test"]

@@ -48,7 +48,14 @@ class Site(Stage):
                                              "PYTHONPATH": str(ROOT / "clients/adapters")})
         bot.environment.pop("CLUSTER_ID", None)
         bot.environment |= self.deployment.bot_variables(node.machine)
+        bot.environment["STATE_DIRECTORY"] = str(self.bot_state(node))
         return bot.start()
+
+    def bot_state(self, node: ContainerNode) -> Path:
+        """Where the state directory of the bot's container is on this machine."""
+        state = Path(self.deployment.bot_variables(node.machine)["STATE_DIRECTORY"])
+        [volume] = filter(state.is_relative_to, self.deployment.bot_volumes)
+        return node.volume(volume) / state.relative_to(volume)
 
     def holders(self) -> dict[int, str]:
         """For each shard that has a bot, the node of that bot."""

@@ -48,7 +48,11 @@ services:
         - exec 3<>/dev/tcp/127.0.0.1/9188 && printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && grep -q '200 OK' <&3
       interval: 5s
       start_period: 15m
+    volumes:
+      - bot-state:/var/lib/rollcall-bot
     environment:
+      # `exec` notes its clusters here, to start them after a reboot without a majority.
+      STATE_DIRECTORY: /var/lib/rollcall-bot
       DISCORD_TOKEN: ${DISCORD_TOKEN-}
       ROLLCALL_URL: http://127.0.0.1:9190
       SECRET_KEY: ${ARGUS_FLEET_TOKEN-}
@@ -61,3 +65,4 @@ services:
 volumes:
   settings:
   state:
+  bot-state:

@@ -145,7 +145,12 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: ready}
             periodSeconds: 2
+          volumeMounts:
+            # A folder of the node's disk. The bot cannot see the node's keys.
+            - {name: state, subPath: bot, mountPath: /var/lib/rollcall-bot}
           env:
+            # `exec` notes its clusters here, to start them after a reboot without a majority.
+            - {name: STATE_DIRECTORY, value: /var/lib/rollcall-bot}
             - {name: DISCORD_TOKEN, valueFrom: {secretKeyRef: {name: rollcall, key: discord-token}}}
             - {name: ROLLCALL_URL, value: "http://127.0.0.1:9190"}
             - {name: SECRET_KEY, valueFrom: {secretKeyRef: {name: rollcall, key: worker-token}}}

@@ -102,7 +102,7 @@ job "bot" {
       }
     }
 
-    # Keeps the state of a node when the job changes. A node that moves to another client begins anew.
+    # Keeps the state of the node and of `exec` when the job changes. A node that moves to another client begins anew.
     ephemeral_disk {
       sticky = true
     }
@@ -231,6 +231,9 @@ job "bot" {
 
       env {
         ROLLCALL_URL = "http://127.0.0.1:9190"
+
+        # `exec` notes its clusters here, to start them after a reboot without a majority.
+        STATE_DIRECTORY = "${NOMAD_ALLOC_DIR}/data/rollcall-bot"
 
         # Only for a bot with argus-dpy.
         ARGUS_CLUSTER_ID  = "bot-${NOMAD_ALLOC_INDEX}"
