@@ -79,7 +79,7 @@ enum GenerationScene: CaseIterable {
         case .repeatedRequest:
             for _ in 0..<20 where world.operations[0].hasAction {
                 world.operations[0].repeatRequest(with: Rollout.Options())
-                world.run(seconds: 5)
+                world.run(seconds: 9)
             }
         case .oldProcessCrashes:
             world.run(seconds: Double(world.random.below(35)))
