@@ -25,8 +25,8 @@ struct DeployStage {
     init(_ state: RestartState, generations: [Int]) {
         pool.deploy = Deploy(generation: 2, leader: Self.home, state: state, beganAt: Self.start, version: "")
         pool.holders = generations.enumerated().map { shard, generation in
-            var report = SessionReport(.connected)
-            (report.cluster, report.deploy) = (1, DeployReport())
+            var report = SessionReport()
+            (report.gateway, report.cluster, report.deploy) = (.connected, 1, DeployReport())
             report.deploy?.generation = generation
             var holder = ShardPool.Holder(
                 shard: shard, state: .held, home: Self.home, homeName: "tokyo",
