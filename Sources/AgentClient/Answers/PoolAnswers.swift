@@ -11,6 +11,8 @@ package struct PoolAnswer: Decodable {
     package var totalShards: Int?
     package var hasMajority: Bool?
     var isStale: Bool?
+    /// nil unless the bot is stopped.
+    var stopHeadline: PhraseAnswer?
     /// `setting` or `discord`.
     package var source: String?
     package var resize: ResizeAnswer?
@@ -31,7 +33,7 @@ package struct PoolAnswer: Decodable {
         case name, totalShards, hasMajority, isStale, source, resize, recommendedShards, wishedShards,
             shouldGrow,
             largestGuildCount, identify, restartLedBy, standbys, loadingGuilds, columns, rows, shardStates,
-            clusters, progress
+            clusters, progress, stopHeadline
     }
 
     package init(from decoder: any Decoder) throws {
@@ -40,6 +42,7 @@ package struct PoolAnswer: Decodable {
         totalShards = try values.decodeIfPresent(Int.self, forKey: .totalShards)
         hasMajority = try values.decodeIfPresent(Bool.self, forKey: .hasMajority)
         isStale = try values.decodeIfPresent(Bool.self, forKey: .isStale)
+        stopHeadline = try values.decodeIfPresent(PhraseAnswer.self, forKey: .stopHeadline)
         source = try values.decodeIfPresent(String.self, forKey: .source)
         restartLedBy = try values.decodeIfPresent(String.self, forKey: .restartLedBy)
         standbys = try values.decodeIfPresent(StandbysAnswer.self, forKey: .standbys)

@@ -16,7 +16,7 @@ package struct ClusterScreen {
     /// The state of a cluster, as on the page. The raw value is its rank when the worst come first.
     private enum State: Int {
         /// `unheard`: its node is suspect or gone, or was restarted.
-        case down, unheard, starting, pending, up, retired
+        case down, unheard, starting, stopped, pending, up, retired
     }
 
     private struct Row {
@@ -44,6 +44,7 @@ package struct ClusterScreen {
     private static func state(of cluster: ClusterAnswer, _ suspects: Set<String>) -> State {
         if cluster.retired == true { return .retired }
         if cluster.phase == "starting" || cluster.phase == "moving" { return .starting }
+        if cluster.phase == "stopped" { return .stopped }
         if cluster.phase == "unknown" { return .unheard }
         if cluster.status == "down" { return .down }
         if cluster.status == "unknown" { return .unheard }
@@ -95,6 +96,11 @@ package struct ClusterScreen {
             return TerminalText(
                 "\(starting) of \(all)\(place) \(starting == 1 ? "is" : "are") starting.", .warning) + waiting
         }
+        if case let stopped = count(.stopped), stopped > 0 {
+            return TerminalText(
+                "\(stopped) of \(all)\(place) \(stopped == 1 ? "is" : "are") stopped until `member-agent resume`.",
+                .warning) + waiting
+        }
         return TerminalText(active == 1 ? "The only cluster is up." : "All \(all)\(place) are up.", .good)
             + waiting
     }
@@ -105,7 +111,7 @@ package struct ClusterScreen {
         let (word, tone): (String, TerminalText.Tone) =
             switch row.state {
             case .down: ("down" + cause, .bad)
-            case .starting: (cluster.phase ?? "", .warning)
+            case .starting, .stopped: (cluster.phase ?? "", .warning)
             case .unheard where cluster.phase != nil: ("unknown", .warning)
             case .unheard:
                 (

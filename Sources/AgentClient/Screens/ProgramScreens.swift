@@ -90,7 +90,10 @@ package enum ProgramScreens {
         let moment = Moment(generatedAt: answer.generatedAt)
         var lines: [TerminalText] = []
         for place in answer.applications {
-            let state = place.status == "unknown" ? "not known to be up" : place.status
+            let state =
+                place.cluster?.phase == "stopped"
+                ? "offline, since the bot is stopped"
+                : place.status == "unknown" ? "not known to be up" : place.status
             let parts = [
                 "shard \(place.shardId)" + (answer.applications.count > 1 ? " of \(place.name)" : ""),
                 place.cluster.map { "cluster \($0.name)" }, place.node.map { "node \($0)" } ?? "no process",

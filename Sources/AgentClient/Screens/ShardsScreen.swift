@@ -66,6 +66,15 @@ package struct ShardsScreen {
         for pool in pools {
             if !lines.isEmpty { lines.append(TerminalText()) }
             if pools.count > 1 { lines.append(TerminalText(pool.name, .strong)) }
+            if let headline = pool.stopHeadline {
+                lines.append(TerminalText(headline.text + ".", .warning))
+                let isKnown = pool.isStale != true && pool.hasMajority != false
+                let tables =
+                    isKnown
+                    ? blocks(of: pool, worstFirst: worstFirst) : [ProgramScreens.table(of: pool, moment)]
+                for table in tables where !table.isEmpty { lines += [TerminalText()] + table }
+                continue
+            }
             if pool.isStale == true, pool.hasMajority == true {
                 lines.append(
                     TerminalText(

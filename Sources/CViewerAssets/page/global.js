@@ -68,7 +68,7 @@ export function globalPage(feed, again) {
     (problems.length > 0 || !actions) && h("section", { key: "wrong", "aria-labelledby": "wrong" },
       h("h2", { id: "wrong" }, problems.length === 0 ? "No problems" : "Problems"),
       problems.length === 0
-        ? h("p", { class: "quiet" }, "Nothing needs you.")
+        ? h("p", { class: "quiet" }, overview.stopped ? "A stop raises no alerts." : "Nothing needs you.")
         : problemList(problems)),
     placement && hostSection(placement, overview),
     placement && h("div", { key: "margin" }, margin(overview)),
@@ -120,6 +120,10 @@ const aboutShards = ({ states, words }) => ({
 
 // The shards of some pools by colour, with a word for each.
 function poolTally(pools, overview) {
+  if (pools.length > 0 && pools.every((it) => it.stopped && it.counts.held === 0)) {
+    const pending = pools.reduce((sum, it) => sum + it.total_shards, 0);
+    return { states: { up: 0, suspect: 0, pending, down: 0 }, words: { up: "connected", pending: "stopped" } };
+  }
   if (!overview.has_majority) {
     const suspect = pools.reduce((sum, it) => sum + it.total_shards, 0);
     return { states: { up: 0, suspect, pending: 0, down: 0 }, words: { up: "connected", suspect: "not known" } };
@@ -162,7 +166,8 @@ function facts(overview) {
 
 // The shards of all pools. Bots that get none from here report theirs.
 function shards({ pools, global, has_majority: isKnown }) {
-  const sized = pools.filter((it) => it.total_shards !== null);
+  const sized = pools.filter((it) => it.total_shards !== null && !it.stopped);
+  if (sized.length === 0 && pools.some((it) => it.stopped)) return null;
   if (sized.length === 0) {
     return h("li", { key: "shards" }, sign(global.shards_up < global.shards_total ? "suspect" : "up"),
       `${count(global.shards_up)} of ${plural(global.shards_total, "shard", "shards")} connected`);

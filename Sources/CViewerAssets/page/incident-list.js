@@ -44,6 +44,7 @@ const recordRow = (record) => h("li", { key: record.id, class: "line" }, time(re
 const signs = {
   dead: "down", down: "down", "no majority": "down", "restart failed": "down", failed: "down", "standby failed": "down",
   stopped: "pending", drained: "pending", retired: "pending", "restart cancelled": "pending", rejected: "down", returned: "pending",
+  "bot stopped": "pending",
 };
 
 function signOf({ kind, change, cause, state, seconds, story }) {
@@ -92,6 +93,7 @@ function course(events) {
   if (["changed", "granted", "version changed"].includes(first.change)) return last.text;
   const beginning = `${first.text}${alike.length > 1 ? ` (${count(alike.length)} times)` : ""}`;
   if (last.change === first.change) return beginning;
+  if (last.change === "bot resumed") return `${last.text} after a stop of ${outageLength((last.from - first.from) / 1000)}`;
   // The end of a deploy names its version.
   if (first.change === "restart began" && last.application) return `${last.text} after ${outageLength((last.from - first.from) / 1000)}`;
   return endWords[last.change] ? `${beginning}, and ${endWords[last.change]} after ${outageLength((last.from - first.from) / 1000)}`

@@ -6,8 +6,8 @@ const gapMilliseconds = 60000;
 const slackMilliseconds = 2000;
 
 // Between an opening and a closing event, an incident takes the records of its topic however late they come.
-const opening = ["dead", "stopped", "drained", "restart began", "resize began", "no majority"];
-const closing = ["back", "started", "undrained", "restart ended", "restart failed", "restart cancelled", "resize ended", "majority"];
+const opening = ["dead", "stopped", "drained", "restart began", "resize began", "no majority", "bot stopped"];
+const closing = ["back", "started", "undrained", "restart ended", "restart failed", "restart cancelled", "resize ended", "majority", "bot resumed"];
 const ofDeploy = ["rejected", "returned", "version changed"];
 export const plannedCauses = ["restart", "evacuation", "resize"];
 
@@ -46,6 +46,7 @@ function topicOf({ kind, change, cause, node, application }, latest) {
   if (what === "restart") return [...latest].find(([topic, it]) => it.isOpen && topic.startsWith("restart "))?.[0] ?? what;
   if (what.startsWith("restart ")) return `restart ${node}`;
   if (what.startsWith("resize")) return `resize ${application}`;
+  if (what === "bot stopped" || what === "bot resumed") return `stop ${application}`;
   if (what.endsWith("majority")) return `majority ${node}`;
   return `${kind}: ${what === "no bot" ? "starting" : what} ${application}`;
 }
@@ -77,7 +78,7 @@ function byTopic(records) {
 }
 
 function continues({ isOpen, last, outages }, record) {
-  if (record.change === "restart began" || last.change === "resize ended" && record.change === "resize began") return false;
+  if (["restart began", "bot stopped"].includes(record.change) || last.change === "resize ended" && record.change === "resize began") return false;
   // Only the ends of an outage count: a shard that is offline for days would collect every other outage of its cause.
   return isOpen || [last.from, last.state === "over" ? last.to : last.from].some((it) => Math.abs(record.from - it) <= gapMilliseconds)
     || record.change === "dead" && last === outages.at(-1) && record.from <= last.to;

@@ -157,7 +157,7 @@ function happened(it, withCluster) {
     registered: ["up", `registered at ${it.home ?? "an unknown node"}`],
     up: ["up", "came up"],
     // If only its node is gone, the bot may run.
-    down: it.retired ? ["retired", "retired"] : it.starting ? ["pending", "was started"]
+    down: it.retired ? ["retired", "retired"] : it.stopped ? ["pending", "was stopped"] : it.starting ? ["pending", "was started"]
       : ["missed beats", "not connected"].includes(it.down_reason) ? ["down", `went down: ${causeOf(it.down_reason)}`] : ["suspect", `is not heard: ${causeOf(it.down_reason)}`],
     moved: ["pending", `moved from ${from} to ${it.home ?? "an unknown node"}`],
     joined: ["pending", `moved here from fleet ${from}`],

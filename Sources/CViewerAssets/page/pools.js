@@ -76,7 +76,7 @@ function kept(known, fresh) {
 }
 
 // Whether the pool has a size or any sessions.
-export const isInUse = (pool) => pool.total_shards !== null || Object.values(pool.counts).some((number) => number > 0);
+export const isInUse = (pool) => pool.stopped || pool.total_shards !== null || Object.values(pool.counts).some((number) => number > 0);
 
 // For each colour of the bar, the states that it stands for in this pool.
 export const wordsOf = ({ counts }) => Object.fromEntries(Object.entries({ up: "held", suspect: "in grace", pending: "free", down: "lost" })

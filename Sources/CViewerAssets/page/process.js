@@ -41,6 +41,7 @@ function summary({ cluster, program, node }) {
     moving: [`Rollcall is moving it from ${program.moving_from ?? program.node} to ${program.moving_to ?? "another host"}.`],
     down: ["Down for ", length, "."],
     unknown: [`${node} has no news of it from ${program.node}. It may still be running.`],
+    stopped: ["The bot is stopped until ", h("code", {}, "member-agent resume"), "."],
     retired: ["Retired for ", length, ": it has no shard any more. If it returns, it has the same number."],
   }[program.phase];
 }

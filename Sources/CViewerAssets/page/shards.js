@@ -5,7 +5,7 @@ import * as places from "./places.js";
 import { bar, cell, legend, named, numbered, sign, since, table, until } from "./parts.js";
 import { isManaged } from "./phases.js";
 import { asStates, isInUse, shardStates, wordsOf } from "./pools.js";
-import { problemList } from "./problems.js";
+import { phrase, problemList } from "./problems.js";
 import { clusterTable, guildIn, guildLine } from "./programs.js";
 import { h } from "./tree.js";
 import { count, latency, plural, short } from "./words.js";
@@ -83,7 +83,7 @@ function onePool(feed, pool, again) {
       pool.total_shards === null ? null : bar(states, { words }),
       h("div", { class: "below" }, legend(states, { words }), facts(pool))),
     pool.problems.length > 0 ? h("section", { key: "wrong", "aria-label": "Problems", class: "map-section" }, problemList(pool.problems)) : null,
-    isUnused || pool.total_shards === null ? howTo(pool) : null,
+    !pool.stopped && (isUnused || pool.total_shards === null) ? howTo(pool) : null,
     entries.length === 0 ? null : h("section", { key: "pool", "aria-labelledby": "pool" },
       h("h2", { id: "pool" }, "The pool"),
       tools(place, pool, found, again),
@@ -105,7 +105,8 @@ const worst = (pool) =>
   ["down", "suspect", "pending"].find((colour) => asStates(pool)[colour] > 0) ?? (pool.total_shards === null ? "pending" : "up");
 
 // "2 of 2,000 shards are lost, 15 are free."
-function sentence({ counts, total_shards: total, is_stale: isStale, has_majority: hasMajority }) {
+function sentence({ counts, total_shards: total, is_stale: isStale, has_majority: hasMajority, stop_headline: stop }) {
+  if (stop) return [...phrase(stop), "."];
   if (isStale && hasMajority) return "Not known: this node does not hear which shards run.";
   if (total === null) return "The size of the pool is unknown.";
   const wrong = ["lost", "disconnected", "silent", "free", "grace", "starting"].map((state) => [state, shardStates[state].word])

@@ -18,10 +18,11 @@ export function markTab(feed) {
 }
 
 // The node decides whether the bot is down, so the short gaps of a deploy do not show.
-function condition({ bots, pools, has_majority: hasMajority, global }) {
+function condition({ bots, pools, has_majority: hasMajority, global, stopped }) {
   const { states } = clusterTally(global);
+  if (stopped && bots !== "down") return ["pending", "stopped"];
   if (!hasMajority) return [bots === "down" ? "down" : "suspect", "no majority"];
-  const counts = pools.filter((it) => it.was_used && !it.is_stale).map(countsOf);
+  const counts = pools.filter((it) => it.was_used && !it.is_stale && !it.stopped).map(countsOf);
   const shards = (...names) => counts.flatMap((it) => names.map((name) => it[name] ?? 0)).reduce((sum, it) => sum + it, 0);
   const unheard = shards("silent", "lost");
   const offline = unheard + shards("free", "grace", "starting", "disconnected");

@@ -72,7 +72,7 @@ function withConnected(told, since, until) {
 }
 
 const describe = ({ state, cause, start, end }, until) => [
-  `${stretchWords[state]} for ${outageLength((end - start) / 1000)}${cause ? ` (${cause})` : ""}`,
+  `${cause === "stopped" ? cause : stretchWords[state]} for ${outageLength((end - start) / 1000)}${state === "down" && cause ? ` (${cause})` : ""}`,
   `${dayAndTime(start)} to ${end >= until ? "now" : dayAndTime(end)}`,
 ];
 

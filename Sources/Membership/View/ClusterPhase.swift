@@ -12,6 +12,8 @@ package enum ClusterPhase: Hashable, Sendable {
     /// This node cannot see it.
     case unknown
     case retired
+    /// An operator has stopped its bot.
+    case stopped
 
     package var label: String {
         switch self {
@@ -21,6 +23,7 @@ package enum ClusterPhase: Hashable, Sendable {
         case .down: "down"
         case .unknown: "unknown"
         case .retired: "retired"
+        case .stopped: "stopped"
         }
     }
 

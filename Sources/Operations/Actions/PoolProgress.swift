@@ -18,7 +18,7 @@ package struct PoolProgress: Equatable, Sendable {
 
     /// - Returns: nil if none of them is under way.
     package init?(_ pool: ShardPool) {
-        guard pool.source != .stale, let total = pool.size?.shards else { return nil }
+        guard pool.source != .stale, !pool.stop.isStopped, let total = pool.size?.shards else { return nil }
         self.total = total
         let running = pool.holders.filter { $0.isRunning && $0.shard < total }
         if let resize = pool.resize {

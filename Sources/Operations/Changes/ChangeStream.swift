@@ -174,7 +174,10 @@ package struct ChangeStream: Sendable {
         // Without a majority this node only sees promises end, and not whether the bots go on elsewhere.
         if !picture.status.hasMajority, old.pools.count == picture.pools.count {
             picture.pools = old.pools
-            for pool in picture.pools.indices { picture.pools[pool].silenceHolders() }
+            for pool in picture.pools.indices {
+                picture.pools[pool].silenceHolders()
+                picture.pools[pool].stop = assessment.picture.pools[pool].stop
+            }
         }
         observation.pools = picture.pools.map { pool in
             let former = zip(old.pools, observation.pools).first { $0.0.application == pool.application }

@@ -57,6 +57,8 @@ package struct FleetEvent: Sendable {
         var state: ClusterState
         /// The last known state; nil for a new cluster.
         var previous: ClusterState?
+        /// Whether an operator has stopped its bot.
+        package var isStopped = false
         /// Whether it is a cluster of `exec` that has yet to come up for the first time.
         package var isFirstStart: Bool {
             state.isUnproven && !state.isUp && !state.isRetired && previous?.isUp != true

@@ -1,5 +1,6 @@
 import GossipCore
 import Membership
+import Sharding
 
 /// The changes of members, clusters and voters between two pictures of a node.
 ///
@@ -12,6 +13,7 @@ struct PictureDifference {
     /// The last known state of each cluster that is neither up nor down in the newer picture.
     private(set) var unknown: [ClusterIdentity: FleetEvent.ClusterState]
     private let members: (old: [Member], new: [Member])
+    private let stopped: [ApplicationID]
     /// Made when the first one is needed: most pictures have no news of clusters.
     private lazy var homes = Dictionary((members.old + members.new).map { ($0.record.id, $0.record) }) { $1 }
     private var departed: [ClusterIdentity: FleetPicture.Cluster] = [:]
@@ -23,6 +25,7 @@ struct PictureDifference {
         to new: FleetPicture
     ) {
         (members, self.unknown) = ((old.members, new.members), unknown)
+        stopped = new.pools.filter(\.stop.isStopped).map(\.application)
         compareMembers(old, new)
         compareNotices(old, new)
         var position = 0
@@ -186,7 +189,7 @@ struct PictureDifference {
         return FleetEvent.ClusterNews(
             identity: identity, fleet: cluster.fleet, number: cluster.number, home: cluster.home,
             homeName: home?.name, homeBootTag: home?.bootTag, state: FleetEvent.ClusterState(cluster),
-            previous: previous)
+            previous: previous, isStopped: stopped.contains { $0 == cluster.block?.application })
     }
 }
 

@@ -12,6 +12,7 @@ package struct Historian: Sendable {
     private var pools: [ApplicationID: PoolRecorder] = [:]
     private var deaths = OpenDeaths()
     private var deploys = DeployRecorder()
+    private var stops = StopRecorder()
     private var failuresRevision = 0
     private var isKeeper = false
     private var readUntil = Instant.zero
@@ -101,7 +102,7 @@ package struct Historian: Sendable {
                 DeployRecorder.describe($0, of: event.news, in: picture)
             }
         }
-        records += deploys.versionChanges(in: picture)
+        records += deploys.versionChanges(in: picture) + stops.changes(in: picture, correction: correction)
         for record in records { book.merge(record, at: time) }
     }
 

@@ -17,6 +17,8 @@ enum HistoryChange: String, Sendable {
     case granted
     case resizeBegan = "resize began"
     case resizeEnded = "resize ended"
+    case botStopped = "bot stopped"
+    case botResumed = "bot resumed"
 }
 
 /// Why a shard had no connected bot. The raw values are stored, and are the `cause` of `/v1/history`.
@@ -30,6 +32,8 @@ enum OutageCause: String, Sendable {
     case disconnected, hung
     case crashLoop = "crash loop"
     case resize, restart, evacuation
+    /// From a stop until the shard is back. Its span has the kind `unknown`, so no release counts it as an outage.
+    case stopped
 
     /// Whether the bot was only not heard, and may have run on.
     var isSilence: Bool { self == .silent || self == .nodeDown }
@@ -39,7 +43,7 @@ enum OutageCause: String, Sendable {
 
     private var rank: Int {
         switch self {
-        case .noBot, .starting: 0
+        case .noBot, .starting, .stopped: 0
         case .silent: 1
         case .botEnded, .resize, .restart, .evacuation, .disconnected, .hung: 2
         case .nodeDown, .noNode: 3
@@ -91,6 +95,8 @@ extension HistoryRecord {
         case .granted: "\(shard) went to \(cluster.isEmpty ? "a bot" : cluster) at \(node)"
         case .resizeBegan: "The pool\(pool) began to resize from \(detail) shards"
         case .resizeEnded: "The pool\(pool) now has \(detail) shards"
+        case .botStopped: "The bot\(pool) was stopped until member-agent resume"
+        case .botResumed: "The bot\(pool) was resumed"
         case nil: what
         }
     }
@@ -98,6 +104,7 @@ extension HistoryRecord {
     /// Only the rolling restart of clusters names its application.
     private var isOfDeploy: Bool { !application.isEmpty }
     var isOfStart: Bool { [.noBot, .starting].contains(OutageCause(rawValue: what)) }
+    var isOfStop: Bool { kind == .unknown && what == OutageCause.stopped.rawValue }
     var isFailure: Bool { what == HistoryChange.failed.rawValue }
 
     /// An outage that stands for those of whole clusters.
@@ -129,6 +136,7 @@ extension HistoryRecord {
         case .crashLoop: "it was in a crash loop"
         case .resize: "the pool was resized"
         case .restart: "an operator restarted it"
+        case .stopped: "an operator stopped the bot"
         case .evacuation: "node \(node) was evacuated"
         case nil: what
         }

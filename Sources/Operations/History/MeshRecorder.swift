@@ -102,7 +102,8 @@ enum MeshRecorder {
 
     private static func event(of cluster: FleetEvent.ClusterNews, at time: WallTime) -> HistoryRecord? {
         let (state, previous) = (cluster.state, cluster.previous)
-        guard let change = change(to: state), !cluster.isFirstStart else { return nil }
+        guard let change = change(to: state), !cluster.isFirstStart, change != .down || !cluster.isStopped
+        else { return nil }
         let former = previous.flatMap(Self.change)
         if change == .up {
             guard former != .up || previous?.since != state.since else { return nil }

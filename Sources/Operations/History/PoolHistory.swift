@@ -83,9 +83,12 @@ package struct PoolHistory: Sendable {
             $0.record.kind == .shard && $0.record.application == former.application
         }
         var outages = outages
+        let endedInStop = Set(
+            spans.values.joined().filter { $0.record.isOfStop && $0.state == .cutOff }.map(\.record.watch))
         for watch in watches.dropFirst() {
             defer { if watch.lastAt > former.lastAt { former = watch } }
             guard watch.start.age(of: former.lastAt) > Self.handoverMilliseconds,
+                !endedInStop.contains(former.id),
                 let start = starts.filter((former.lastAt...watch.start).contains).min()
             else { continue }
             var dark: Set<Int?> = []
@@ -172,7 +175,7 @@ package struct PoolHistory: Sendable {
     /// The stretches of a shard within a window of milliseconds, ascending. For the rest of it, the shard was connected.
     package func timeline(of shard: Int, in window: Range<UInt64>) -> [Stretch] {
         var stretches = (spans[shard] ?? []).map { span in
-            let cause = span.record.kind == .outage ? span.record.what : ""
+            let cause = span.record.kind == .outage || span.record.isOfStop ? span.record.what : ""
             return Stretch(
                 kind: span.record.kind,
                 time: span.record.start.milliseconds..<span.record.lastAt.milliseconds, cause: cause)

@@ -64,12 +64,17 @@ struct PoolRecorder: Sendable {
         }
         let down = Set(picture.members.lazy.filter { $0.record.state >= .dead }.map(\.record.name))
             .subtracting(picture.members.lazy.filter { $0.record.state < .dead }.map(\.record.name))
+        let isResting = picture.isResting(pool)
+        let isFailing = batch.assessment.judgement.problems(of: pool).contains { $0.severity == .down }
         for shard in 0..<count {
             let holder = Self.server(of: shard, holders, pool)
             let isServed = holder.map { $0.isRunning || Self.isTakingOver($0, holders, pool) } ?? false
             var finding = judge(shard, holder, isServed: isServed, pool, downNodes: down, at: now)
             if finding?.kind == .outage, pool.health.loops.contains(where: { $0.shard == shard }) {
                 finding?.cause = .crashLoop
+            }
+            if !isServed, isResting || !isFailing && spans[shard]?.record.isOfStop == true {
+                finding = Finding(kind: .unknown, cause: .stopped, since: now)
             }
             // A bot that restarts often is shown as connected only from its second beat on.
             let isOnTrial =
@@ -223,7 +228,7 @@ struct PoolRecorder: Sendable {
         var start = watch.revision == 1 ? watch.start : min(max(finding?.since ?? now, watch.start), now)
         let former = spans[shard]
         if var span = former, span.record.kind != finding?.kind {
-            if span.record.kind == .unknown, finding?.kind == .outage {
+            if span.record.kind == .unknown, !span.record.isOfStop, finding?.kind == .outage {
                 spans[shard]?.record.kind = .outage
             } else {
                 // The same session is back, so its bot may have run all the time.

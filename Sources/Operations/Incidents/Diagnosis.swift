@@ -8,6 +8,7 @@ struct Diagnosis {
     private let evidence: Evidence
     private let clusters: [FleetPicture.Cluster]
     private var watch: ClusterWatch? { evidence.watches[pool.application]?.clusters }
+    private var isResuming: Bool { evidence.resuming.contains(pool.application) }
 
     /// From a turn to identify until a start counts as stuck.
     private static let startSeconds = 60.0
@@ -40,6 +41,7 @@ struct Diagnosis {
             return cluster.home == evidence.picture.status.own.id && cluster.block?.isGivenUp != true
                 ? .down : .unknown
         }
+        if isResuming { return .starting }
         guard failures(of: cluster).isEmpty else { return .down }
         guard !holders.isEmpty else {
             guard let host = lostHost(of: cluster) else { return .down }
@@ -77,12 +79,16 @@ struct Diagnosis {
     }
 
     private func lostHost(of cluster: FleetPicture.Cluster) -> NodeID? {
-        [cluster.home, watch?.origin(of: cluster)].compactMap(\.self).first(where: evidence.isDead)
+        isResuming
+            ? nil
+            : [cluster.home, watch?.origin(of: cluster)].compactMap(\.self).first(where: evidence.isDead)
     }
 
     /// Those of its present outage, newest first.
     private func failures(of cluster: FleetPicture.Cluster) -> [ClusterFailure] {
-        let all = evidence.picture.failures[cluster.identity].filter(\.isOutage)
+        let all = evidence.picture.failures[cluster.identity].filter {
+            $0.isOutage && $0.at >= pool.resumedAt ?? $0.at
+        }
         guard let last = all.first, (cluster.isUp ? evidence.now : cluster.since).age(of: last.at) < 10_000,
             !evidence.isDead(last.node)
         else { return [] }

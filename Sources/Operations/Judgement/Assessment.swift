@@ -16,7 +16,7 @@ package struct Assessment: Sendable {
     /// Whether an outage is over. Bots that do not report are never "up", so for them it is enough to hold every shard.
     var areBotsRunning: Bool {
         guard judgement.bots == .unknown else { return judgement.bots == .up }
-        let used = picture.pools.filter(\.wasUsed)
+        let used = picture.pools.filter { $0.wasUsed && !$0.stop.isStopped }
         return picture.status.hasMajority && judgement.problems.allSatisfy { $0.severity < .down }
             && used.contains { $0.holders.contains { $0.shardState == .held } }
             && used.allSatisfy { pool in

@@ -156,7 +156,8 @@ enum ConnectionProblems {
         let held = pool.holders.filter { $0.shardState == .held && $0.wasHeard }
         let running = Set(held.compactMap(\.cluster?.identity))
         let clusters = evidence.blocks.filter {
-            running.contains($0.identity) && evidence.age(of: $0.since) >= reportSeconds
+            running.contains($0.identity)
+                && evidence.age(of: max($0.since, pool.resumedAt ?? $0.since)) >= reportSeconds
         }
         let lost = clusters.filter { $0.down == .disconnected && $0.block?.wasProven == true }
         guard lost.isEmpty else {

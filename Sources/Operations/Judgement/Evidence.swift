@@ -4,7 +4,11 @@ import Sharding
 
 /// A picture, arranged for the questions that the rules ask.
 struct Evidence {
+    /// Without the stopped bots.
     let picture: FleetPicture
+    let stoppedBots: [StoppedBot]
+    /// The bots that were just resumed, and whose hosts still have time to claim their shards.
+    let resuming: Set<ApplicationID>
     var settings: Settings { picture.settings }
     var findings: Findings { picture.findings }
     let living: [MemberRecord]
@@ -30,8 +34,10 @@ struct Evidence {
     var watches: [ApplicationID: PoolWatch] = [:]
     var phases: [String: ClusterPhase] = [:]
 
-    init(_ picture: FleetPicture) {
-        self.picture = picture
+    init(_ whole: FleetPicture) {
+        picture = whole.withoutStoppedBots
+        stoppedBots = whole.pools.filter(\.stop.isStopped).map { StoppedBot($0, whole) }
+        resuming = Set(picture.pools.filter(whole.isResting).map(\.application))
         living = picture.members.lazy.map(\.record).filter { $0.state == .alive }
         deadNodes = Set(picture.members.lazy.filter { $0.record.state == .dead }.map(\.record.id))
         for place in picture.members.indices where picture.members[place].record.state == .left {
@@ -92,6 +98,16 @@ struct Evidence {
 
     /// The pools with a known size that were used at least once.
     var usedPools: [ShardPool] { picture.pools.filter { $0.size != nil && $0.wasUsed } }
+
+    /// Whether there are stopped bots, and no sign of another.
+    var isAllStopped: Bool {
+        !stoppedBots.isEmpty && usedPools.isEmpty
+            && picture.fleets.allSatisfy {
+                $0.clusters.allSatisfy { $0.isRetired || $0.down == nil && !$0.isInTotals }
+            }
+    }
+
+    var needsShards: Bool { !usedPools.isEmpty || findings.isAskedForShards && !isAllStopped }
 
     /// Whether the picture shows a pool as its coordinator knows it.
     func isInView(_ pool: ShardPool) -> Bool {

@@ -33,6 +33,15 @@ enum Headline {
             ? clusters(evidence, problems) : shards(pools, evidence, problems, isStarting: isStarting)
     }
 
+    /// - Parameter answer: for the bots that are not stopped.
+    static func addingStops(to answer: Answer, _ evidence: Evidence) -> Answer {
+        let sentences = (evidence.isAllStopped ? [] : [answer.text]) + evidence.stoppedBots.map(\.headline)
+        return (
+            evidence.isAllStopped ? .unknown : answer.bots,
+            sentences.dropFirst().reduce(sentences[0]) { "\($0). \($1)" }
+        )
+    }
+
     private static let justStarted: Answer = (
         .unknown, "Not known yet: this node has just started, and has not heard from the others"
     )
@@ -71,7 +80,8 @@ enum Headline {
                 """
             )
         }
-        let (subject, verb) = pools.count == 1 ? ("The bot", "is") : ("The bots", "are")
+        let one = evidence.stoppedBots.isEmpty ? "The bot" : "The bot\(PoolProblems.suffix(pools[0]))"
+        let (subject, verb) = pools.count == 1 ? (one, "is") : ("The bots", "are")
         let silent = evidence.silent.count
         func answer(_ bots: Judgement.Bots, _ state: Phrase) -> Answer {
             guard silent > 0 else { return (bots, "\(subject) \(state)") }

@@ -48,12 +48,13 @@ package struct Judge: Sendable {
         if judgement.margin.votingCount < judgement.margin.voters.count {
             mesh.note(MarginProblems.missingVoters.onsetKey)
         }
-        let found =
+        var found =
             VoterProblems.find(evidence, judgement.margin) + findPoolProblems(evidence)
             + NodeProblems.find(evidence) + RegionProblems.links(evidence)
             + ClusterProblems.find(evidence) + OwnProblems.find(evidence) + HostProblems.find(evidence)
             + MarginProblems.find(judgement.margin, evidence) + findSetupProblems(evidence)
             + similarFleets.find(evidence)
+        found += evidence.stoppedBots.compactMap(\.problem)
         var isStarting = false
         for problem in found {
             if let dated = date(problem, evidence) {
@@ -73,8 +74,11 @@ package struct Judge: Sendable {
         judgement.problems.sort { $0.severity > $1.severity }
         let former = lastAnswer.flatMap { picture.now - $0.at < Self.handoverSpan ? $0.answer : nil }
         let answer = Headline.of(evidence, judgement.problems, isStarting: isStarting, former: former)
-        if picture.findings.knowsShards, !evidence.isHandover { lastAnswer = (answer, picture.now) }
-        (judgement.bots, judgement.headline) = answer
+        if evidence.findings.knowsShards, !evidence.isHandover, !evidence.isAllStopped {
+            lastAnswer = (answer, picture.now)
+        }
+        (judgement.bots, judgement.headline) = Headline.addingStops(to: answer, evidence)
+        for bot in evidence.stoppedBots { judgement.stops[bot.pool.name] = bot.headline }
         if !evidence.blocks.isEmpty { judgement.setImpliedAside(evidence) }
         return judgement
     }
@@ -95,6 +99,10 @@ package struct Judge: Sendable {
                 pools[pool.application, default: PoolWatch(pool.application)].look(at: pool, evidence)
             }
         }
+        for bot in evidence.stoppedBots {
+            pools[bot.pool.application] = PoolWatch(stopped: bot.pool.application, at: picture.now)
+            evidence.phases.merge(bot.phases) { first, _ in first }
+        }
         (evidence.meshOnsets, evidence.watches) = (mesh, pools)
         for pool in picture.pools {
             evidence.phases.merge(Diagnosis(pool, evidence)?.phases ?? [:]) { first, _ in first }
@@ -105,6 +113,13 @@ package struct Judge: Sendable {
     /// - Returns: nil while it has not lasted for long enough to be one.
     private mutating func date(_ problem: Problem, _ evidence: Evidence) -> Problem? {
         let (now, onset) = (evidence.picture.now, onset(of: problem, evidence))
+        if problem.kind == .botDown,
+            evidence.picture.pools.contains(where: {
+                $0.name == problem.subject && evidence.resuming.contains($0.application)
+            })
+        {
+            return nil
+        }
         // Nobody knows how old it is, and the reader may not ask again.
         let mayBeOld = problem.kind == .botDown && !onset.isWitnessed
         guard onset.age(at: now) >= problem.kind.patience || mayBeOld || problem.isCertain else { return nil }
@@ -186,6 +201,7 @@ extension Problem.Kind {
         // A node that restarts resumes its deploy.
         case .deploy: PoolWatch.patience
         case .notKnown: .seconds(15)
+        case .stop: StoppedBot.patience
         case .balance, .memoryLimit, .versions: .seconds(15)
         // Clusters that begin to lag together report that some seconds apart.
         case .load: .seconds(10)

@@ -25,6 +25,12 @@ struct PoolWatch: Sendable {
 
     init(_ application: ApplicationID) { self.application = application }
 
+    /// Nothing from before a stop counts after it, and what begins with the resume is witnessed.
+    init(stopped application: ApplicationID, at now: Instant) {
+        self.init(application)
+        log.begin(at: now, isInView: true, [])
+    }
+
     func outage(of shard: Int) -> Onset? { log.onsets[key(shard)] }
 
     /// Whether the bot of a shard has lost its connection, and has not got it back by trying again.
@@ -39,9 +45,10 @@ struct PoolWatch: Sendable {
         // At a first look the term may be new, too. The voters tell which outages are older.
         if term?.number != pool.term || !log.isCurrent(at: now) { term = (pool.term, now) }
         log.begin(at: now, isInView: true, evidence.findings.testimonies)
-        clusters.look(at: pool, evidence, &log)
+        let isResuming = evidence.resuming.contains(application)
+        if !isResuming { clusters.look(at: pool, evidence, &log) }
         let isNewTerm = term.map { now - $0.since < Self.retrySpan } ?? false
-        let reported = Set(evidence.blocks.isEmpty ? [] : problems.flatMap(\.shards))
+        let reported = Set(evidence.blocks.isEmpty || isResuming ? [] : problems.flatMap(\.shards))
         // A program that says nothing ends no outage of a cluster that has reported before.
         let unproven = Set(evidence.darkBlocks(of: pool).filter(\.wasProven).flatMap(\.shards))
         var held: Set<Int> = []
@@ -58,7 +65,7 @@ struct PoolWatch: Sendable {
             let isUnproven = holder.shardState == .held && unproven.contains(holder.shard)
             guard !holder.isRunning || evidence.isLost(holder) || isUnproven else { continue }
             watchRetries(of: holder, evidence)
-            if holder.isRetry || isUnproven || log.current(failureKey(holder.shard)) != nil {
+            if !isResuming, holder.isRetry || isUnproven || log.current(failureKey(holder.shard)) != nil {
                 log.note(failureKey(holder.shard))
             }
             let isSilent = holder.wasHeard && (holder.shardState == .silent || evidence.isLost(holder))

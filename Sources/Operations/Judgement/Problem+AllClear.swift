@@ -75,6 +75,7 @@ extension Problem {
         case .deploy: "The unfinished deploy\(ofPool) is no longer a problem of its own"
         case .failingCommands: "No cluster\(ofPool) is known to fail most of its commands any more"
         case .crashes: "Repeated crashes\(ofPool) are no longer a problem of their own"
+        case .stop: "No stop\(ofPool) waits for a host any more"
         case .cannotStart: "No host is known to fail at every start of the bot\(ofPool) any more"
         case .unreported: "The programs\(ofPool) report their connections"
         case .extra: "The extra data of shards\(ofPool) is no longer dropped"

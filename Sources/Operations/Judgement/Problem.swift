@@ -89,6 +89,7 @@ package struct Problem: Hashable, Sendable {
         case deploy
         case failingCommands = "failing commands"
         case crashes
+        case stop
     }
 
     /// Whether the operator has to act. The raw values are those of `/v1/overview`.
@@ -163,7 +164,7 @@ package struct Judgement: Hashable, Sendable {
         case up
         /// At least one does not, or stops soon.
         case down
-        /// They start, may be down, or do not report their connections, or this node does not know.
+        /// They start, are stopped, may be down, or do not report their connections, or this node does not know.
         case unknown
         /// There never was one.
         case none
@@ -177,6 +178,8 @@ package struct Judgement: Hashable, Sendable {
     /// Those that another one tells already. Only the metrics list them.
     package var implied: [Problem] = []
     var phases: [String: ClusterPhase] = [:]
+    /// The headline of each stopped bot, by application. `bots` leaves these out.
+    package var stops: [String: Phrase] = [:]
     package var margin = Margin()
     /// Whether this node lacks the news to tell whether the bots run, and no problem says so yet. That lasts 15 s at most.
     package var isPending = false
@@ -216,7 +219,8 @@ extension Problem.Kind {
         switch self {
         case .botDown, .poolSize, .resize, .maxShards, .identifies, .shardDisconnected, .shardStarting,
             .crashLoop, .botToken, .extra, .spares, .unreported, .witness, .load, .memory, .memoryLimit,
-            .balance, .versions, .cannotStart, .restLimit, .noSigns, .deploy, .failingCommands, .crashes:
+            .balance, .versions, .cannotStart, .restLimit, .noSigns, .deploy, .failingCommands, .crashes,
+            .stop:
             true
         default: false
         }

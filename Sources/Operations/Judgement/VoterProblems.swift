@@ -66,7 +66,7 @@ enum VoterProblems {
         guard able * 2 <= total, margin.voters.count(where: { $0.state != .off }) * 2 > total else {
             return nil
         }
-        let isUsed = !evidence.usedPools.isEmpty || evidence.findings.isAskedForShards
+        let isUsed = evidence.needsShards
         let stops = isUsed && !evidence.settings.shardTerms.runsWithoutMajority
         let effect =
             stops
@@ -176,7 +176,7 @@ enum VoterProblems {
         }
         let needed = voters.count / 2 + 1
         let terms = evidence.settings.shardTerms
-        let isUsed = !evidence.usedPools.isEmpty || evidence.findings.isAskedForShards
+        let isUsed = evidence.needsShards
         let effect: Phrase =
             if !isUsed {
                 evidence.picture.pools.isEmpty || terms.runsWithoutMajority

@@ -43,14 +43,22 @@ package struct DeprecatedChanges {
         let due = pending.filter { now - $0.value >= ProblemWatch.patience }
         guard !due.isEmpty else { return [] }
         let clusters = Dictionary(picture.fleets.flatMap(\.clusters).map { ($0.identity, $0) }) { $1 }
+        let resting = Set(picture.pools.filter(picture.isResting).map(\.name))
         var items: [Item] = []
         for (subject, changedAt) in due.sorted(by: { $0.key < $1.key }) {
             var (item, isOld): (Item?, Bool) = (nil, false)
             switch subject {
             case .cluster(let identity, let aspect):
+                if aspect == .health, let cluster = clusters[identity], let pool = picture.pool(of: cluster),
+                    resting.contains(pool.name) || Self.isStarting(cluster, afterResumeOf: pool, picture)
+                {
+                    continue
+                }
                 item = clusters[identity].flatMap { Self.item(aspect, of: $0) }
             case .shard(let name, let shard):
-                guard let pool = picture.pools.first(where: { $0.name == name }), picture.isFresh(pool) else {
+                guard let pool = picture.pools.first(where: { $0.name == name }), picture.isFresh(pool),
+                    !resting.contains(name)
+                else {
                     continue
                 }
                 let place = pool.holders.position { $0.shard < shard }
@@ -70,13 +78,23 @@ package struct DeprecatedChanges {
         return items
     }
 
+    private static func isStarting(
+        _ cluster: FleetPicture.Cluster, afterResumeOf pool: ShardPool, _ picture: FleetPicture
+    ) -> Bool {
+        picture.phase(of: cluster) == .starting && pool.resumedAt.map { cluster.since <= $0 } == true
+    }
+
     private mutating func note(_ event: FleetEvent, start: WallTime) {
         switch event.news {
         case .meshSeen(let assessment):
             for cluster in assessment.picture.fleets.flatMap(\.clusters) {
                 for aspect in [Subject.Aspect.number, .health]
                 where pending[.cluster(cluster.identity, aspect)] == nil {
-                    reported[.cluster(cluster.identity, aspect)] = Self.item(aspect, of: cluster)
+                    if aspect == .health, assessment.picture.isStopped(cluster) {
+                        pending[.cluster(cluster.identity, aspect)] = event.at.now
+                    } else {
+                        reported[.cluster(cluster.identity, aspect)] = Self.item(aspect, of: cluster)
+                    }
                 }
             }
         case .poolSeen(let pool):

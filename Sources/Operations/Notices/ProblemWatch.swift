@@ -78,7 +78,7 @@ package struct ProblemWatch {
             if entry.isRestored && now + Self.patience < steadyAt || isHidden(entry, in: assessment) {
                 continue
             }
-            known[key]?.isOver = true
+            known[key]?.isOver = !Self.awaitsResume(entry, in: assessment.picture)
             known[key]?.changedAt = now
         }
         let isUp = assessment.areBotsRunning
@@ -135,6 +135,12 @@ package struct ProblemWatch {
             return false
         }
         return entry.isRestored || isStillDead
+    }
+
+    /// A stop repairs nothing. Only the start after it shows whether an alarm is over.
+    private static func awaitsResume(_ entry: Known, in picture: FleetPicture) -> Bool {
+        entry.told != nil && entry.problem.kind.isOfPool && entry.problem.kind != .stop
+            && picture.pools.contains { $0.name == entry.problem.subject && picture.isResting($0) }
     }
 
     /// Repeats the last notice once the bots are up, so that the last message describes the present.
@@ -202,7 +208,9 @@ package struct ProblemWatch {
                 known[key]?.told = Statement(entry.problem)
                 var problem = entry.problem
                 // A dead node stays a problem after spares have taken its shards.
-                if entry.told?.isOfOutage == true, problem.severity < .down, upSince != nil {
+                if entry.told?.isOfOutage == true, problem.severity < .down, upSince != nil,
+                    judgement.stops.isEmpty
+                {
                     problem.consequences.append("The outage was over after \(Int(lasted)) s")
                 }
                 notices.append(Notice(at: wall, headline: headline, problem: problem))

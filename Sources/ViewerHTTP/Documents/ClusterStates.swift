@@ -11,6 +11,8 @@ struct ClusterStates {
     var down = 0
     /// Those of `down` that are starting or moving.
     var starting = 0
+    /// Those of `down` whose bot is stopped.
+    var stopped = 0
     /// Not part of the total.
     var retired = 0
     /// Discord shards of the clusters that are part of the totals.
@@ -23,6 +25,9 @@ struct ClusterStates {
         switch cluster.down {
         case _ where cluster.isRetired:
             retired += 1
+            return
+        case _ where !cluster.isUp && phases[cluster.identity] == .stopped:
+            (down, stopped) = (down + 1, stopped + 1)
             return
         case .missedBeats, .disconnected:
             down += 1
@@ -51,7 +56,7 @@ struct ClusterStates {
         ClusterStates(
             up: left.up + right.up, suspect: left.suspect + right.suspect,
             pending: left.pending + right.pending, down: left.down + right.down,
-            starting: left.starting + right.starting,
+            starting: left.starting + right.starting, stopped: left.stopped + right.stopped,
             retired: left.retired + right.retired,
             shardsUp: left.shardsUp + right.shardsUp, shardsTotal: left.shardsTotal + right.shardsTotal)
     }
@@ -74,6 +79,7 @@ extension JSONWriter {
         }
         field("clusters_retired", states.retired)
         if states.starting > 0 { field("clusters_starting", states.starting) }
+        if states.stopped > 0 { field("clusters_stopped", states.stopped) }
         field("shards_up", states.shardsUp)
         field("shards_total", states.shardsTotal)
     }

@@ -26,7 +26,7 @@ enum Deprecated {
             json.field(
                 "state", (picture.members.first { $0.record.id == voter }?.record.state ?? .forgotten).label)
         }
-        let all = picture.fleets.flatMap(\.clusters).filter { !$0.isRetired }
+        let all = picture.fleets.flatMap(\.clusters).filter { !$0.isRetired && !picture.isStopped($0) }
         let down = all.filter { $0.down?.isOfNode == false }.sorted { $0.since > $1.since }
         let pending = all.filter { $0.down == nil && $0.number == nil }.sorted { $0.since < $1.since }
         json.key("troubles")
@@ -88,7 +88,7 @@ enum Deprecated {
     /// Shards that nobody runs, the lost ones first.
     private static func poolShards(_ observation: Chronicle.Observation, _ json: inout JSONWriter) {
         var found: [(pool: String, shard: Int, since: WallTime, holder: ShardPool.Holder?)] = []
-        for (pool, ages) in zip(observation.picture.pools, observation.pools) {
+        for (pool, ages) in zip(observation.picture.pools, observation.pools) where !pool.stop.isStopped {
             let rows = PoolRows(pool)
             for (row, since) in zip(0..<rows.count, ages.stateSince)
             where rows.holder(row)?.state ?? .lost == .lost {

@@ -219,7 +219,7 @@ enum AvailabilityDocument {
                     "state", stretch.kind == .outage ? "down" : stretch.kind == .held ? "held" : "unknown")
                 json.field("start", WallTime(milliseconds: stretch.time.lowerBound))
                 json.field("end", WallTime(milliseconds: stretch.time.upperBound))
-                if stretch.kind == .outage { json.field("cause", stretch.cause) }
+                if !stretch.cause.isEmpty { json.field("cause", stretch.cause) }
             }
         }
     }

@@ -6,7 +6,7 @@ extension JSONWriter {
     /// The most listed problems; further ones are only counted.
     private static let problemsMax = 100
 
-    /// The members `bots`, `headline`, `is_pending`, `problems`, `problem_count` and `margin` of an object.
+    /// The members `bots`, `headline`, `is_pending`, `problems`, `problem_count`, `margin` and `stopped` of an object.
     mutating func judgement(_ judgement: Judgement) {
         field("bots", judgement.bots.rawValue)
         key("headline")
@@ -16,6 +16,11 @@ extension JSONWriter {
         problems(judgement.problems)
         field("is_pending", judgement.isPending)
         margin(judgement.margin)
+        guard !judgement.stops.isEmpty else { return }
+        key("stopped")
+        array { json in
+            for name in judgement.stops.keys.sorted() { json.string(name) }
+        }
     }
 
     /// The member `margin` of an object.

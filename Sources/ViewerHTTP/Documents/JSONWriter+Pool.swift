@@ -10,6 +10,7 @@ extension JSONWriter {
         let tally = PoolTally(pool)
         field("name", pool.name)
         if pool.source == .stale { field("is_stale", true) }
+        if pool.stop.isStopped { field("stopped", true) }
         key("total_shards")
         number(pool.size?.shards)
         key("max_concurrency")

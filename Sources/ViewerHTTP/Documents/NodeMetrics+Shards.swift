@@ -23,6 +23,9 @@ extension NodeMetrics {
                     count)
             }
         }
+        gauge("rollcall_stopped", "1 for each bot that an operator has stopped.", pools, &text) {
+            $0.stop.isStopped ? 1 : nil
+        }
         gauge("rollcall_identifies", "Discord's limit of identifies per day.", pools, &text) {
             $0.budget?.total
         }

@@ -21,7 +21,7 @@ enum NodeMetrics {
             text.sample("rollcall_members", [("state", state.label), mesh], picture.count(of: state))
         }
         problems(assessment.judgement.problems + assessment.judgement.implied, at: status.own.name, &text)
-        clusters(picture.fleets, &text)
+        clusters(picture, &text)
         text.family(
             "rollcall_has_majority", .gauge, "Whether this node can reach a majority of the voters.")
         text.sample("rollcall_has_majority", [], status.hasMajority ? 1 : 0)
@@ -75,9 +75,9 @@ enum NodeMetrics {
         }
     }
 
-    private static func clusters(_ fleets: [FleetPicture.Fleet], _ text: inout PrometheusText) {
+    private static func clusters(_ picture: FleetPicture, _ text: inout PrometheusText) {
         text.family("rollcall_clusters", .gauge, "Clusters by fleet and state; pending ones have no number.")
-        for fleet in fleets {
+        for fleet in picture.fleets {
             for state in ["up", "down", "unknown", "pending", "retired"] {
                 let count = fleet.clusters.count {
                     ($0.isRetired ? "retired" : $0.number == nil ? "pending" : $0.status) == state
@@ -88,7 +88,8 @@ enum NodeMetrics {
         text.family(
             "rollcall_cluster_down", .gauge,
             "1 for each cluster that is down, or not heard since its node died.")
-        for cluster in fleets.flatMap(\.clusters) where cluster.down != nil && !cluster.isRetired {
+        for cluster in picture.fleets.flatMap(\.clusters)
+        where cluster.down != nil && !cluster.isRetired && !picture.isStopped(cluster) {
             let labels = [
                 ("fleet", cluster.fleet), ("cluster", cluster.identity),
                 ("number", cluster.number.map { String($0.value) } ?? ""), mesh,

@@ -5,7 +5,9 @@ import Sharding
 /// The number of hosts that an autoscaler is told (docs/operating/load.md, How many hosts).
 enum ScaleTarget {
     static func hosts(of pool: ShardPool, in picture: FleetPicture) -> Int? {
-        pool.wishedHosts.flatMap {
+        // A stopped bot has no load, but needs its hosts for the resume.
+        if pool.stop.isStopped { return nil }
+        return pool.wishedHosts.flatMap {
             hosts(
                 wished: $0, heard: pool.nodeLoads.reduce(0) { $0 + $1.hosts },
                 missing: picture.members.count { [.suspect, .dead].contains($0.record.state) })

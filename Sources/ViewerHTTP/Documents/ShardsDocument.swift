@@ -24,6 +24,10 @@ enum ShardsDocument {
                     json.object { json in
                         json.poolSummary(pool)
                         json.progress(of: pool)
+                        if let headline = observation.judgement.stops[pool.name] {
+                            json.key("stop_headline")
+                            json.phrase(headline)
+                        }
                         json.field("has_majority", picture.status.hasMajority)
                         json.field("coordinator", pool.coordinator)
                         json.key("term")

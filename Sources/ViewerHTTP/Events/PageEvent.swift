@@ -57,6 +57,7 @@ extension JSONWriter {
             case .cluster(let cluster, let change):
                 json.clusterChange(change)
                 if case .down = change, cluster.isFirstStart { json.field("starting", true) }
+                if case .down = change, cluster.isStopped { json.field("stopped", true) }
                 json.about(cluster)
             case .number(let cluster):
                 json.about(cluster)
