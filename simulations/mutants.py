@@ -1776,7 +1776,7 @@ if proposal.sends >= timing.sendsMax, let set, !proposal.yes.isEmpty {
         SHARDS + "Standbys/PoolCoordinator+Standbys.swift",
         "if !leases.hasEnded(lease.session.inReserve)",
         "if leases.hasEnded(lease.session.inReserve)",
-        "--shards --story canaries --seed 4",
+        "--shards --story canaries --seed 0",
         "INV-23",
     ),
     Mutant(

@@ -17,7 +17,7 @@ struct NativeRouteTests {
             #expect(
                 answer.text.hasPrefix(
                     #"{"name":"node-a","node_id":"0123456789abcdeffedcba9876543210","version":"1.2.3","#
-                        + #""commit":null,"feature_level":5,"mesh_level":5,"upgrade":{"mesh_level":5,"waiting":[]},"#
+                        + #""commit":null,"feature_level":6,"mesh_level":6,"upgrade":{"mesh_level":6,"waiting":[]},"#
                         + #""region":"asia","started_at":"2026-11-21T08:58:12.238Z","#
                         + #""members":{"alive":1,"suspect":1,"dead":1,"left":1},"#
                         + #""epoch":null,"voters":[],"has_majority":true,"without_majority":"stop","lineage":null,"#

@@ -158,7 +158,7 @@ struct StepCheckStoryTests {
         try stage.begin(all, at: 0)
         #expect(stage.finish() == .failed && stage.rollout?.done == 1)
         #expect(
-            stage.rollout?.message.contains("The new bot of shard 0 of simulated has lost it again") == true)
+            stage.rollout?.message.contains("The new process of shard 0 of simulated has ended") == true)
     }
 
     @Test("A restarted bot takes its own shard back, though a lower one has no bot")

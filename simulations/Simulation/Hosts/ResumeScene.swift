@@ -31,6 +31,8 @@ enum ResumeScene: CaseIterable {
         world.hosted.execs = (0..<hosts).map { SimulatedExec(name: "host-\($0)", shards: 2) }
         (world.sink, world.hosted.hasShortLeases, world.hosted.discord.hasReactions) = (sink, true, true)
         world.note("\(scene)")
+        // Without a reserve, only the report of the failure tells of the crash.
+        world.hosted.code.canReturn = scene != .brokenVersion
         world.run(seconds: 20)
         for host in 0..<hosts where scene != .endedRebalance || host > 0 { world.startExec(host) }
         world.run(seconds: 200, until: \.hosted.isCalm)
