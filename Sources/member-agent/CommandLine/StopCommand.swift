@@ -39,7 +39,7 @@ struct StopCommand: AsyncParsableCommand {
         var (state, shown) = (try await target.state(after: "stop"), "")
         while state.stopped, !state.unconfirmed.isEmpty {
             guard Clocks.monotonic() < end else { throw Failure.failed(Self.warning(state.unconfirmed)) }
-            let names = Phrase.list(Set(state.unconfirmed.map(\.host)).sorted().map { "\($0)" }).plain
+            let names = Set(state.unconfirmed.map(\.host)).sorted().joined(separator: ", ")
             if exchange(&shown, with: names) != names {
                 StandardOutput.write("Waiting for \(TerminalText.printable(names)).\n")
             }
