@@ -239,11 +239,11 @@ struct ShardRound: Sendable {
         case .evacuation: return .needsVote
         case .rebalance: return .ended(hasMoved ? .moved : .balanced)
         case .restart(let scope):
-            log.steps += input.pools.compactMap {
-                Rollout.change(from: scope.targets.formerVersions, to: input.check.versions(in: $0))
-            }
             if input.isJudged, probation.lacksTraffic {
                 log.steps.append("There were too few commands to compare the new version with the old one")
+            }
+            log.steps += input.pools.compactMap {
+                Rollout.change(from: scope.targets.formerVersions, to: input.check.versions(in: $0))
             }
             let versions = Set(input.pools.flatMap { input.check.versions(in: $0).values })
             return .ended(.restarted(version: versions.count == 1 ? versions.first ?? "" : ""))

@@ -31,7 +31,9 @@ struct StopCommand: AsyncParsableCommand {
                 "This takes the bot offline on all hosts until `\(target.resumeCommand)`. Type yes to continue: "
             )
             StandardOutput.flush()
-            guard readLine().map({ TypedText.value($0).lowercased() }) == "yes" else {
+            let answer = readLine()
+            if answer == nil { StandardOutput.write("\n") }
+            guard answer.map({ TypedText.value($0).lowercased() }) == "yes" else {
                 throw Failure.failed("Nothing was changed. In a script, use --yes.")
             }
         }
