@@ -17,7 +17,8 @@ from mesh import keygen
 from planes import TOKEN, Node, agent_binary, clean_environment, free_port
 from waiting import eventually
 
-COMMANDS = ("run", "keygen", "status", "members", "view", "leave", "forget", "forget-cluster", "doctor")
+COMMANDS = ("run", "keygen", "status", "members", "view", "leave", "forget", "forget-cluster", "doctor", "logs", "stop",
+            "resume", "service")
 RUN_FLAGS = ("--name", "--gossip", "--advertise", "--http", "--join", "--bootstrap-expect", "--lineage", "--group-key-file",
              "--state-dir", "--region", "--profile", "--token", "--ingest-token", "--viewer-token",
              "--heartbeat-interval", "--ttl-factor", "--register-limit", "--beat-limit", "--read-limit",

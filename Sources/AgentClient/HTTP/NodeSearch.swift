@@ -29,13 +29,16 @@ package enum NodeSearch {
             .first { endpoint.map($0.isAnswered) ?? true }
     }
 
-    /// Where the node on this host may keep its state: the directory that is set, else that of the service and that of this user.
+    /// Where the node on this host may keep its state: the directory that is set, else those of the package, of this user
+    /// and of this user's service.
     private static func stateDirectories(_ reader: SettingsReader, _ environment: [String: String])
         -> [String]
     {
         let named = reader[.stateDir]?.text
         let usual = named ?? RunSettings.Host.current(environment: environment).stateDirectory
         let besideArgus = ArgusSettings(reader).stateDirectory(otherwise: usual)
-        return [besideArgus, named == nil ? "/var/lib/rollcall" : nil, usual].compactMap(\.self)
+        let installed = environment["HOME"].flatMap { ServiceNote(home: $0).stateDirectory }
+        return ([besideArgus] + (named == nil ? ["/var/lib/rollcall", usual, installed] : [usual]))
+            .compactMap(\.self)
     }
 }

@@ -57,6 +57,24 @@ package final class ProgramSource: Sendable {
         return program
     }
 
+    /// The working directory of `exec`, with its symbolic links.
+    package var directory: String { given.directory }
+
+    /// The variables that a later run needs besides the file. Copies from `source .env` would hide edits of the file.
+    package func environmentToSave() throws(Failure) -> [String: String] {
+        guard var file = state.withLock({ $0.file }) else { return given.environment }
+        guard (try? Stat(FilePath(file.path)))?.type != .fifo, file.path != "/dev/stdin" else {
+            throw .usage(
+                "A service cannot read --env-file from a pipe. Name a file, or export the variables.")
+        }
+        let variables = try file.variables(beside: given.environment)
+        // A line such as TOKEN=${TOKEN} still needs the variable.
+        return given.environment.filter { name, value in
+            variables[name] != value
+                || (try? file.variables(beside: given.environment.filter { $0.key != name }))?[name] != value
+        }
+    }
+
     /// What the next start is likely to run.
     var preview: ProgramSpec {
         let (file, last) = state.withLock { $0 }

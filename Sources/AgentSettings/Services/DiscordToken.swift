@@ -3,6 +3,9 @@ import FoundationEssentials
 
 /// A bot's token, as people paste it: also in quotes, or after `Bot `.
 package struct DiscordToken {
+    /// `start` tells its node in this variable under which name the user has set the token.
+    package static let originVariable = "ROLLCALL_BOT_TOKEN_ORIGIN"
+
     package let secret: Secret
 
     /// - Returns: nil unless it is one word of visible ASCII, as a header needs it.

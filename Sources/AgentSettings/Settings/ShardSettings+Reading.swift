@@ -124,7 +124,8 @@ extension ShardSettings {
         of applications: inout [Application], _ reader: SettingsReader
     ) throws(Failure) {
         if let (text, origin) = try reader.secretText(.botToken, file: .botTokenFile) {
-            applications[0].botToken = try botToken(text, origin)
+            applications[0].botToken = try botToken(
+                text, reader.environment[DiscordToken.originVariable] ?? origin)
         }
         var owners: [String: String] = [:]
         for index in applications.indices {

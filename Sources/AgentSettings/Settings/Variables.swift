@@ -7,7 +7,7 @@ enum Variables {
         Setting.allCases.flatMap(\.variables) + EnvFile.aliases.values + [
             "ROLLCALL_CONFIG", "ROLLCALL_ENV_FILE", "ROLLCALL_IN_IMAGE", "ARGUS_FLEET_ENV_FILE",
             "ARGUS_FLEET_HOST",
-            "ARGUS_FLEET_PORT", "ARGUS_FLEET_STATE",
+            "ARGUS_FLEET_PORT", "ARGUS_FLEET_STATE", DiscordToken.originVariable,
         ])
 
     /// Bots and their node may share an environment.

@@ -152,7 +152,9 @@ package struct StartedState: Sendable {
         throws(Failure)
     {
         guard let lock = try? FileAccess.lock(directory + "/lock") else {
-            throw .failed("`member-agent start` still runs with \(directory). Stop it, and run this again.")
+            throw .failed(
+                "`member-agent start` still runs with \(directory). Stop it with Ctrl-C or `member-agent service remove`, and run this again."
+            )
         }
         defer { try? lock.close() }
         guard let key = try? SecretText.read(directory + "/gossip.key") else {

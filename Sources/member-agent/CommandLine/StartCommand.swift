@@ -21,7 +21,9 @@ struct StartCommand: AsyncParsableCommand {
 
             Each bot keeps its own shards and numbers. Unless ROLLCALL_TOKEN is set, only you and root can use the node.
 
-            To add hosts later, stop it and run `sudo member-agent init`, which keeps the numbers.
+            `member-agent service install` keeps it running after a logout or a reboot.
+
+            To add hosts later, end it and run `sudo member-agent init`, which keeps the numbers.
             """)
 
     @Option(help: "Region of this host. [ROLLCALL_REGION; default: that of the last start, else default]")
@@ -41,8 +43,27 @@ struct StartCommand: AsyncParsableCommand {
         "LD_LIBRARY_PATH",
     ]
 
+    struct Prepared {
+        var plan: ProgramPlan
+        var state: StartedState
+        var settings: RunSettings
+        var nodeEnvironment: [String: String]
+        var region: String
+        var ceiling: ProcessCeiling?
+    }
+
     func run() async throws {
-        let source = try options.source(named: "start")
+        let prepared = try prepare(options.source(named: "start"))
+        var state = prepared.state
+        let own = prepared.nodeEnvironment.merging(state.chooseModes(for: prepared.settings)) { $1 }
+        try await ProgramOptions.run(prepared.plan) {
+            [state, region = prepared.region, ceiling = prepared.ceiling] in
+            LocalNode(own, state: state, region: region, ceiling: ceiling)
+        }
+    }
+
+    /// Checks the flags and the variables. It starts nothing, and writes nothing.
+    func prepare(_ source: ProgramSource) throws -> Prepared {
         let environment = source.first.environment
         var own = environment.filter {
             $0.key.hasPrefix("ROLLCALL_") || Self.passed.contains($0.key.uppercased())
@@ -56,12 +77,13 @@ struct StartCommand: AsyncParsableCommand {
                     "\(name) does not contain a bot token: it must be one word of visible ASCII characters.")
             }
             own["ROLLCALL_BOT_TOKEN"] = token.secret.text
+            own[DiscordToken.originVariable] = name
         }
         if let maxShards { own["ROLLCALL_MAX_SHARDS"] = "\(maxShards)" }
         if let region { own["ROLLCALL_REGION"] = region }
         own["ROLLCALL_LOG_LEVEL"] = own["ROLLCALL_LOG_LEVEL"] ?? "warning"
         let settings = try RunFlags().settings(environment: own)
-        var state = StartedState(of: settings.shards.bot, under: settings.stateDirectory)
+        let state = StartedState(of: settings.shards.bot, under: settings.stateDirectory)
         let isSetUp =
             own["ROLLCALL_STATE_DIR"] == nil
             && FileAccess.exists(HostService(unit: "rollcall").stateDirectory)
@@ -95,15 +117,14 @@ struct StartCommand: AsyncParsableCommand {
             source, otherwise: "auto", usualCap: ProcessCeiling.processesMax, usualRestLimit: 50,
             usualRestart: "always", sidecar, client: own)
         plan.cleansToken = true
-        own.merge(state.chooseModes(for: settings)) { $1 }
         // With a name, the host need not wait for its former leases after a power cut. No other host can have that name here.
         plan.instance = plan.instance ?? plan.argusIdentity ?? RunSettings.Host.current(environment: own).name
         // A later change of --shards renames the clusters, so a new bot has to fit. One that has run is better partly up.
         let ceiling = (state.settings == nil && !options.hasOwnLimit ? plan.limit : nil).map {
             ProcessCeiling($0, filesAllow: plan.filesAllow, shardsEach: plan.runner.shardsMax)
         }
-        try await ProgramOptions.run(plan) { [own, state] in
-            LocalNode(own, state: state, region: region, ceiling: ceiling)
-        }
+        return Prepared(
+            plan: plan, state: state, settings: settings, nodeEnvironment: own, region: region,
+            ceiling: ceiling)
     }
 }
