@@ -9,7 +9,9 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 from collections.abc import Iterator
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 import pytest
@@ -142,3 +144,35 @@ def test_each_start_looks_afresh_and_survives_a_broken_file(user: User) -> None:
         os.kill(int(re.findall(r"runs as (\d+)", user.log.read_text())[-1]), signal.SIGKILL)
         user.wait_said(f"blue in {name}")
     user.wait_said("line 1: the closing quote is missing")
+
+
+def test_a_bot_operates_its_node_only_on_purpose(user: User) -> None:
+    post = f"""
+import http.client, sys
+link = http.client.HTTPConnection("127.0.0.1", {user.port})
+link.request("POST", "/v1/drain", headers={{"User-Agent": "curl/8.0"}})
+print(sys.argv[-1], "got", link.getresponse().status, flush=True)
+"""
+    program = CHANNEL + post + f"""
+import subprocess
+connect()
+subprocess.run(["setsid", "--fork", sys.executable, "-c", {post!r}, "its orphan"], env={{}})
+print("its command ended with", subprocess.run([{str(agent_binary())!r}, "drain"]).returncode, flush=True)
+time.sleep(600)
+"""
+    user.launch("start", "--max-shards=1", "--", sys.executable, "-c", program, "the bot")
+    for text in ("the bot got 403", "its orphan got 403", "its command ended with 0"):
+        user.wait_said(text)
+    assert requests.post(f"http://127.0.0.1:{user.port}/v1/drain", timeout=30).ok
+
+
+def test_a_refused_token_is_logged_under_its_own_name(user: User) -> None:
+    class Refusal(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_error(401)
+
+    with HTTPServer(("127.0.0.1", 0), Refusal) as discord:
+        threading.Thread(target=discord.handle_request, daemon=True).start()
+        user.start(until="refused the bot token in DISCORD_TOKEN;", DISCORD_TOKEN=REAL_BOT,
+                   ROLLCALL_DISCORD_URL=f"http://127.0.0.1:{discord.server_port}")
+    assert "ROLLCALL_BOT_TOKEN" not in user.log.read_text()

@@ -26,14 +26,14 @@ struct PermissionTests {
                 "/v1/status", "/v1/members", "/v1/fleets", "/v1/overview", "/v1/fleet", "/v1/cluster",
                 "/v1/shards", "/v1/guild",
                 "/v1/scale", "/v1/events", "/v1/history", "/v1/availability", "/v1/action",
-                "/v1/action/check",
+                "/v1/action/check", "/v1/shards/{application}/stopped",
             ]
         ),
         (
             ["viewer", "host"],
             [
                 "/v1/leave", "/v1/drain", "/v1/members/{name}/forget", "/v1/clusters/{identity}/forget",
-                "/v1/shards/{application}/resize", "/v1/webhooks/test", "/v1/failure",
+                "/v1/shards/{application}/resize", "/v1/webhooks/test", "/v1/failure", "/v1/logs",
             ]
         ),
         (
@@ -41,7 +41,7 @@ struct PermissionTests {
             [
                 "/v1/rotate-key", "/v1/admit", "/v1/shards/{application}/restart",
                 "/v1/shards/{application}/rebalance", "/v1/evacuate",
-                "/v1/undrain",
+                "/v1/undrain", "/v1/shards/{application}/stop", "/v1/shards/{application}/resume",
                 "/v1/action/cancel",
             ]
         ),
@@ -72,15 +72,43 @@ struct PermissionTests {
         #expect(admitted == row.admitted)
     }
 
-    @Test("A node without tokens shows a program's output only to its host", arguments: ["", "host"])
-    func output(token: String) {
+    @Test(
+        "A node without tokens shows a program's output only to its host", arguments: ["", "host"],
+        [Route.failure, .logs])
+    func output(token: String, route: Route) {
         var configuration = ViewerConfiguration(host: "", port: 0, version: "")
         configuration.hostToken = "host"
         let head = HTTPRequestHead(
-            version: .http1_1, method: .GET, uri: "/v1/failure?token=\(token)", headers: ["Host": "127.0.0.1"]
+            version: .http1_1, method: route.method, uri: "\(route.label)?token=\(token)",
+            headers: ["Host": "127.0.0.1"]
         )
         let admission = Responder(configuration: configuration, service: FakeNode()).admit(head, remoteKey: 1)
         if case .admitted = admission { #expect(token == "host") } else { #expect(token.isEmpty) }
+    }
+
+    @Test(
+        "At a node without tokens, a URL alone lets a bot do no more than read and report",
+        arguments: Route.allCases)
+    func trickedBot(route: Route) {
+        var configuration = ViewerConfiguration(host: "", port: 0, version: "")
+        configuration.hostToken = "host"
+        let responder = Responder(configuration: configuration, service: FakeNode())
+        func admits(_ authorization: String, isFromBot: Bool) -> Bool {
+            let head = HTTPRequestHead(
+                version: .http1_1, method: route.method,
+                uri: (route == .asset ? "/assets/base.css" : route.label) + "?token=guess",
+                headers: ["Authorization": authorization])
+            guard case .admitted = responder.admit(head, remoteKey: 1, isFromBot: { isFromBot }) else {
+                return false
+            }
+            return true
+        }
+        let isHarmless = [.open, .read, .ingest].contains(route.permission) || route == .shardStatus
+        #expect(admits("Bearer host", isFromBot: true))
+        #expect(admits("Basic eDp5", isFromBot: true) == isHarmless)
+        if route.permission == .operate {
+            #expect(admits("", isFromBot: false) == (route.method == .POST && route != .logs))
+        }
     }
 
     @Test("The read token signs a browser in, and is told that it cannot operate")

@@ -27,11 +27,13 @@
             let peer = try #require(SocketOwner.End(client.localAddress))
             let own = try #require(SocketOwner.End(address))
             #expect(SocketOwner.isTrusted(connection))
-            #expect(SocketOwner.listedUser(of: peer, to: own) == geteuid())
+            #expect(SocketOwner.findInTables(peer, to: own)?.user == geteuid())
+            #expect(SocketOwner.findInTables(peer, to: own) == SocketOwner.find(peer, to: own))
+            #expect(!BotConnections().include(connection))
             try await client.close()
             // A process that another test starts may hold the descriptor for a moment.
             while SocketOwner.isTrusted(connection) { try await Task.sleep(for: .milliseconds(10)) }
-            #expect(SocketOwner.listedUser(of: peer, to: own) == nil)
+            #expect(SocketOwner.findInTables(peer, to: own) == nil)
         }
     }
 #endif

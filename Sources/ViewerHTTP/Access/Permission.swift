@@ -8,7 +8,7 @@ enum Permission: Sendable {
     case ingest
     /// A read token or a viewer token.
     case read
-    /// A viewer token.
+    /// A viewer token. If the node has none, reads and a bot's requests need the token in its state directory.
     case operate
     /// The token in the node's state directory. These routes decide who belongs to the mesh, or stop bots.
     case host

@@ -33,7 +33,8 @@ struct ShardGate: Sendable {
             }
             return .refused(.unprocessable([.missingSecret]).refusing(.shardSecret))
         }
-        if applications.isEmpty { return .open }
+        // HTTP clients make such a header from `http://user:password@host`, so the author of a URL could supply it.
+        if applications.isEmpty, route == .shardStatus || !header.hasPrefix("Basic ") { return .open }
         // Compare with all secrets, so that the time does not reveal which application matched.
         let (bare, bearer) = (Credentials.trimmed(header[...].utf8), Credentials.bearerToken(in: header))
         var found: ApplicationID?

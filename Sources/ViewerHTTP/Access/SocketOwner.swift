@@ -18,13 +18,18 @@ enum SocketOwner {
             guard let peer = End(channel.remoteAddress), let own = End(channel.localAddress) else {
                 return false
             }
-            return user(of: peer, to: own).map { $0 == 0 || $0 == geteuid() } ?? false
+            return find(peer, to: own).map { $0.user == 0 || $0.user == geteuid() } ?? false
         #else
             true
         #endif
     }
 
     #if os(Linux)
+        struct Socket: Equatable {
+            var user: UInt32
+            var inode: UInt32
+        }
+
         struct End {
             /// 4 or 16 bytes.
             var address: [UInt8]
@@ -50,10 +55,10 @@ enum SocketOwner {
         }
 
         /// The layouts are `nlmsghdr` with `inet_diag_req_v2`, and with `inet_diag_msg` (sock_diag(7)).
-        private static func user(of peer: End, to own: End) -> UInt32? {
+        static func find(_ peer: End, to own: End) -> Socket? {
             let (datagram, sockDiag, byFamily, isRequest) = (Int32(2), Int32(4), UInt16(20), UInt16(1))
             let link = socket(AF_NETLINK, datagram, sockDiag)
-            guard link >= 0 else { return listedUser(of: peer, to: own) }
+            guard link >= 0 else { return findInTables(peer, to: own) }
             defer { close(link) }
             let ports = bytes(peer.port.bigEndian) + bytes(own.port.bigEndian)
             let padding = [UInt8](repeating: 0, count: 16 - peer.address.count)
@@ -68,14 +73,14 @@ enum SocketOwner {
             guard send(link, request, request.count, 0) == request.count,
                 recv(link, &reply, reply.count, Int32(MSG_DONTWAIT)) == reply.count,
                 reply[4..<6].elementsEqual(bytes(byFamily))
-            else { return listedUser(of: peer, to: own) }
+            else { return findInTables(peer, to: own) }
             // Without such a connection, it describes a listener on the peer's port.
             guard reply[20..<24].elementsEqual(ports), word(reply, at: 84) != 0 else { return nil }
-            return word(reply, at: 80)
+            return Socket(user: word(reply, at: 80), inode: word(reply, at: 84))
         }
 
         /// The slow way, for kernels and sandboxes without sock_diag.
-        static func listedUser(of peer: End, to own: End) -> UInt32? {
+        static func findInTables(_ peer: End, to own: End) -> Socket? {
             for (table, prefix) in [("tcp", []), ("tcp6", peer.address.count == 4 ? mappedPrefix : [])] {
                 guard let file = fopen("/proc/self/net/" + table, "re") else { continue }
                 defer { fclose(file) }
@@ -90,7 +95,11 @@ enum SocketOwner {
                     guard strstr(line, " \(ends) ") != nil else { continue }
                     let columns = (String(validating: line.prefix { $0 != 0 }, as: UTF8.self) ?? "").split(
                         separator: " ")
-                    if columns.count > 9, columns[9] != "0" { return UInt32(columns[7]) }
+                    if columns.count > 9, let user = UInt32(columns[7]), let inode = UInt32(columns[9]),
+                        inode != 0
+                    {
+                        return Socket(user: user, inode: inode)
+                    }
                 }
             }
             return nil

@@ -104,7 +104,8 @@ final class ExchangeHandler: ChannelInboundHandler {
         }
         let isHeld = knownKey != clientKey && responder.secrets.isGuessing(clientKey)
         heldUntil = isHeld ? .now() + ViewerLimits.guessPause : .uptimeNanoseconds(0)
-        switch responder.admit(head, remoteKey: clientKey) {
+        let isFromBot = { self.responder.botConnections.include(context.channel) }
+        switch responder.admit(head, remoteKey: clientKey, isFromBot: isFromBot) {
         case .refused(let reply) where Self.expectsContinue(head) || Responder.isTooLarge(head):
             forgetClient(context)
             phase = .answering

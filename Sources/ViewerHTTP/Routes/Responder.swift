@@ -17,6 +17,7 @@ struct Responder: Sendable {
     let chronicle: Chronicle
     let page: PageAssets
     let counters = RequestCounters()
+    let botConnections = BotConnections()
     let refusals = Refusals()
     let clusterSessions = ClusterSessions()
     /// Places for connections that have not shown a right secret yet.
@@ -40,7 +41,8 @@ struct Responder: Sendable {
     }
 
     /// Checks the head of a request, before its body is read.
-    func admit(_ head: HTTPRequestHead, remoteKey: UInt64) -> Admission {
+    /// - Parameter isFromBot: is costly, and called only if the answer depends on it.
+    func admit(_ head: HTTPRequestHead, remoteKey: UInt64, isFromBot: () -> Bool = { false }) -> Admission {
         let target = RequestTarget(head.uri)
         let route = Route(path: target.path)
         if let route, route.isOfBots { return admitBot(head, target, route, remoteKey: remoteKey) }
@@ -55,9 +57,18 @@ struct Responder: Sendable {
             return .refused(
                 .failure(.methodNotAllowed, "method not allowed", path: target.path, more: allow))
         }
-        if route == .failure, !mayReadOutput(head, target) {
-            return .refused(
-                .failure(.forbidden, "a program's output needs the operator's token", path: target.path))
+        // The gate has let these pass if the node has no token, or if they only read.
+        if route.permission == .operate, !mayReadOutput(head, target) {
+            if route == .failure || route == .logs {
+                return .refused(
+                    .failure(.forbidden, "a program's output needs the operator's token", path: target.path))
+            }
+            if isFromBot() {
+                return .refused(
+                    .failure(
+                        .forbidden, "a bot needs a token for this, or can run `member-agent`",
+                        path: target.path))
+            }
         }
         if Self.isTooLarge(head) { return .refused(tooLarge(target.path)) }
         return .admitted(Call(route: route, head: head, target: target, remoteKey: remoteKey))
