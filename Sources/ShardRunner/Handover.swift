@@ -160,7 +160,9 @@ struct Handover: Sendable {
         case .step(.commit(_, .reserve)):
             all.state = .reserve(Reserve(finishesAt: now + finishTimeout, at: now))
             outbox.log(.info, "It stays connected until the new version has proved itself.")
-        case .step(.commit(_, .rejected)): all.held[0].isRejected = true
+        case .step(.commit(_, .rejected)):
+            all.held[0].isRejected = true
+            outbox.log(.warning, "The deploy has rejected this version.")
         default: break
         }
         return .finish

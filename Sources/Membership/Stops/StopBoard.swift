@@ -67,7 +67,10 @@ struct StopBoard: Sendable {
             nextDeadline = now + .milliseconds(500)
             let (count, last) = (self[application].count, written[application])
             var receipt = censuses[application, default: HostCensus()].receipt(for: count, at: now)
-            if now < settlesAt || last?.count != count || unstored[application] != nil {
+            // A confirmation from before a reboot still holds.
+            let wasConfirmed =
+                self[application].receipts[own].map { $0.isComplete && $0.pending.isEmpty } == true
+            if !wasConfirmed, now < settlesAt || last?.count != count || unstored[application] != nil {
                 receipt.isComplete = false
             }
             if last?.count != count || last?.receipt != receipt {

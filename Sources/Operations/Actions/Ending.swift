@@ -108,7 +108,7 @@ enum Fault: Error {
         }
     }
 
-    fileprivate func sentence(_ goal: Rollout.Goal, _ wait: Wait) -> String {
+    func sentence(_ goal: Rollout.Goal, _ wait: Wait) -> String {
         switch self {
         case .timeout(let span): "Gave up waiting for " + wait.words(after: span)
         case .resizeBegan:

@@ -249,7 +249,9 @@ package struct Rollout: Sendable {
             phase = .moving(round)
             switch result {
             case .ended(let ending) where generation.nextPush != nil:
-                if ending.state == .failed { log.steps.append("The earlier version has failed") }
+                if case .stopped(let fault) = ending {
+                    log.steps.append("The earlier push has failed. " + fault.sentence(goal, log.wait))
+                }
                 round.onEnd(ending.state, &log)
                 giveWay(at: input.now)
             case .ended(let ending): end(ending)

@@ -86,6 +86,9 @@ struct RestartCommand: AsyncParsableCommand {
                 let answer = try? NodeClient.decode(FailureAnswer.self, from: response),
                 answer.cluster.failures.first?.at ?? "" >= began
             {
+                for failure in answer.cluster.failures.prefix(1) {
+                    options.say("\(answer.cluster.name) at \(failure.node): \(failure.reason)")
+                }
                 let terminal = Terminal.ofOutput(environment: RunSettings.Host.environment)
                 return StandardOutput.write(
                     Screen(ProgramScreens.lastLines(answer, columns: terminal.columns)).text(on: terminal))

@@ -45,7 +45,7 @@ struct ServiceInstallation {
         }
         StandardOutput.write(
             """
-            \(headline)
+            \(headline).
             The service runs as \(unit.user), also after a logout or a reboot.
               Its output:    member-agent logs, or \(unit.journalCommand)
               Its settings:  \(unit.scriptPath)
@@ -83,7 +83,11 @@ struct ServiceInstallation {
                 let judgement = try? NodeClient.decode(JudgementAnswer.self, from: answer)
             else { continue }
             last = judgement
-            if judgement.bots == .up { break }
+            if judgement.bots == .up
+                || judgement.problems.contains(where: { $0.kind == Problem.Kind.stop.rawValue })
+            {
+                break
+            }
         }
         return last
     }
