@@ -886,6 +886,68 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/TooMany"}
+  /v1/logs:
+    post:
+      tags: [operating]
+      operationId: readLogs
+      summary: The recent output of the bot's processes on all hosts.
+      description: It changes nothing. The node asks each `exec`, and waits up to 4 s.
+      security: [{viewerToken: []}, {queryToken: []}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              description: It has at most one of `cluster`, `shard` and `guild`.
+              additionalProperties: false
+              properties:
+                cluster: {type: string, description: Its name or identity.}
+                shard: {type: integer, minimum: 0}
+                guild: {type: [string, integer]}
+                application: {type: string, description: All by default.}
+                lines: {type: integer, minimum: 0, default: 100, description: How many of the last lines. Ignored with `cursor`.}
+                cursor: {type: array, description: "That of the previous answer, from any node. Only later lines are returned."}
+            example: {"shard": 0, "lines": 20}
+      responses:
+        "200":
+          description: The lines, oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [lines, missing, cursor]
+                properties:
+                  lines:
+                    type: array
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [at, identity, name, node, text]
+                      properties:
+                        at: {type: string, format: date-time, description: By the clock of the process's host.}
+                        identity: {type: string}
+                        name: {type: string, description: The cluster's name.}
+                        node: {type: string, description: The node that its `exec` uses.}
+                        text: {type: string, description: "Without colours and known secrets. It may have other control characters."}
+                  missing:
+                    type: array
+                    description: The nodes from which lines may be missing.
+                    items:
+                      type: object
+                      additionalProperties: false
+                      required: [node, reason]
+                      properties:
+                        node: {type: string}
+                        reason: {type: string, description: For people.}
+                  cursor: {type: array, description: Send it back unchanged to follow the output.}
+        "400": {$ref: "#/components/responses/BadParameter"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403":
+          description: The token can only read. A node without a viewer token accepts only its host token.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
   /v1/scale:
     get:
       tags: [reading]
@@ -1055,6 +1117,55 @@ paths:
         "403": {$ref: "#/components/responses/NotOnHost"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/NotNow"}
+  /v1/shards/{application}/stop:
+    post:
+      tags: [operating]
+      operationId: stop
+      summary: Stop the bot on all hosts. The answer does not wait for its processes to end.
+      security: *host
+      parameters:
+        - {name: application, in: path, required: true, schema: {type: string}, example: default}
+      responses:
+        "200":
+          description: The state of the stop, as this node knows it.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Stop"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotOnHost"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409":
+          description: A node or an `exec` is too old to obey, or the mesh has not reached feature level 6.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /v1/shards/{application}/resume:
+    post:
+      tags: [operating]
+      operationId: resume
+      summary: Start a stopped bot again.
+      security: *host
+      parameters:
+        - {name: application, in: path, required: true, schema: {type: string}, example: default}
+      responses:
+        "200":
+          description: The state of the stop, as this node knows it.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Stop"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotOnHost"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /v1/shards/{application}/stopped:
+    get:
+      tags: [reading]
+      operationId: readStop
+      summary: Whether the bot is stopped, and which hosts have yet to confirm that.
+      parameters:
+        - {name: application, in: path, required: true, schema: {type: string}, example: default}
+      responses:
+        "200":
+          description: The state of the stop, as this node knows it.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Stop"}}}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/TooMany"}
   /v1/evacuate:
     post:
       tags: [operating]
@@ -2114,6 +2225,7 @@ components:
       properties:
         clusters_up: {type: integer}
         clusters_down: {type: integer, description: Without the retired ones.}
+        clusters_stopped: {type: integer, description: Those of `states.down` whose bot is stopped. Absent if there are none.}
         clusters_retired: {type: integer}
         clusters_unknown: {type: integer}
         clusters_pending: {type: integer}
@@ -2264,8 +2376,25 @@ components:
         phases: {type: object, additionalProperties: {$ref: "#/components/schemas/Phase"}, description: "By identity, for the clusters of `exec` that are not up."}
         suspect_homes: {type: array, items: {type: string}, description: Names of the nodes that are suspect.}
       unevaluatedProperties: false
+    Stop:
+      type: object
+      required: [application, stopped, unconfirmed]
+      properties:
+        application: {type: string}
+        stopped: {type: boolean}
+        unconfirmed:
+          type: array
+          description: The hosts that may still run a process of a stopped bot. If it is stopped and this is empty, none runs.
+          items:
+            type: object
+            required: [host, reason]
+            properties:
+              host: {type: string}
+              reason: {enum: [stopping, node unreachable, exec silent, holds shards]}
+            additionalProperties: false
+      additionalProperties: false
     Phase:
-      enum: [up, starting, moving, down, unknown, retired]
+      enum: [up, starting, moving, down, unknown, retired, stopped]
       description: What a cluster of `exec` is doing. While it is starting or moving, its `status` is `down`.
     Program:
       type: object
@@ -2372,7 +2501,7 @@ components:
               text: {type: string}
               story: {type: string, description: "The text by cluster, which covers the events that name this one in `told_by`."}
               told_by: {type: string, description: An event's id. Neither field appears with the parameter `shard`.}
-              change: {type: string, description: For all but outages.}
+              change: {type: string, description: "For all but outages, such as `bot stopped` or `bot resumed`."}
               cause: {type: string, description: "This and the next three are for outages. docs/reference/history.md lists the causes."}
               state: {enum: [ongoing, over, end unknown]}
               end: {type: [string, "null"], format: date-time}
@@ -2425,7 +2554,7 @@ components:
                     state: {enum: [down, held, unknown]}
                     start: {type: string, format: date-time}
                     end: {type: string, format: date-time}
-                    cause: {type: string}
+                    cause: {type: string, description: "That of an outage, or `stopped` with the state `unknown`."}
                   additionalProperties: false
             additionalProperties: false
       additionalProperties: false
@@ -2489,6 +2618,7 @@ components:
         largest_guild_count, identify, counts]
       properties:
         name: {type: string}
+        stopped: {const: true, description: Only while an operator has stopped the bot.}
         is_stale: {const: true, description: Only while no coordinator answers this node. The rest is then out of date.}
         total_shards: {type: [integer, "null"], description: Null while it is unknown.}
         max_concurrency: {type: [integer, "null"], description: How many bots may identify at once.}
@@ -2568,6 +2698,7 @@ components:
             allOf: [{$ref: "#/components/schemas/Pool"}]
             properties:
               has_majority: {type: boolean}
+              stop_headline: {$ref: "#/components/schemas/Phrase", description: "For a stopped bot: which hosts have not confirmed, and how to resume."}
               coordinator: {type: [string, "null"], description: The node that gives out the shards.}
               term: {type: [integer, "null"], description: Counts the coordinators.}
               clusters: {type: array, description: Also complete with `since`., items: {$ref: "#/components/schemas/Program"}}
@@ -2716,6 +2847,10 @@ components:
         headline: {$ref: "#/components/schemas/Phrase", description: The same in words.}
         problem_count: {type: integer, description: How many problems there are. At most 100 are listed.}
         problems: {$ref: "#/components/schemas/Problems"}
+        stopped:
+          type: array
+          items: {type: string}
+          description: The stopped applications, if any. `bots` leaves them out, and is `unknown` if there is no other.
         is_pending:
           type: boolean
           description: This node lacks the news to tell whether the bots run. Within 15 s it has them, or calls that a problem.
@@ -2796,7 +2931,7 @@ components:
               unreported, witness,
               shard disconnected, shard starting, crash loop, bot token, extra, not known, webhook, certificate, margin, spares,
               link, calls, load, memory, memory limit, balance, versions, cannot start, rest limit, no signs, deploy,
-              failing commands, crashes]
+              failing commands, crashes, stop]
           subject:
             type: string
             description: The node, cluster, fleet or application that it is about. Empty for the whole mesh.
@@ -2875,6 +3010,7 @@ components:
         down_reason: {$ref: "#/components/schemas/DownReason", description: Only with `down`.}
         starting: {const: true, description: With the `down` of a cluster that has never been up.}
         retired: {const: true, description: Only with `down`.}
+        stopped: {const: true, description: "Only with `down`, if the bot was stopped."}
         from: {type: [string, "null"], description: "The former node or fleet, with `moved` and `joined`."}
         identity: {type: string}
         fleet: {type: string}

@@ -37,10 +37,13 @@ struct Call: Hashable, Sendable {
         case all
         case shard(Int)
         case guild(UInt64)
+        /// Each `exec`, for the output of its programs. No line or request of a bot can name this target.
+        case logs
 
         func includes(_ shard: Shard) -> Bool {
             switch self {
             case .all: true
+            case .logs: false
             case .shard(let number): shard.number == number
             case .guild(let guild): shard.number == Shard.number(of: guild, among: shard.count)
             }

@@ -46,6 +46,8 @@ package enum CallLimits {
 
     package static let timeoutUsual = Instant.Span.seconds(10)
     package static let timeoutMax = Instant.Span.seconds(100)
+    /// For a query for output. It outlasts a greeting, so that a closed port is reported as such.
+    static let logsTimeout = Instant.Span.seconds(4)
     /// For the connection to a node, with its greeting.
     package static let greetingSpan = Instant.Span.seconds(2)
 }

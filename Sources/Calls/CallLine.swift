@@ -5,6 +5,8 @@ import Sharding
 /// A line from a process to its node (docs/bots/calls.md, The lines).
 enum CallLine: Hashable, Sendable {
     case serve(ProcessCard)
+    /// The connection is that of an `exec` with this name.
+    case serveLogs(String)
     case call(id: UInt64, Result<Call, Fault>)
     case result(id: UInt64, CallResult)
     case totals(id: UInt64)
@@ -19,6 +21,9 @@ enum CallLine: Hashable, Sendable {
         case ("serve", _):
             guard let card = ProcessCard(fields) else { return nil }
             self = .serve(card)
+        case ("serve_logs", _):
+            let name = (fields.text("process") ?? "").utf8.prefix(CallLimits.nameBytesMax)
+            self = .serveLogs(String(decoding: name, as: UTF8.self))
         case ("call", let id?): self = .call(id: id, Call.read(fields, of: application))
         case ("result", let id?): self = .result(id: id, Self.result(fields))
         case ("totals", let id?): self = .totals(id: id)
@@ -107,7 +112,7 @@ extension Call {
 
     /// The line that tells a process to run it.
     func line(id: UInt64) -> [UInt8] {
-        JSONWriter.line("call") { json in
+        JSONWriter.line(target == .logs ? "logs" : "call") { json in
             json.field("id", id)
             json.field("name", name)
             json.field("args", json: arguments)

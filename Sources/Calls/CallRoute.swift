@@ -7,10 +7,12 @@ package struct MeshMap: Sendable {
     package struct Node: Sendable {
         package var name: String
         package var address: Address
-        var takesCalls: Bool
+        var level: FeatureLevel
 
-        package init(name: String, address: Address, takesCalls: Bool = true) {
-            (self.name, self.address, self.takesCalls) = (name, address, takesCalls)
+        var takesCalls: Bool { level >= Feature.calls.level }
+
+        package init(name: String, address: Address, level: FeatureLevel = .current) {
+            (self.name, self.address, self.level) = (name, address, level)
         }
     }
 
@@ -27,9 +29,8 @@ package struct MeshMap: Sendable {
         self.init(own: picture.status.own.id, nodes: [:], pools: picture.pools)
         for member in picture.members.map(\.record) + [picture.status.own] where !member.state.isGone {
             // A node whose notice has not arrived yet is tried.
-            let takesCalls =
-                picture.nodeNotices.level(of: member.id).map { $0 >= Feature.calls.level } ?? true
-            nodes[member.id] = Node(name: member.name, address: member.gossip, takesCalls: takesCalls)
+            let level = picture.nodeNotices.level(of: member.id) ?? .current
+            nodes[member.id] = Node(name: member.name, address: member.gossip, level: level)
         }
     }
 
@@ -54,6 +55,11 @@ struct CallRoute: Sendable {
         var holders = pool?.holders ?? []
         switch call.target {
         case .all: break
+        case .logs:
+            // An `exec` without shards still has the output of its former processes.
+            let others = map.nodes.filter { $0.key != map.own && $0.value.level >= Feature.logs.level }
+            nodes = [map.own] + others.keys.sorted()
+            return
         case .shard(let number):
             guard number < counts.max() ?? PoolSize.shardsMax else { return nil }
             holders = holders.filter { $0.shard == number }
@@ -106,6 +112,7 @@ struct CallRoute: Sendable {
         case .guild(let guild):
             return answered.isEmpty && excused.isEmpty && count > 0
                 ? [Shard.number(of: guild, among: count)] : []
+        case .logs: return []
         case .all: break
         }
         var missing = Set(0..<count).subtracting(excused)

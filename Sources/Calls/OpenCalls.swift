@@ -249,7 +249,8 @@ struct OpenCalls: Sendable {
     private mutating func advance(_ id: UInt64, at now: Instant) -> [Effect] {
         guard let open = calls[id], open.awaited == 0 else { return [] }
         let untried = open.route.nodes.dropFirst(open.legs.count)
-        let next = open.call.target == .all ? untried : untried.prefix(open.isDelivered ? 0 : 1)
+        let next =
+            [.all, .logs].contains(open.call.target) ? untried : untried.prefix(open.isDelivered ? 0 : 1)
         guard !next.isEmpty else { return endRound(id, at: now) }
         for node in next { calls[id]?.legs[node] = .sent }
         calls[id]?.awaited = next.count
@@ -270,6 +271,10 @@ struct OpenCalls: Sendable {
             let fault = if case .failed(let fault) = leg { fault } else { open.late }
             return CallAnswer.Entry(
                 node: open.names[node] ?? "", shards: open.route.shards[node] ?? [], result: .failure(fault))
+        }
+        if open.call.target == .logs {
+            let entries = open.replies.map(\.entry) + failures
+            return [.answer(open.caller, CallAnswer(entries, missing: [], shards: open.route.count))]
         }
         // A node that did not answer counts only for the shards that no other one has turned out to have.
         let isAll = open.call.target == .all

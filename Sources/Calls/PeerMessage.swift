@@ -4,7 +4,7 @@ import Sharding
 
 /// What two nodes say about a call. The first number is the caller's name for it.
 /// ```
-/// 1 call    id | application 8 | target: 0, or 1 and a shard, or 2 and a guild 8 | timeout ms | name | arguments
+/// 1 call    id | application 8 | target: 0, or 1 and a shard, or 2 and a guild 8, or 3 (logs) | timeout ms | name | arguments
 ///           | lane | count, each: shard, shards
 /// 2 taken   id | count, each: name | count, each: shard, shards | has an idle process
 /// 3 result  id | place | 0 and a value, or 1 and code, message, name
@@ -113,6 +113,7 @@ extension Call {
         writer.word64(application.number)
         switch target {
         case .all: writer.byte(0)
+        case .logs: writer.byte(3)
         case .shard(let number):
             writer.byte(1)
             writer.varint(UInt64(number))
@@ -134,6 +135,7 @@ extension Call {
             case 0: .all
             case 1: reader.varint(max: UInt64(PoolSize.shardsMax)).map { .shard(Int($0)) }
             case 2: reader.word64().map { .guild($0) }
+            case 3: .logs
             default: nil
             }
         guard let target,

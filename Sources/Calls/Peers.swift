@@ -16,6 +16,8 @@ struct Peers: Sendable {
         var triedAt: Instant
         /// When the first call was sent after which nothing came back.
         var unansweredSince: Instant?
+        /// Whether a bot has called it. A node that only `logs` cannot reach is no problem for the bot.
+        var isNeeded = false
     }
 
     private var peers: [NodeID: Peer] = [:]
@@ -37,7 +39,7 @@ struct Peers: Sendable {
     func failing(at now: Instant) -> [NodeID] {
         peers.filter {
             if case .failing(let since, _) = $0.value.status {
-                now - since >= Self.reportPatience
+                $0.value.isNeeded && now - since >= Self.reportPatience
             } else {
                 false
             }
@@ -52,6 +54,7 @@ struct Peers: Sendable {
                 status: isTooOld ? .failing(since: now, isDialling: false) : .dialling([]), wantedAt: now,
                 triedAt: now)
         peer.wantedAt = now
+        if case .call(_, let call) = message, call.target != .logs { peer.isNeeded = true }
         switch peer.status {
         case .dialling(let messages): peer.status = .dialling(messages + [message])
         case .open: peer.unansweredSince = peer.unansweredSince ?? now

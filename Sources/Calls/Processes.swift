@@ -9,6 +9,17 @@ struct Processes: Sendable {
         let application: ApplicationID
         var card = ProcessCard()
         var invocations = Invocations()
+        /// Whether it is an `exec`, which answers only queries for output.
+        var servesLogs = false
+
+        var isIdle: Bool { card.shards.isEmpty && !servesLogs }
+
+        func isTarget(of call: Call) -> Bool {
+            guard application == call.application else { return false }
+            if servesLogs { return call.target == .logs }
+            return card.shards.contains(where: call.target.includes)
+                && !card.shards.contains { call.answered.contains(where: $0.shares) }
+        }
     }
 
     private var processes: [UInt64: Process] = [:]
@@ -27,14 +38,19 @@ struct Processes: Sendable {
         processes[process] = Process(application: application)
     }
 
+    mutating func serveLogs(named name: String, as process: UInt64) {
+        processes[process]?.card = ProcessCard(name: name)
+        processes[process]?.servesLogs = true
+    }
+
     /// Whether a process serves no shard, as both sides of a switch do, or such a process has just ended.
     private func hasIdle(of application: ApplicationID, at now: Instant) -> Bool {
         idleLeftAt[application].map { now - $0 < CallLimits.mapLag } == true
-            || processes.values.contains { $0.application == application && $0.card.shards.isEmpty }
+            || processes.values.contains { $0.application == application && $0.isIdle }
     }
 
     mutating func remove(_ process: UInt64, at now: Instant) -> [Message] {
-        if let gone = processes[process], gone.card.shards.isEmpty { idleLeftAt[gone.application] = now }
+        if let gone = processes[process], gone.isIdle { idleLeftAt[gone.application] = now }
         let fault = Fault(.lost, "The process ended, or lost its node, before it answered.")
         return processes.removeValue(forKey: process)?.invocations.all.map { $0.ending(.failure(fault)) }
             ?? []
@@ -64,11 +80,7 @@ struct Processes: Sendable {
     )
         -> (messages: [Message], line: [UInt8], targets: [UInt64])
     {
-        let targets = processes.filter {
-            $0.value.application == call.application
-                && $0.value.card.shards.contains(where: call.target.includes)
-                && !$0.value.card.shards.contains { call.answered.contains(where: $0.shares) }
-        }.keys.sorted()
+        let targets = processes.filter { $0.value.isTarget(of: call) }.keys.sorted()
         var (messages, running): ([Message], [UInt64]) = ([], [])
         let cards = targets.compactMap { processes[$0]?.card }
         messages.append((origin, .taken(id, cards, hasIdle: hasIdle(of: call.application, at: now))))

@@ -10,6 +10,8 @@ package struct Switchboard: Sendable {
         case received(CallConnection, [UInt8])
         /// The body of an HTTP request for a call; nil for the totals.
         case request(UInt64, ApplicationID, [UInt8]?)
+        /// An operator's request for output, with a `LogQuery` as JSON.
+        case logs(request: UInt64, ApplicationID, [UInt8])
         /// The node has answered the greeting.
         case connected(NodeID)
         /// It follows each `dial` that fails, and each connection that ends without a `close`.
@@ -77,7 +79,11 @@ package struct Switchboard: Sendable {
             guard processes.count < CallLimits.processesMax else { return [.close(.process(process))] }
             processes.add(process, of: application)
             cutters[process] = LineCutter()
-            write(JSONWriter.line("welcome") { $0.field("restart", true) }, to: .process(process))
+            let welcome = JSONWriter.line("welcome") { json in
+                json.field("restart", true)
+                json.field("logs", true)
+            }
+            write(welcome, to: .process(process))
         case .received(.process(let process), let bytes): read(bytes, from: process)
         case .received(let connection, let bytes):
             if case .dialled(let node) = connection { peers.onMessage(from: node) }
@@ -85,6 +91,11 @@ package struct Switchboard: Sendable {
         case .request(let id, let application, let body):
             let call = body.map { Call.read(body: $0, of: application).map(Question.call) }
             admit(call ?? .success(.totals), of: application, for: .request(id))
+        case .logs(let id, let application, let query):
+            let call = Call(
+                application: application, target: .logs, name: "logs", arguments: query,
+                timeout: CallLimits.logsTimeout, lane: .adapter)
+            admit(.success(.call(call)), of: application, for: .request(id))
         case .connected(let node):
             for case .call(let id, let call) in peers.onOpen(node) where calls.isOpen(id) {
                 send(.call(id, call), to: node)
@@ -133,6 +144,7 @@ package struct Switchboard: Sendable {
             switch CallLine(line, of: application) {
             case .serve(let card):
                 for call in processes.serve(card, as: process, at: now) { write(call, to: .process(process)) }
+            case .serveLogs(let name): processes.serveLogs(named: name, as: process)
             case .call(let id, let call):
                 admit(call.map(Question.call), of: application, for: .line(process: process, id: id))
             case .restart(let id, let session):

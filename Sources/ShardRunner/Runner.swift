@@ -12,8 +12,6 @@ package struct Runner: Sendable {
         var hasHealthCheck: Bool
         /// Whether a program that ends with 0 is started again too.
         package var restartsAlways = false
-        /// Whether SIGHUP means that the terminal of `exec` was closed.
-        var hasTerminal = false
         /// How long a program has to end at a planned stop.
         package var stopTimeout = Instant.Span.seconds(30)
         /// How long its running handlers have after a standby has taken over.
@@ -41,9 +39,6 @@ package struct Runner: Sendable {
 
     package static let tickPeriod = Instant.Span.milliseconds(50)
     static let minute = Instant.Span.seconds(60)
-
-    /// The exit code after SIGHUP.
-    private static let hungUp: Int32 = 129
 
     /// Whether the last run of the program failed or hung. Every request says so, because the node takes a bot that
     /// gives its shards back, or waits as a spare, for one that may stop.
@@ -359,15 +354,14 @@ package struct Runner: Sendable {
         return .awaitingTurn(permit)
     }
 
-    /// A program that a signal for `exec` has ended, as when its terminal is closed, has not failed.
+    /// A program that a signal for `exec` has ended has not failed.
     private func isFailure(_ code: Int32) -> Bool {
         code != 0 && !mustEnd && !signalsPassedOn.contains(code - 128)
     }
 
     /// Whether a program that has ended with this code is wanted again.
     private func restarts(after code: Int32) -> Bool {
-        let isHungUp = settings.hasTerminal && code == Self.hungUp
-        return isFailure(code) || settings.restartsAlways && !mustEnd && !isHungUp
+        isFailure(code) || settings.restartsAlways && !mustEnd
     }
 
     private mutating func giveBack(_ outcome: Outcome) -> ClusterState {

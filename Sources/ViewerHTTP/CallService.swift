@@ -12,6 +12,10 @@ package protocol CallService: Sendable {
     func answer(_ body: [UInt8]?, for application: ApplicationID) -> EventLoopFuture<
         (status: Int, json: [UInt8])
     >
+    /// Asks each `exec` of the application for output. Only an operator may cause it.
+    func logs(_ query: [UInt8], of application: ApplicationID) -> EventLoopFuture<
+        (status: Int, json: [UInt8])
+    >
 }
 
 /// The way back to a process.

@@ -37,6 +37,7 @@ struct Exchange {
     /// Whether the shards that are listed from now on are connected, and can switch.
     var hasGates = false
     private var mail: [(node: Int, input: Switchboard.Input)] = []
+    private var lastReply: String?
     private var lastID: UInt64 = 0
 
     init(nodes: Int, shards: Int) {
@@ -121,6 +122,13 @@ struct Exchange {
         return bots[bot].answers[id] ?? "none"
     }
 
+    /// The answer to an operator's query for output.
+    mutating func logs(at node: Int, seconds: Int = 0) -> String {
+        mail.append((node, .logs(request: 1, Self.application, Array("{}".utf8))))
+        run(seconds: seconds)
+        return lastReply.take() ?? "none"
+    }
+
     mutating func run(seconds: Int = 0) {
         deliver()
         for _ in 0..<seconds {
@@ -148,7 +156,8 @@ struct Exchange {
             (
                 Self.id($0),
                 MeshMap.Node(
-                    name: "n\($0)", address: Address(high: 0, low: 1, port: 1), takesCalls: !old.contains($0))
+                    name: "n\($0)", address: Address(high: 0, low: 1, port: 1),
+                    level: old.contains($0) ? .first : .current)
             )
         }
         return MeshMap(own: Self.id(node), nodes: Dictionary(uniqueKeysWithValues: nodes), pools: [pool])
@@ -172,7 +181,8 @@ struct Exchange {
         case .restart(let application, let process, let id):
             restarts.append(application)
             mail.append((node, .restartAnswered(process: process, id: id, refusal: nil)))
-        case .close, .reply: break
+        case .reply(_, let answer): lastReply = String(decoding: answer.document, as: UTF8.self)
+        case .close: break
         }
     }
 

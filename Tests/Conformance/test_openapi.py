@@ -409,6 +409,15 @@ PROVOKED: dict[str, dict[int, Provocation]] = {
         400: lambda b: ask(b.node, "GET /v1/failure", cluster=None),
         403: lambda b: ask(b.start("guarded", read_token="guest"), "GET /v1/failure", credentials={}, token="guest"),
         404: lambda b: ask(b.node, "GET /v1/failure", cluster="unknown")},
+    "POST /v1/logs": {
+        400: lambda b: ask(b.node, "POST /v1/logs", body={"shard": 0, "guild": "1"}),
+        404: lambda b: ask(b.node, "POST /v1/logs", body={"cluster": "unknown"})},
+    "POST /v1/shards/{application}/stop": {
+        200: lambda b: eventually("the mesh has its level", lambda node=b.start("stopped", max_shards=1): ask(
+            node, "POST /v1/shards/{application}/stop") or None, within=30),
+        404: lambda b: ask(b.node, "POST /v1/shards/{application}/stop", application="unknown")},
+    **{name: {404: lambda b, name=name: ask(b.node, name, application="unknown")}
+       for name in ("POST /v1/shards/{application}/resume", "GET /v1/shards/{application}/stopped")},
     "GET /v1/cluster": {
         400: lambda b: ask(b.node, "GET /v1/cluster", identity=None),
         404: lambda b: ask(b.node, "GET /v1/cluster", identity="unknown")},
@@ -487,6 +496,8 @@ NOT_PROVOKED = {
     ("POST /fleet/register", 503), ("POST /fleet/heartbeat", 503),  # only while the node stops
     ("POST /v1/members/{name}/forget", 503), ("POST /v1/clusters/{identity}/forget", 503),
     ("GET /healthz", 503), ("GET /readyz", 503),  # only while the gossip loop is stuck: VitalsTests.swift
+    ("POST /v1/shards/{application}/stop", 503), ("POST /v1/shards/{application}/resume", 503),  # likewise
+    ("POST /v1/shards/{application}/stop", 409),  # only beside an earlier release
 }
 
 

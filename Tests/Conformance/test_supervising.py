@@ -35,6 +35,22 @@ def test_a_hangup_under_nohup_reaches_no_program(host):
     throughout("the program runs on", lambda: os.path.exists(f"/proc/{places.programs()['shard-0']}"), seconds=1.5)
 
 
+def test_a_closed_terminal_shuts_the_bot_down_with_its_hook(host, tmp_path):
+    node = host.node_with(1)
+    window, terminal = os.openpty()
+    places = host.run(CHANNEL + """
+import signal
+signal.signal(signal.SIGTERM, lambda *_: (print("saving\\n" * 20_000), os.mkdir(os.environ["SAVED"]), sys.exit()))
+connect()
+time.sleep(600)""", "--processes", "1", SAVED=str(tmp_path / "saved"),
+                      prefix=["sh", "-c", 'exec setsid -c "$@" <>"$0" >&0 2>&0', os.ttyname(terminal)])
+    eventually("its cluster is up", host.guilds, within=30)
+    os.close(terminal)
+    os.close(window)
+    assert places.process.wait(30) == 0 and (tmp_path / "saved").exists()
+    eventually("the shard is given back", lambda: not shards.board(node))
+
+
 def test_a_bot_whose_wrapper_ends_at_once_keeps_its_shard_while_it_stops(host):
     node = host.node_with(1)
     places = host.run(CHANNEL + """

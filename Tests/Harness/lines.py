@@ -28,7 +28,7 @@ class Line:
         assert b" 101 " in self._lines.readline()
         while self._lines.readline() != b"\r\n":
             pass
-        assert json.loads(self._lines.readline()) == {"type": "welcome", "restart": True}
+        assert json.loads(self._lines.readline()) == {"type": "welcome", "restart": True, "logs": True}
         threading.Thread(target=self._listen, daemon=True).start()
 
     def take_shard(self, guilds: int = 10) -> Line:

@@ -202,6 +202,12 @@ class Showcase(Stage):
         eventually("the cluster is up again", lambda: (it := node.native(failure))["cluster"]["status"] == "up"
                    and it.get("output"), within=60, every=0.5)
         self.lines.update(self._read(node, [failure, "/v1/guild?id=4194304", "/v1/shards", "/v1/cluster?identity=shard-0"]))
+        if "command logs" in self.lines:
+            self._call(node, "POST /v1/logs", 200, json={"shard": 0})
+            eventually("the mesh has its level", lambda: not node.status()["upgrade"]["waiting"], within=30)
+            self._call(node, "POST /v1/shards/default/stop", 200, token=node.host_token)
+            self._call(node, "GET /v1/shards/default/stopped", 200)
+            self._call(node, "POST /v1/shards/default/resume", 200, token=node.host_token)
 
     def _start_load(self) -> None:
         self.loaded = self._mesh(max_shards=1, max_concurrency=1).add("loaded")

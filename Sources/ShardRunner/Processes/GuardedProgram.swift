@@ -23,7 +23,7 @@ package final class GuardedProgram {
     /// Whether the guard was killed. Then it has left its program behind.
     private var isOrphaned = false
     private let children: ChildProcesses
-    let tail = OutputTail()
+    let tail: OutputTail
     /// `Termination.bot`.
     var bot: Int32? {
         didSet {
@@ -38,9 +38,9 @@ package final class GuardedProgram {
     ///   - name: precedes each line of its output; nil if it shares the output of this process.
     package init(
         _ command: [String], _ environment: [String: String], patience: Instant.Span, until end: Instant,
-        lifelines: Lifelines?, name: String?, among children: ChildProcesses
+        lifelines: Lifelines?, name: String?, tail: OutputTail = OutputTail(), among children: ChildProcesses
     ) throws(Failure) {
-        self.children = children
+        (self.children, self.tail) = (children, tail)
         var environment = environment
         environment[ProgramStart.filesVariable] = "\(FileLimit.inherited)"
         var output: [Int32] = []

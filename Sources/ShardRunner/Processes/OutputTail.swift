@@ -1,13 +1,42 @@
+import GossipCore
+import GossipRuntime
 import Membership
 import Synchronization
 
-/// The last lines of a program, for the operator who asks why it has failed.
-final class OutputTail: Sendable {
-    private static let shownBytesMax = 400
-    /// The rest is kept to recognize a secret that begins in the shown part.
-    private static let keptBytesMax = 4_096
+/// The last lines of a process, for the operator who reads its logs or asks why it has failed.
+package final class OutputTail: Sendable {
+    struct Line: Sendable {
+        /// `OutputTail.now`.
+        var at: UInt64
+        var bytes: [UInt8]
+        /// Whether `exec` has written it, and not the program.
+        var isNote: Bool
 
-    private let state = Mutex<(lines: [[UInt8]], streams: Int)>(([], 0))
+        /// With this struct and the header of the array.
+        fileprivate var memoryBytes: Int { bytes.count + 64 }
+    }
+
+    /// With a gap, wanted lines before these are no longer kept.
+    typealias Excerpt = (lines: [Line], hasGap: Bool)
+
+    private struct State {
+        var lines: [Line] = []
+        var bytes = 0
+        /// The time of the newest line that was dropped.
+        var droppedAt: UInt64?
+        var streams = 0
+    }
+
+    private static let failureLineBytesMax = 400
+    /// A full buffer shrinks to the lower bound in one step, so that lines seldom move.
+    private static let keptBytes = (128 << 10)...(192 << 10)
+
+    private let state = Mutex(State())
+
+    package init() {}
+
+    /// Microseconds of the monotonic clock. Lines get their time under the lock, so a reader sees all from before now.
+    static var now: UInt64 { Clocks.monotonic().nanoseconds / 1_000 }
 
     /// Whether all of the output has been read.
     var isComplete: Bool { state.withLock { $0.streams == 0 } }
@@ -16,44 +45,38 @@ final class OutputTail: Sendable {
 
     func onClose() { state.withLock { $0.streams -= 1 } }
 
-    func add(_ line: [UInt8]) {
-        state.withLock {
-            if $0.lines.count == ProgramFailure.linesMax { $0.lines.removeFirst() }
-            $0.lines.append(Array(line.prefix(Self.keptBytesMax)))
+    func note(_ text: String) { add(Array("rollcall: \(text)".utf8), isNote: true) }
+
+    func add(_ bytes: [UInt8], isNote: Bool = false) {
+        state.withLock { state in
+            let line = Line(
+                at: Self.now, bytes: Array(bytes.prefix(OutputMask.neededBytesMax)), isNote: isNote)
+            state.lines.append(line)
+            state.bytes += line.memoryBytes
+            guard state.bytes > Self.keptBytes.upperBound else { return }
+            var count = 0
+            while state.bytes > Self.keptBytes.lowerBound {
+                state.bytes -= state.lines[count].memoryBytes
+                count += 1
+            }
+            state.droppedAt = state.lines[count - 1].at
+            state.lines.removeFirst(count)
         }
     }
 
+    func excerpt(_ span: Range<UInt64>) -> Excerpt {
+        let (lines, droppedAt) = state.withLock { ($0.lines, $0.droppedAt) }
+        return (lines.filter { span.contains($0.at) }, droppedAt.map { $0 >= span.lowerBound } ?? false)
+    }
+
+    /// The output in the report of a failure.
     func text(masking secrets: [String]) -> String {
-        let parts = secrets.flatMap { $0.split(whereSeparator: \.isNewline) }.map {
-            Array($0.utf8.prefix(Self.keptBytesMax / 2))
-        }
-        var lines = state.withLock { $0.lines }.map { Self.shown(Self.withoutColours($0), without: parts) }
+        let mask = OutputMask(secrets)
+        var lines = state.withLock { $0.lines }.filter { !$0.isNote }.suffix(ProgramFailure.linesMax)
+            .map { mask.apply(to: $0.bytes, bytesMax: Self.failureLineBytesMax) }
         while lines.reduce(0, { $0 + $1.utf8.count + 1 }) > ProgramFailure.outputBytesMax {
             lines.removeFirst()
         }
         return lines.joined(separator: "\n")
-    }
-
-    /// Libraries such as discord.py colour their logs in containers, even without a terminal.
-    private static func withoutColours(_ line: [UInt8]) -> [UInt8] {
-        var (plain, rest) = ([UInt8](), line[...])
-        while let byte = rest.popFirst() {
-            let isEscape = byte == 0x1B && rest.first == UInt8(ascii: "[")
-            let end = isEscape ? rest.dropFirst().drop { "0123456789;:".utf8.contains($0) } : []
-            if end.first == UInt8(ascii: "m") { rest = end.dropFirst() } else { plain.append(byte) }
-        }
-        return plain
-    }
-
-    private static func shown(_ line: [UInt8], without secrets: [[UInt8]]) -> String {
-        var (shown, maskEnd) = ([UInt8](), -1)
-        for index in line.indices.prefix(shownBytesMax) {
-            for secret in secrets where line[index...].starts(with: secret) {
-                if index > maskEnd { shown += "***".utf8 }
-                maskEnd = max(maskEnd, index + secret.count)
-            }
-            if index >= maskEnd { shown.append(line[index]) }
-        }
-        return String(decoding: shown, as: UTF8.self) + (line.count > shownBytesMax ? "..." : "")
     }
 }

@@ -1,5 +1,6 @@
 import GossipCore
 import GossipRuntime
+import Sharding
 
 /// The processes of one run of the program, with its channel, its `NOTIFY_SOCKET` and its health check.
 final class RunningProgram {
@@ -10,6 +11,7 @@ final class RunningProgram {
     private let socket: NotifySocket?
     private let check: HealthCheck?
     private let node: any NodeLink
+    private let name: String
     /// Whether the guard has closed its socket, so that its exit is about to be seen.
     private var isEnding = false
     private var exitedAt: Instant?
@@ -31,12 +33,12 @@ final class RunningProgram {
 
     init(
         _ launch: Host.Launch, named name: ProcessName, _ plan: any ExecPlan, watchdog: Instant.Span,
-        lifelines: Lifelines, among children: ChildProcesses
+        lifelines: Lifelines, output: KeptOutput, among children: ChildProcesses
     ) throws(Failure) {
         spec = try plan.program(for: launch, named: name)
         var environment = spec.environment
         let directory = SocketDirectory.make(plan.environment)
-        (self.directory, node) = (directory, plan.node)
+        (self.directory, node, self.name) = (directory, plan.node, name.text)
         socket = directory.flatMap { try? NotifySocket(in: $0) }
         channel = directory.flatMap { ChannelSocket(in: $0) }
         environment[ServiceManager.variable] = socket?.path
@@ -46,9 +48,13 @@ final class RunningProgram {
         environment[ProgramStart.directoryVariable] = spec.directory
         check = plan.check.map { [environment] in HealthCheck($0, timeout: watchdog, environment: environment)
         }
+        let tail = output.add(launch, secrets: spec.secrets)
+        let role = launch.grants.contains(where: \.isStandby) ? " as a standby" : ""
+        tail.note(
+            "process \(name.text) starts\(role)" + (spec.version.isEmpty ? "" : ", version \(spec.version)"))
         program = try GuardedProgram(
             spec.command, environment, patience: launch.patience, until: launch.until, lifelines: lifelines,
-            name: launch.cluster, among: children)
+            name: launch.cluster, tail: tail, among: children)
     }
 
     func tell(_ news: ChannelNews) {
@@ -73,7 +79,10 @@ final class RunningProgram {
             inputs = listen(to: code == nil && patience == nil ? ready : nil, isLast: code != nil)
         }
         if let result = check?.poll(at: now) { inputs.append(.checked(result)) }
-        if let code { inputs.append(.exited(code)) }
+        if let code {
+            program.tail.note("process \(name) ended with exit code \(code)")
+            inputs.append(.exited(code))
+        }
         return inputs
     }
 

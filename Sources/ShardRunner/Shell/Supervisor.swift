@@ -17,6 +17,7 @@ package final class Supervisor {
     private let inbox: EventInbox
     private let log = Logger(label: "member-agent")
     private let children = ChildProcesses()
+    private let output = KeptOutput()
     private let holdings: HoldingsFile
     private let lastDeploy: HoldingsFile
     private var host: Host
@@ -46,11 +47,13 @@ package final class Supervisor {
         let isDetached = signal(SIGHUP, SIG_IGN) != nil
         let signals = await UnixSignalsSequence(
             trapping: [.sigterm, .sigint, .sigquit, .sigusr1, .sigusr2] + (isDetached ? [] : [.sighup]))
+        // A closed terminal no longer counts as one, so this is decided now.
+        let hasTerminal = (0...2).contains { isatty($0) == 1 }
+        let endings: [UnixSignal] = [.sigint, .sigquit] + (hasTerminal ? [.sighup] : [])
         Task {
             for await signal in signals {
                 inbox.post(
-                    signal == .sigterm
-                        ? .leave : [.sigint, .sigquit].contains(signal) ? .end : .signal(signal.rawValue))
+                    signal == .sigterm ? .leave : endings.contains(signal) ? .end : .signal(signal.rawValue))
             }
         }
         return await withCheckedContinuation { continuation in
@@ -63,7 +66,6 @@ package final class Supervisor {
     private init(_ plan: any ExecPlan, _ inbox: EventInbox) {
         (self.plan, self.inbox, names) = (plan, inbox, [plan.name(after: nil)])
         var settings = plan.settings(firstName: names[0])
-        settings.runner.hasTerminal = (0...2).contains { isatty($0) == 1 }
         holdings = HoldingsFile(at: plan.holdingsPath)
         lastDeploy = HoldingsFile(at: plan.holdingsPath.map { $0 + ".deploy" }, isLasting: true)
         settings.lastDeploy = lastDeploy.read(at: Clocks.wall())
@@ -80,6 +82,9 @@ package final class Supervisor {
             log.error(
                 "Another `exec` on this host has the same name. Give one of them an --instance of its own.")
             exitCode = 1
+        }
+        if exitCode == nil, settings.limit != nil {
+            LogResponder(output: output, node: plan.node, name: settings.name).start()
         }
         readMachine()
         while exitCode == nil { step(beside: node) }
@@ -210,7 +215,7 @@ package final class Supervisor {
             }
             let program = try RunningProgram(
                 launch, named: names[launch.index], plan, watchdog: settings.runner.watchdog,
-                lifelines: lifelines, among: children)
+                lifelines: lifelines, output: output, among: children)
             if !program.canNotify {
                 log.warning(
                     "Cannot create NOTIFY_SOCKET for the program. Set TMPDIR to a writable directory.")
@@ -220,6 +225,7 @@ package final class Supervisor {
             return .started(canNotify: program.canNotify)
         } catch {
             log.error("\(error)")
+            output.add(launch, secrets: []).note("\(error)")
             handle(.lastLines(id, String("\(error)".prefix(400))))
             return .exited(1)
         }

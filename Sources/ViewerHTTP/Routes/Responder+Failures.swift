@@ -50,7 +50,7 @@ extension Responder {
     }
 
     /// By its identity, or by its name: `asia #3`, `asia#3` or `asia 3`.
-    private static func cluster(called name: String, in picture: FleetPicture) -> FleetPicture.Cluster? {
+    static func cluster(called name: String, in picture: FleetPicture) -> FleetPicture.Cluster? {
         let clusters = picture.fleets.flatMap(\.clusters)
         return clusters.first { $0.identity == name }
             ?? clusters.first { cluster in

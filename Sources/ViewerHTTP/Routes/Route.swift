@@ -10,7 +10,7 @@ enum Route: Int, CaseIterable, Sendable {
     case status, members, fleets, overview, fleet, oneCluster, shards, guild, failure, scale, events
     case leave, drain, forget, forgetCluster, resize, rotateKey, admit, testWebhooks
     case history, availability, restart, rebalance, evacuate, undrain, action, cancelAction, checkAction
-    case stop, resume, stopState
+    case stop, resume, stopState, logs
     case metrics, health, ready, joined
     case page, asset
 
@@ -42,6 +42,7 @@ enum Route: Int, CaseIterable, Sendable {
         case .shards: (.GET, "/v1/shards", .read)
         case .guild: (.GET, "/v1/guild", .read)
         case .failure: (.GET, "/v1/failure", .operate)
+        case .logs: (.POST, "/v1/logs", .operate)
         case .scale: (.GET, "/v1/scale", .read)
         case .events: (.GET, "/v1/events", .read)
         case .leave: (.POST, "/v1/leave", .operate)
@@ -140,6 +141,7 @@ extension Responder {
         case .shards: looking(call, loop) { shards(call, loop) }
         case .guild: looking(call, loop) { .now(guild(call)) }
         case .failure: failure(call, loop)
+        case .logs: logs(call, body, loop)
         case .scale: looking(call, loop) { .now(scale(call)) }
         case .oneCluster: oneCluster(call, loop)
         case .events: events(call)

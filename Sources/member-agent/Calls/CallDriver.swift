@@ -99,10 +99,20 @@ final class CallDriver: CallService, @unchecked Sendable {
     }
 
     func answer(_ body: [UInt8]?, for application: ApplicationID) -> EventLoopFuture<Answer> {
+        request { .request($0, application, body) }
+    }
+
+    func logs(_ query: [UInt8], of application: ApplicationID) -> EventLoopFuture<Answer> {
+        request { .logs(request: $0, application, query) }
+    }
+
+    private func request(_ input: @escaping @Sendable (UInt64) -> Switchboard.Input) -> EventLoopFuture<
+        Answer
+    > {
         let (id, promise) = (newName(), loop.makePromise(of: Answer.self))
         loop.execute { [self] in
             requests[id] = promise
-            handle(.request(id, application, body))
+            handle(input(id))
         }
         return promise.futureResult
     }
