@@ -30,7 +30,7 @@ struct ExecCommand: AsyncParsableCommand {
             started. Then it is started on the next shard. A planned stop allows --stop-timeout.
 
             SIGTERM, SIGINT and SIGQUIT end the program and this command, which returns the program's exit code. \
-            SIGUSR1 and SIGUSR2 are passed on. So is SIGUSR1 and SIGUSR2 are passed on. In a terminal, SIGHUP acts as Ctrl-C; \
+            SIGUSR1 and SIGUSR2 are passed on. In a terminal, SIGHUP acts as Ctrl-C; \
             otherwise it is passed on too, except under nohup.
             """)
 
