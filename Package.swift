@@ -254,7 +254,9 @@ let package = Package(
             swiftSettings: testing),
         .testTarget(
             name: "ShardRunnerTests",
-            dependencies: ["GossipCore", "GossipRuntime", "ShardRunner", "Sharding", "TestTraits"],
+            dependencies: [
+                "GossipCore", "GossipRuntime", "Membership", "ShardRunner", "Sharding", "TestTraits",
+            ],
             swiftSettings: testing),
         .testTarget(
             name: "CallsTests",

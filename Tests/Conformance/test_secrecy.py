@@ -19,7 +19,8 @@ NO_DOCUMENT = {"/connect", "/disconnect", "/calls", "/assets/{name}", "/v1/failu
 def readable(node: Node, paths: list[str]) -> Iterator[tuple[str, bytes]]:
     for path in paths:
         headers = shards.HEADERS if path in ("/connect", "/status", "/totals") else {}
-        with node.get(path.replace("{application}", "default"), params=QUERIES.get(path), headers=headers, stream=True) as answer:
+        address = path.replace("{application}", "default")
+        with node.get(address, params=QUERIES.get(path), headers=headers, stream=True) as answer:
             assert answer.status_code == 200 or path in NO_DOCUMENT, (path, answer.text)
             if path == "/v1/events":
                 node.register(f"at-{node.name}")
